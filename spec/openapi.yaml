@@ -30,6 +30,9 @@ info:
 
     **HEAD** is answered wherever GET is, with the status and headers of the GET and no body.
 
+    **Browsers** find the web console at `/console/`; its files are no operations. A write whose `Sec-Fetch-Site` is
+    `cross-site` or `same-site` is refused, unless the node's `http.cors_origins` names its `Origin`.
+
     **Errors** are problem documents (RFC 9457, `application/problem+json`) with a stable `code`; docs/reference/errors.md
     says what each means and what to do. `Themis-Error` names the code, too.
   license:

@@ -12,5 +12,6 @@ know: how data is stored or replicated.
     answer.py      what a handler gives back
     codec.py       documents, ETags, cursors
     problems.py    errors as problem+json
+    console.py     the files of the web console, which are no operations
     handlers/      one module a family of operations
 """

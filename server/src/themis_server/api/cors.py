@@ -37,22 +37,18 @@ class Cors:
         self._origins = frozenset([_serialised(origin) for origin in origins])
         self.enabled = bool(origins)
 
-    def check_post(self, request: Request) -> None:
-        """Refuse a POST of a page that may not call this server, where the browser has not asked before it."""
+    def check_write(self, request: Request) -> None:
+        """Refuse a write of a page that may not call this server."""
         headers = request.headers
-        origin = headers.get("Origin")
-        if origin is None or origin in self._origins:
+        origin, site = headers.get("Origin"), headers.get("Sec-Fetch-Site")  # no page can set either itself
+        if site == "same-origin" or origin in self._origins:
             return
-        # Only the type itself: its parameters a page may choose without being asked about them.
-        if "json" in headers.get("Content-Type", "").partition(";")[0]:
-            return
-        # A proxy may have put another Host; the other field no page can set itself.
-        same = origin.partition("://")[2].lower() == headers.get("Host", "").lower()
-        if not same and headers.get("Sec-Fetch-Site") != "same-origin":
+        if site in ("cross-site", "same-site") or (origin is not None and _is_foreign_and_unasked(request, origin)):
+            whose = "other origins" if origin is None else repr(origin[:64])
             raise ThemisServerError(
                 ErrorCode.INVALID_HEADER,
-                f"pages of {origin[:64]!r} may not call this server; http.cors_origins names those that may",
-                parameter="Origin",
+                f"pages of {whose} may not call this server; http.cors_origins names those that may",
+                parameter="Sec-Fetch-Site" if origin is None else "Origin",
             )
 
     def is_preflight(self, request: Request) -> bool:
@@ -83,6 +79,15 @@ class Cors:
 
     def _allows(self, request: Request) -> bool:
         return request.headers.get("Origin") in self._origins
+
+
+def _is_foreign_and_unasked(request: Request, origin: str) -> bool:
+    """Whether a browser that does not name the site has sent a POST of another origin without a preflight."""
+    headers = request.headers
+    # Only the type itself: its parameters a page may choose without being asked about them.
+    if request.method != "POST" or "json" in headers.get("Content-Type", "").partition(";")[0]:
+        return False
+    return origin.partition("://")[2].lower() != headers.get("Host", "").lower()
 
 
 def _serialised(origin: str) -> str:

@@ -15,6 +15,7 @@ from themis_server._generated.errors import ErrorCode
 from themis_server.api.answer import Answer
 from themis_server.api.call import BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
+from themis_server.api.console import SAFETY_HEAD, Console, is_for_console
 from themis_server.api.cors import Cors
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
@@ -31,6 +32,9 @@ from themis_server.observability.log import get_logger
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
 _log = get_logger(__name__)
 _UNMATCHED: Final = "unmatched"
+_READING: Final = frozenset(("GET", "HEAD", "OPTIONS"))
+_CONSOLE_BEGINNINGS: Final = frozenset(("/", "/console"))
+"""The first eight characters of paths that may be the console's: other requests are spared a closer look."""
 _LARGE_ANSWER_BYTES: Final = 1 << 20
 _ANSWERS_TO_BODIES: Final = 4
 """Answers may take so many times the room of request bodies: they are larger, and mostly on their way for less long."""
@@ -50,6 +54,8 @@ class Edge:
         self._slow_s = config.log.slow_request_ms / 1000 or math.inf
         self._routes = Routes(handlers, instruments)
         self._unmatched = instruments.operation(_UNMATCHED)
+        self._console = Console(config.http.console_dir)
+        self._console_metrics = instruments.operation("console")
         self._instruments = instruments
         self._topology = topology
         self._ids = RequestIds()
@@ -142,10 +148,14 @@ class Edge:
                 path = self._absolute_form(request)
             if self._hosts is not None:
                 self._hosts.check(headers)
-            if request.method == "POST":
-                self._cors.check_post(request)
+            if request.method not in _READING:
+                self._cors.check_write(request)
             if self._cors.enabled and self._cors.is_preflight(request):
                 answer = self._cors.preflight(request, self._routes.methods(path))
+            elif path[:8] in _CONSOLE_BEGINNINGS and is_for_console(request, path):
+                metrics = self._console_metrics
+                metrics.begin()
+                answer = await self._of_console(request, path, request_id)
             else:
                 route, parameters = self._routes.find(request.method, path)
                 metrics = route.metrics
@@ -186,6 +196,16 @@ class Edge:
                 status=answer.status,
                 duration_ms=round(duration_s * 1000, 1),
             )
+        return answer
+
+    async def _of_console(self, request: Request, path: str, request_id: str) -> Answer:
+        try:
+            answer = await self._console.answer(request, path)
+            self._answers.take(len(answer.body))
+            answer.reserved_bytes = len(answer.body)
+        except ThemisServerError as error:
+            answer = self._problem(error, request, path, request_id)
+        answer.head += SAFETY_HEAD
         return answer
 
     @staticmethod

@@ -160,6 +160,10 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             "refused: while there are no users, it would open the node to every page its operator visits."
         ),
     ] = ()
+    console_dir: Annotated[
+        str,
+        Meta(extra=PATH, description="Folder with a build of the web console to serve. Empty: that of the package."),
+    ] = ""
     allow_insecure: Annotated[
         bool,
         Meta(

@@ -57,25 +57,36 @@ def test_an_origin_is_allowed_however_it_is_written(configured: str) -> None:
 @pytest.mark.parametrize("origin", ["https://evil.example", "null", "http://127.0.0.1:9", "http://127.0.0.1:8080.evil"])
 def test_a_page_of_another_origin_may_not_post(cors: Cors, origin: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
-        cors.check_post(request("POST", Origin=origin, Host="127.0.0.1:8080", Sec_Fetch_Site="cross-site"))
+        cors.check_write(request("POST", Origin=origin, Host="127.0.0.1:8080", Sec_Fetch_Site="cross-site"))
     assert raised.value.fields["parameter"] == "Origin"
+
+
+@pytest.mark.parametrize("method", ["POST", "PUT", "PATCH", "DELETE"])
+@pytest.mark.parametrize("site", ["cross-site", "same-site"])
+def test_of_other_sites_only_allowed_origins_write(method: str, site: str) -> None:
+    headers = {"Sec_Fetch_Site": site, "Content_Type": "application/json"}
+    CORS.check_write(request(method, Origin=ORIGIN, **headers))
+    with pytest.raises(ThemisServerError, match="cors_origins"):
+        CORS.check_write(request(method, Origin="https://a.example", **headers))
 
 
 def test_what_a_page_may_add_to_a_type_unasked_does_not_make_it_json() -> None:
     with pytest.raises(ThemisServerError):
-        CORS.check_post(
+        CORS.check_write(
             request("POST", Host="127.0.0.1:8080", Origin="https://a.example", Content_Type="text/plain;x=json")
         )
 
 
 def test_programs_and_pages_of_this_server_or_an_allowed_origin_may_post() -> None:
-    CORS.check_post(request("POST", Host="127.0.0.1:8080"))
-    CORS.check_post(request("POST", Host="127.0.0.1:8080", Origin="http://127.0.0.1:8080"))
-    CORS.check_post(request("POST", Host="db.example", Origin="https://db.example"))
-    CORS.check_post(request("POST", Host="127.0.0.1:8080", Origin=ORIGIN))
+    CORS.check_write(request("POST", Host="127.0.0.1:8080"))
+    CORS.check_write(request("POST", Host="127.0.0.1:8080", Origin="http://127.0.0.1:8080"))
+    CORS.check_write(request("POST", Host="db.example", Origin="https://db.example"))
+    CORS.check_write(request("POST", Host="127.0.0.1:8080", Origin=ORIGIN))
     # Behind a proxy that puts its own Host, and after a preflight:
-    CORS.check_post(request("POST", Host="127.0.0.1:8080", Origin="https://db.example", Sec_Fetch_Site="same-origin"))
-    CORS.check_post(request("POST", Host="127.0.0.1:8080", Origin="https://a.example", Content_Type="application/json"))
+    CORS.check_write(request("POST", Host="127.0.0.1:8080", Origin="https://db.example", Sec_Fetch_Site="same-origin"))
+    CORS.check_write(
+        request("POST", Host="127.0.0.1:8080", Origin="https://a.example", Content_Type="application/json")
+    )
 
 
 def test_answers_to_an_allowed_origin_show_it_the_headers_that_clients_need() -> None:
