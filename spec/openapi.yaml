@@ -3812,6 +3812,12 @@ components:
           type: object
           description: 'How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`.'
           additionalProperties: {}
+        names:
+          type: array
+          description: |
+            The names of the members that lead to it, from the top; absent where its path goes into an array. A name may have a dot in it, so
+            two fields may have the same path.
+          items: {type: string, description: The name of a member.}
     FieldSample:
       type: object
       description: Which fields documents have.
@@ -4426,6 +4432,7 @@ components:
         rows_estimated: {description: 'How many rows it is expected to give, if that can be told.', $ref: '#/components/schemas/Count'}
         rows: {description: 'How many rows it gave, if it was measured.', $ref: '#/components/schemas/Count'}
         time_s: {type: number, description: 'How many seconds it took, those of the steps below it included, if it was measured.', minimum: 0}
+        full_scan: {type: boolean, description: 'True where it is planned to read a whole collection, by no key and no index; else absent.'}
     QueryCollection:
       type: object
       description: A collection that a query uses.

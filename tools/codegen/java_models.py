@@ -57,6 +57,7 @@ _RELEASED: Final = {
         *("type", "title", "status", "detail", "instance", "code", "retryable", "request_id", "parameter", "pointer"),
         *("position", "limit", "version", "owner", "epoch", "retry_after_s", "allowed", "expected", "lag_ms"),
     ),
+    "QueryStep": ("id", "depth", "operation", "text", "note", "rows_estimated", "rows", "time_s"),
     "Topology": ("epoch", "nodes", "shards", "tokens"),
 }
 # Records that are made for people to read, and the member with their text.

@@ -15,12 +15,12 @@ cases:
       sampled: 2
       fields:
         $$any_order:
-        - {path: name, documents: 2, types: {string: 2}}
-        - {path: age, documents: 2, types: {number: 1, "null": 1}}
-        - {path: tags, documents: 1, types: {array: 1}}
+        - {path: name, names: [name], documents: 2, types: {string: 2}}
+        - {path: age, names: [age], documents: 2, types: {number: 1, "null": 1}}
+        - {path: tags, names: [tags], documents: 1, types: {array: 1}}
         - {path: "tags[*]", documents: 1, types: {string: 1}}
-        - {path: address, documents: 1, types: {object: 1}}
-        - {path: address.city, documents: 1, types: {string: 1}}
+        - {path: address, names: [address], documents: 1, types: {object: 1}}
+        - {path: address.city, names: [address, city], documents: 1, types: {string: 1}}
 
 - name: a-query-is-saved-changed-and-dropped
   about: It comes back as it was saved, and without options as a table.

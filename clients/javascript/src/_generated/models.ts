@@ -518,6 +518,13 @@ export interface SampledField {
    * `array`, `object`.
    */
   readonly types: Record<string, unknown>;
+
+  /**
+   * The names of the members that lead to it, from the top; absent where its
+   * path goes into an array. A name may have a dot in it, so two fields may
+   * have the same path.
+   */
+  readonly names?: readonly string[];
 }
 
 /** Which fields documents have. */
@@ -1245,6 +1252,12 @@ export interface QueryStep {
    * measured.
    */
   readonly time_s?: number;
+
+  /**
+   * True where it is planned to read a whole collection, by no key and no
+   * index; else absent.
+   */
+  readonly full_scan?: boolean;
 }
 
 /** A collection that a query uses. */

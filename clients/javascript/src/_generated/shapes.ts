@@ -222,6 +222,7 @@ export const isSampledField: Shape<SampledField> = record<SampledField>({
   path: text,
   documents: integer,
   types: isObject,
+  names: optional(list(text)),
 });
 
 export const isFieldSample: Shape<FieldSample> = record<FieldSample>({
@@ -360,6 +361,7 @@ export const isQueryStep: Shape<QueryStep> = record<QueryStep>({
   rows_estimated: optional(integer),
   rows: optional(integer),
   time_s: optional(number),
+  full_scan: optional(flag),
 });
 
 export const isQueryCollection: Shape<QueryCollection> = record<QueryCollection>({

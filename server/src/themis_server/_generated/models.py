@@ -535,7 +535,7 @@ class IndexList(msgspec.Struct, kw_only=True, frozen=True):
     """The indexes, in the order of their making."""
 
 
-class SampledField(msgspec.Struct, kw_only=True, frozen=True):
+class SampledField(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A field that some documents have."""
 
     path: str
@@ -546,6 +546,11 @@ class SampledField(msgspec.Struct, kw_only=True, frozen=True):
 
     types: msgspec.Raw
     """How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`."""
+
+    names: list[str] | None = None
+    """The names of the members that lead to it, from the top; absent where its path goes into an array. A name may
+    have a dot in it, so two fields may have the same path.
+    """
 
 
 class FieldSample(msgspec.Struct, kw_only=True, frozen=True):
@@ -1263,6 +1268,9 @@ class QueryStep(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, g
 
     time_s: float | None = None
     """How many seconds it took, those of the steps below it included, if it was measured."""
+
+    full_scan: bool | None = None
+    """True where it is planned to read a whole collection, by no key and no index; else absent."""
 
 
 class QueryCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):

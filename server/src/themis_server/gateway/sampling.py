@@ -25,6 +25,8 @@ _KINDS: Final = {
     type(None): "null", bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object",
 }  # fmt: skip
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
+_Way = tuple[str | None, ...]
+"""The names that lead to a value; None stands for the members of an array."""
 
 
 class Field(NamedTuple):
@@ -33,6 +35,8 @@ class Field(NamedTuple):
     path: str
     documents: int
     types: dict[str, int]
+    names: list[str] | None
+    """The members that lead to it; None if it is inside an array."""
 
 
 async def sampled(listing: Listing, collection: Collection, count: int) -> tuple[int, list[Field]]:
@@ -48,29 +52,35 @@ async def sampled(listing: Listing, collection: Collection, count: int) -> tuple
 
 def fields_of(documents: Iterable[dict[str, Any]]) -> list[Field]:
     """Return the fields of documents, the most frequent first, and of equally many those that came first."""
-    types: dict[str, Counter[str]] = {}
-    having: Counter[str] = Counter()
+    types: dict[_Way, Counter[str]] = {}
+    having: Counter[_Way] = Counter()
     for document in documents:
-        kinds = dict.fromkeys(_within(document, "", _DEPTH_MAX))
+        kinds = dict.fromkeys(_within(document, (), _DEPTH_MAX))
         for path, kind in kinds:
             types.setdefault(path, Counter())[kind] += 1
         having.update({path for path, _ in kinds})
     order = {path: at for at, path in enumerate(types)}
-    names = sorted(types, key=lambda path: (-having[path], order[path]))[:FIELDS_MAX]
-    return [Field(path, having[path], dict(types[path].most_common())) for path in names]
+    first = sorted(types, key=lambda path: (-having[path], order[path]))[:FIELDS_MAX]
+    return [_field(path, having[path], types[path]) for path in first]
 
 
-def _within(members: dict[str, Any], before: str, depth: int) -> Iterator[tuple[str, str]]:
+def _field(path: _Way, documents: int, types: Counter[str]) -> Field:
+    text = "".join(["[*]" if name is None else f".{name}" for name in path]).removeprefix(".")
+    names = [name for name in path if name is not None]
+    return Field(text, documents, dict(types.most_common()), None if None in path else names)
+
+
+def _within(members: dict[str, Any], before: _Way, depth: int) -> Iterator[tuple[_Way, str]]:
     for name, value in members.items():
-        yield from _at(value, before + name, depth - 1)
+        yield from _at(value, (*before, name), depth - 1)
 
 
-def _at(value: Any, path: str, depth: int) -> Iterator[tuple[str, str]]:
+def _at(value: Any, path: _Way, depth: int) -> Iterator[tuple[_Way, str]]:
     yield path, _KINDS[type(value)]
     if not depth:
         return
     if isinstance(value, dict):
-        yield from _within(value, f"{path}.", depth)
+        yield from _within(value, path, depth)
     elif isinstance(value, list):
         for member in value[:_MEMBERS_MAX]:
-            yield from _at(member, f"{path}[*]", depth - 1)
+            yield from _at(member, (*path, None), depth - 1)

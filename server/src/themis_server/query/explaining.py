@@ -61,6 +61,7 @@ class Explained(msgspec.Struct):
     rows_estimated: int
     rows: int | None = None
     time_s: float | None = None
+    full_scan: bool = False
 
 
 def numbered(block: Block) -> dict[int, int]:
@@ -79,13 +80,24 @@ def as_text(steps: list[Explained]) -> str:
     width = min(max(map(len, lines), default=0), 72)
     told = []
     for line, step in zip(lines, steps, strict=True):
-        figures = f"about {step.rows_estimated:,} rows"
+        figures = f"about {_many(step.rows_estimated, 'row')}"
         if step.rows is not None:
-            figures = f"{step.rows:,} rows ({figures})"
+            figures = f"{_many(step.rows, 'row')} ({figures})"
         if step.time_s is not None:
             figures += f" in {step.time_s * 1000:,.1f} ms"
         told.append(f"{line:<{width}}  {figures}{f'; {step.note}' if step.note else ''}")
     return "\n".join(told) + "\n"
+
+
+def _many(count: int, noun: str) -> str:
+    return f"{count:,} {noun}{'' if count == 1 else 's'}"
+
+
+def _reads_all(step: Step) -> bool:
+    """Whether a step reads a whole collection, be it only once to have it in memory."""
+    if isinstance(step, Search):
+        return any(along.by_from is None and along.by_to is None for along in step.along)
+    return isinstance(step, Scan) and all(way is None for way in (step.key, step.within, step.nearest, step.worded))
 
 
 def _in_order(block: Block, depth: int) -> Iterator[tuple[Step, int]]:
@@ -135,7 +147,7 @@ class _Explainer:
                 self._gathered_rows = self._explain(inner, depth + 1, 1.0, found)
             rows, note = self._estimate(step, rows)
             operation, text = self._said(step)
-            found.append(Explained(0, depth, operation, text, note, max(round(rows), 0)))
+            found.append(Explained(0, depth, operation, text, note, max(round(rows), 0), full_scan=_reads_all(step)))
             if isinstance(step, Loop | Gathered):
                 depth += 1
         return rows
@@ -164,7 +176,7 @@ class _Explainer:
                 left = max(rows - offset, 0)
                 return left if count is None else min(left, count), ""
             case Sort(limit=limit) if limit is not None:
-                return min(rows, limit), f"keeps the first {limit:,} rows"
+                return min(rows, limit), "keeps the first row" if limit == 1 else f"keeps the first {limit:,} rows"
             case Collect(groups):
                 return (min(rows, max(rows**0.5, 1)) if groups else 1), ""
             case Change():
@@ -203,7 +215,8 @@ class _Explainer:
             self._met |= {id(node) for node in step.checked}
             by = " and ".join([self._text(value) for value in step.joined_by])
             return rows * min(count, _SAME), f"by {by}, found in memory{of}{self._matched(step)}"
-        return rows * count, f"all {count:,} documents{of}{self._matched(step)}"
+        whole = "its only document" if count == 1 else f"all {count:,} documents"
+        return rows * count, f"{whole}{of}{self._matched(step)}"
 
     def _matched(self, step: Scan) -> str:
         """Say what has to match what is joined later, for a document to be read on."""
@@ -215,7 +228,7 @@ class _Explainer:
         edges = sum([self._store.count(along.collection) for along in step.along])
         names = dict.fromkeys([index.name for one in step.along for index in (one.by_from, one.by_to) if index])
         how = f"by the index {' and '.join(names)} while it meets few" if names else "read once"
-        return f"finds its way among {edges:,} edges, {how}"
+        return f"finds its way among {_many(edges, 'edge')}, {how}"
 
     def _said(self, step: Step) -> tuple[str, str]:
         """Return a step in the words of AQL."""

@@ -54,6 +54,7 @@ def _step(step: Explained) -> models.QueryStep:
         rows_estimated=step.rows_estimated,
         rows=step.rows,
         time_s=None if step.time_s is None else round(step.time_s, _DECIMALS),
+        full_scan=step.full_scan or None,
     )
 
 

@@ -15,10 +15,24 @@ from themis_server.statemachine.command import WriteOp
 def test_members_and_types_are_counted_by_documents() -> None:
     found = fields_of([{"a": [1, "x", 2.5], "b": {"c": None}}, {"a": [], "b": 1}, {"b": True}, {}])
     assert [tuple(field) for field in found] == [
-        ("b", 3, {"object": 1, "number": 1, "boolean": 1}),
-        ("a", 2, {"array": 2}),
-        ("a[*]", 1, {"number": 1, "string": 1}),
-        ("b.c", 1, {"null": 1}),
+        ("b", 3, {"object": 1, "number": 1, "boolean": 1}, ["b"]),
+        ("a", 2, {"array": 2}, ["a"]),
+        ("a[*]", 1, {"number": 1, "string": 1}, None),
+        ("b.c", 1, {"null": 1}, ["b", "c"]),
+    ]
+
+
+def test_names_tell_apart_what_has_the_same_path() -> None:
+    found = fields_of([{"a.b": 1, "a": {"b": "x"}, "c[*]": True, "c": [{"d": None}], ".No.": 2}])
+    assert [(field.path, field.names, *field.types) for field in found] == [
+        ("a.b", ["a.b"], "number"),
+        ("a", ["a"], "object"),
+        ("a.b", ["a", "b"], "string"),
+        ("c[*]", ["c[*]"], "boolean"),
+        ("c", ["c"], "array"),
+        ("c[*]", None, "object"),
+        ("c[*].d", None, "null"),
+        (".No.", [".No."], "number"),
     ]
 
 

@@ -237,7 +237,10 @@ class CatalogHandlers:
         count = call.query()["sample"]
         assert isinstance(count, int)
         documents, fields = await sampled(self._listing, await self._named(call), count)
-        found = [models.SampledField(path=one.path, documents=one.documents, types=_map(one.types)) for one in fields]
+        found = [
+            models.SampledField(path=one.path, documents=one.documents, types=_map(one.types), names=one.names)
+            for one in fields
+        ]
         return Answer(200, _encode(models.FieldSample(sampled=documents, fields=found)))
 
     # Shared

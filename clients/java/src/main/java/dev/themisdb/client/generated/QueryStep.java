@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param rows how many rows it gave, if it was measured; null if absent
  * @param timeS how many seconds it took, those of the steps below it included, if it was measured;
  *     null if absent
+ * @param fullScan true where it is planned to read a whole collection, by no key and no index; else
+ *     absent; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,7 +33,8 @@ public record QueryStep(
     @JsonProperty(value = "note", required = true) String note,
     @JsonProperty("rows_estimated") @Nullable Long rowsEstimated,
     @Nullable Long rows,
-    @JsonProperty("time_s") @Nullable Double timeS) {
+    @JsonProperty("time_s") @Nullable Double timeS,
+    @JsonProperty("full_scan") @Nullable Boolean fullScan) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -44,10 +47,37 @@ public record QueryStep(
    * @param rows how many rows it gave, if it was measured; null if absent
    * @param timeS how many seconds it took, those of the steps below it included, if it was
    *     measured; null if absent
+   * @param fullScan true where it is planned to read a whole collection, by no key and no index;
+   *     else absent; null if absent
    */
   public QueryStep {
     Objects.requireNonNull(operation, "operation");
     Objects.requireNonNull(text, "text");
     Objects.requireNonNull(note, "note");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param id its number, from 1
+   * @param depth how deep it is nested
+   * @param operation what it does, in the words of AQL
+   * @param text what it works with, as AQL
+   * @param note how it is done; may be empty
+   * @param rowsEstimated how many rows it is expected to give, if that can be told; null if absent
+   * @param rows how many rows it gave, if it was measured; null if absent
+   * @param timeS how many seconds it took, those of the steps below it included, if it was
+   *     measured; null if absent
+   */
+  public QueryStep(
+      int id,
+      int depth,
+      String operation,
+      String text,
+      String note,
+      @Nullable Long rowsEstimated,
+      @Nullable Long rows,
+      @Nullable Double timeS) {
+    this(id, depth, operation, text, note, rowsEstimated, rows, timeS, null);
   }
 }

@@ -3,9 +3,12 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A field that some documents have.
@@ -14,12 +17,17 @@ import java.util.Objects;
  * @param documents how many of those looked into have it
  * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
  *     {@code string}, {@code array}, {@code object}
+ * @param names the names of the members that lead to it, from the top; absent where its path goes
+ *     into an array. A name may have a dot in it, so two fields may have the same path; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record SampledField(
     @JsonProperty(value = "path", required = true) String path,
     @JsonProperty(value = "documents", required = true) long documents,
-    @JsonProperty(value = "types", required = true) ObjectNode types) {
+    @JsonProperty(value = "types", required = true) ObjectNode types,
+    @Nullable List<String> names) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -27,9 +35,13 @@ public record SampledField(
    * @param documents how many of those looked into have it
    * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
    *     {@code string}, {@code array}, {@code object}
+   * @param names the names of the members that lead to it, from the top; absent where its path goes
+   *     into an array. A name may have a dot in it, so two fields may have the same path; null if
+   *     absent
    */
   public SampledField {
     Objects.requireNonNull(path, "path");
     Objects.requireNonNull(types, "types");
+    names = names == null ? null : List.copyOf(names);
   }
 }
