@@ -1,4 +1,4 @@
-"""Builds the Raft core into the wheel, and writes down of which commit it is.
+"""Builds the Raft core into the wheel, adds the reader of files, and writes down of which commit it is.
 
 So one package is the whole server. Building it, from a checkout or a git URL, takes Rust and a C compiler; installing
 the wheel takes neither. Options for maturin go where its users put them: `MATURIN_PEP517_ARGS`.
@@ -20,10 +20,12 @@ from typing import Any
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 _COMMIT = "src/themis_server/commit.txt"
+_SDK = "src/themis_server/_sdk/themis"
+"""A copy of themis-python that only the child processes for files have on their path."""
 
 
 class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the parameter is the builder's own affair
-    """Adds what a clone does not have: the compiled core, and the commit's name."""
+    """Adds what a clone does not have: the compiled core, the copy of the SDK, and the commit's name."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Make the files, and name what goes where."""
@@ -32,6 +34,9 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
         if version != "editable" and (commit := self._commit()):
             (self._made / "commit.txt").write_text(f"{commit}\n", encoding="utf-8")
             included[str(self._made / "commit.txt")] = _COMMIT.removeprefix("src/" if self._is_wheel else "")
+        if version != "editable" and not Path(self.root, _SDK).exists():  # a source distribution has it already
+            sdk = Path(self.root).parent / "clients" / "python" / "src" / "themis"
+            included[str(sdk)] = _SDK.removeprefix("src/" if self._is_wheel else "")
         # `./themis` installs the core apart, which it compiles only when it has changed.
         if self._is_wheel and not (version == "editable" and find_spec("themis_raft")):
             core = self._core()

@@ -367,6 +367,24 @@ errors:
     example:
       detail: "there is no such cursor: it was read to its end or closed, or nobody asked for 60 s"
       error_num: 1600
+  - code: export_not_found
+    status: 404
+    title: Export not found
+    meaning: There is nothing to download at this address (any more).
+    cause: It was downloaded already, nobody began to in time, it is another node's, or the node was restarted.
+    remedy: Get a new address with createExport, and fetch its `url`.
+    retryable: "no"
+    example:
+      detail: "there is no such export: an address is good once, for 60 s, on the node that made it"
+  - code: import_not_found
+    status: 404
+    title: Import not found
+    meaning: There is no import of this id (any more).
+    cause: It was deleted, nobody asked about it for too long, it was done and made room for another, or its node was restarted.
+    remedy: Import the file again; rows that are stored already are not stored twice.
+    retryable: "no"
+    example:
+      detail: "there is no such import: it was deleted, left alone for too long, or its node was restarted"
   # 405, 408 ----------------------------------------------------------------------------------------------------------
   - code: method_not_allowed
     status: 405
@@ -543,6 +561,25 @@ errors:
     example:
       detail: The node speaks versions 3 to 4 of the peer protocol, this one 1 to 2.
       instance: cluster.join
+  - code: import_conflict
+    status: 409
+    title: Import conflict
+    meaning: The import is not in a state in which this can be done.
+    cause: Parts of its file are missing, its rows are being stored, or a part of a complete file came again with other bytes.
+    remedy: Send the missing parts, wait for its end or cancel it; for another file create another import.
+    retryable: "no"
+    example:
+      detail: "2 of 5 parts are missing, part 3 first"
+  - code: import_limit
+    status: 409
+    title: No room for the import
+    meaning: The node does not take this file.
+    cause: It is larger than one may be, the node has as many imports as it may, or its disk has no room.
+    remedy: Pack the file, delete other imports, or use `themis import`, which has no such limits.
+    retryable: "no"
+    example:
+      detail: "the file has 2,000,000,000 bytes, and one may have 1,073,741,824 (files.import_bytes_max)"
+      limit: 1073741824
   - code: query_conflict
     status: 409
     title: Query conflict

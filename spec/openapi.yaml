@@ -58,6 +58,11 @@ tags:
       that runs away is ended and nobody else notices.
   - name: Saved queries
     description: Queries that people keep for later and for each other, with how they are shown.
+  - name: Files
+    description: |
+      The rows of a query as a file to download, and a file into a collection, read as `themis import` reads it. An import lives
+      on the node that created it, until it is deleted, nobody asks about it for half an hour, or that node stops; any node
+      passes requests on to that one.
   - name: Vectors
     description: The nearest entities by their vectors.
   - name: Series
@@ -104,6 +109,7 @@ x-themis-error-groups:
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed]
   $catalogue_write: [metadata_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests]
+  $import: [import_not_found, node_unreachable]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, no_leader, node_unreachable, lag_exceeded, session_not_reached, batch_response_limit]
   $item_write: [invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
@@ -2225,6 +2231,313 @@ paths:
                     functions:
                       - {name: ABS, aliases: [], family: Numbers, parameters: [number], summary: Returns a number without its sign., examples: [{call: ABS(-5), value: '5'}]}
 
+  /query/exports:
+    post:
+      operationId: createExport
+      tags: [Files]
+      summary: Get an address at which the rows of a query are a file.
+      description: |
+        The query begins at once, and what is wrong with it up to its first rows is answered here. One that writes is refused.
+        The address is good for one download from the node that answered, which has to begin within a minute.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: create_export
+      x-themis-errors: [$every, $path, $body, $query, $read, integer_out_of_range]
+      requestBody:
+        description: The query, and the format of the file.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ExportRequest'}
+            examples:
+              people:
+                value: {query: 'FOR name IN @names RETURN {name}', params: {names: [Ann, Bob]}, format: csv, file_name: people.csv}
+      responses:
+        '201':
+          description: Where the file is.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileExport'}
+              examples:
+                people:
+                  value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: people.csv, query_id: node-1-7f3a9c01, expires_at: '2026-11-23T08:16:31.004Z'}
+  /query/exports/{ticket}:
+    get:
+      operationId: downloadExport
+      tags: [Files]
+      summary: Download the rows of a query, once.
+      description: |
+        Rows are computed as fast as they are taken, and sent in chunks, which needs HTTP/1.1. If the query fails on the way, the
+        connection is broken off before the last chunk, and the node logs `export.failed`. The bytes of CSV begin when the last
+        row has told which columns there are. HEAD does not use the address up.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-errors: [$every, $path, export_not_found]
+      parameters:
+        - name: ticket
+          in: path
+          description: The secret part of the address.
+          required: true
+          schema: {type: string, pattern: '^[0-9a-f]{32}$'}
+          example: 9e107d9d372bb6826bd81d3542a419d6
+      responses:
+        '200':
+          description: The file.
+          headers:
+            Content-Disposition:
+              description: That it is to be saved, and under which name.
+              required: true
+              schema: {type: string}
+              example: attachment; filename="people.csv"
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                description: The rows, in the format that was asked for.
+              examples:
+                people:
+                  value: |
+                    name
+                    Ann
+                    Bob
+  /imports:
+    post:
+      operationId: createImport
+      tags: [Files]
+      summary: Announce a file that is to be imported.
+      description: |
+        The answer says in which parts to send it.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: create_import
+      x-themis-errors: [$every, $path, $body, import_limit]
+      requestBody:
+        description: The file.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ImportToCreate'}
+            examples:
+              people:
+                value: {file_name: people.csv, size: 25}
+      responses:
+        '201':
+          description: The import, which waits for its parts.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 0, state: receiving, questions: []}
+  /imports/{import_id}:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    get:
+      operationId: getImport
+      tags: [Files]
+      summary: Tell how far an import is.
+      description: |
+        With its preview, its questions or what became of its rows, as its state has them.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: get_import
+      x-themis-errors: [$every, $path, $import]
+      parameters:
+        - name: max_wait_ms
+          in: query
+          description: While it is `reading` or `loading`, how many milliseconds to wait for the end of that before answering.
+          schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+          example: 1000
+      responses:
+        '200':
+          description: The import.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: unclear, questions: [{text: 'Column born: which day is 01/02/2024?', choices: [{meaning: '2024-02-01', option: dates, value: day-first}, {meaning: '2024-01-02', option: dates, value: month-first}]}]}
+    delete:
+      operationId: deleteImport
+      tags: [Files]
+      summary: Delete an import and its file.
+      description: |
+        What it does is cancelled. Rows that are stored stay.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: delete_import
+      x-themis-errors: [$every, $path, $import]
+      responses:
+        '200':
+          description: The import as it was at its end.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: cancelled, questions: []}
+  /imports/{import_id}/parts:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    post:
+      operationId: sendImportPart
+      tags: [Files]
+      summary: Send a part of the file of an import.
+      description: |
+        Parts may be sent in any order, at the same time, and again. Once all are there, the file does not change any more.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: send_import_part
+      x-themis-errors: [$every, $path, $body, $import, import_conflict, import_limit]
+      requestBody:
+        description: The part.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ImportPart'}
+            examples:
+              people:
+                value: {part: 0, data: bmFtZSxib3JuCkFubiwwMS8wMi8yMDI0Cg==}
+      responses:
+        '200':
+          description: The import; `received` when no part is missing.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: received, questions: []}
+  /imports/{import_id}/preview:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    post:
+      operationId: previewImport
+      tags: [Files]
+      summary: Begin to find out what the file of an import becomes.
+      description: |
+        All of the file is read, and nothing is written. The import is `reading`, and then `previewed`, `unclear` or `failed`.
+        A preview with other options takes the place of one that is under way.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: preview_import
+      x-themis-errors: [$every, $path, $body, $import, import_conflict]
+      requestBody:
+        description: How the file is read.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ImportToPreview'}
+            examples:
+              people:
+                value: {options: {dates: day-first}}
+      responses:
+        '202':
+          description: The import.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: reading, questions: []}
+  /imports/{import_id}/start:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    post:
+      operationId: startImport
+      tags: [Files]
+      summary: Begin to store the rows of the file of an import.
+      description: |
+        The import is `loading`, and then `done`, `unclear` (nothing was written) or `failed`. It is no transaction. The same request
+        again changes nothing while it is `loading` or `done`; after a failure it stores what is missing.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: start_import
+      x-themis-errors: [$every, $path, $body, $import, import_conflict]
+      requestBody:
+        description: Where to, and how the file is read.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ImportToStart'}
+            examples:
+              people:
+                value: {collection: people, options: {key: [name], dates: day-first}}
+      responses:
+        '202':
+          description: The import.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: loading, questions: []}
+  /imports/{import_id}/cancel:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    post:
+      operationId: cancelImport
+      tags: [Files]
+      summary: Stop what an import does.
+      description: |
+        Rows that are stored stay, which may be a few thousand more than are counted. The file stays, too.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: cancel_import
+      x-themis-errors: [$every, $path, $import]
+      responses:
+        '200':
+          description: The import; `cancelled` if it was `reading` or `loading`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileImport'}
+              examples:
+                people:
+                  value: {import_id: node-1-5d41402abc4b2a76b9719d911017c592, file_name: people.csv, size: 25, part_bytes: 524288, parts: 1, parts_received: 1, state: cancelled, questions: []}
+  /imports/{import_id}/rejects:
+    parameters:
+      - $ref: '#/components/parameters/ImportId'
+    get:
+      operationId: listImportRejects
+      tags: [Files]
+      summary: List the rows that an import has not stored.
+      description: |
+        Those of its latest start or, after a preview, the faulty ones; the first 100,000, or 32 MiB of them.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: {name: list_import_rejects, result: items}
+      x-themis-errors: [$every, $path, $import, invalid_cursor]
+      parameters:
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: A page of rows.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RejectList'}
+              examples:
+                people:
+                  value: {items: [{row: 2, reason: another document is called Ann, record: '{"name":"Ann"}'}]}
   /topology:
     get:
       operationId: getTopology
@@ -3143,6 +3456,13 @@ components:
         maxLength: 8192
         pattern: '^[ \t]*[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}[ \t]*(,[ \t]*[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[1-9][0-9]{0,15}[ \t]*)*$'
       example: shard_001:347839217664000,shard_004:347839217668096
+    ImportId:
+      name: import_id
+      in: path
+      description: The id of the import, as received.
+      required: true
+      schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9_][A-Za-z0-9._-]*$'}
+      example: node-1-5d41402abc4b2a76b9719d911017c592
     QueryCursor:
       name: cursor
       in: path
@@ -4006,6 +4326,223 @@ components:
           type: array
           description: The queries, in the order of their names.
           items: {$ref: '#/components/schemas/SavedQuery'}
+        cursor: {type: string, description: Where the next page begins; missing on the last.}
+    ExportFormat:
+      type: string
+      description: One JSON array, a JSON value a line, or a table as `themis export` writes it.
+      enum: [json, ndjson, csv]
+    ExportRequest:
+      type: object
+      description: A query whose rows are wanted as a file.
+      additionalProperties: false
+      required: [query]
+      properties:
+        query: {type: string, minLength: 1, description: The text in AQL.}
+        params: {type: object, description: The values of its parameters., additionalProperties: {}}
+        namespace: {description: 'Where collections are looked for. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        format: {description: 'The format of the file. Without it, ndjson.', $ref: '#/components/schemas/ExportFormat'}
+        file_name: {type: string, minLength: 1, maxLength: 255, description: 'What a browser calls the file. Without it, `export` and the format.'}
+        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.'}
+        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Without it, a point.'}
+        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: How many bytes of memory the query may take.}
+    FileExport:
+      type: object
+      description: Where the rows of a query can be downloaded, once.
+      required: [path, url, file_name, query_id, expires_at]
+      properties:
+        path: {type: string, description: The address on the node that answered., x-themis-secret: true}
+        url: {type: string, description: The same with the endpoint of that node before it., x-themis-secret: true}
+        file_name: {type: string, description: What a browser calls the file.}
+        query_id: {description: 'The id of the query, by which it is listed and stopped.', $ref: '#/components/schemas/QueryIdText'}
+        expires_at: {type: string, format: date-time, description: Until when the download has to begin.}
+    ImportToCreate:
+      type: object
+      description: A file that is to be imported.
+      additionalProperties: false
+      required: [file_name, size]
+      properties:
+        file_name: {type: string, minLength: 1, maxLength: 255, description: What the file is called.}
+        size: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: How many bytes it has. An empty file is refused.}
+    ImportPart:
+      type: object
+      description: A part of a file.
+      additionalProperties: false
+      required: [part, data]
+      properties:
+        part: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: 'Which part it is, from 0.'}
+        data: {type: string, minLength: 1, description: 'Its bytes in base64: as many as the import says, in the last part the rest.'}
+    ImportFormat:
+      type: string
+      description: Whether a text is a table with separators, or JSON.
+      enum: [csv, json]
+    ImportDuplicates:
+      type: string
+      description: What becomes of a row whose key another document has. It is rejected, left out, takes its place, or is added to it.
+      enum: [fail, skip, replace, merge]
+    ImportSettings:
+      type: object
+      description: The options of `themis import`. How a file is written is found out where they do not say it.
+      additionalProperties: false
+      properties:
+        key:
+          type: array
+          description: 'The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the row.'
+          items: {type: string, description: A column.}
+        edge_from: {type: string, minLength: 1, description: 'To make edges, the column with their beginnings; `airports/origin` says that it has keys of airports.'}
+        edge_to: {type: string, minLength: 1, description: 'The column with the ends of edges, likewise. The two go together.'}
+        on_duplicate: {description: 'What happens if another document has the key. Without it, the row is rejected.', $ref: '#/components/schemas/ImportDuplicates'}
+        table: {type: boolean, description: 'Whether a new collection takes only rows with these columns, and of their types.'}
+        model: {description: 'The model of a new collection. Without it, graph for edges, relational for a table, else document.', $ref: '#/components/schemas/Model'}
+        reject_faulty: {type: boolean, description: 'Whether rows that do not fit the table are rejected without a question.'}
+        format: {description: 'What the file is, if neither name nor content tell.', $ref: '#/components/schemas/ImportFormat'}
+        encoding: {type: string, minLength: 1, maxLength: 64, description: 'How its text is written, such as cp1250 or shift_jis.'}
+        separator: {type: string, minLength: 1, maxLength: 8, description: 'What stands between cells; the word tab for a tab.'}
+        header: {type: integer, format: int32, minimum: 0, maximum: 2147483647, description: 'The row with the names of the columns, from 1; 0 if there is none.'}
+        last_row: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: The row below which all is left out.}
+        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark, a point or a comma.'}
+        dates: {type: string, pattern: '^(day|month|year)-first$', description: 'How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.'}
+        types: {type: object, description: 'What columns are, by their names: text, number, fraction, boolean, date or json.', additionalProperties: {}}
+        nulls:
+          type: array
+          description: What stands for no value, beside empty cells.
+          items: {type: string, description: The text of a cell.}
+        sheet: {type: string, minLength: 1, description: The sheet of a workbook.}
+        records: {type: string, minLength: 1, description: The member of a JSON object that has the records.}
+    ImportToPreview:
+      type: object
+      description: How a file is read for a preview.
+      additionalProperties: false
+      properties:
+        options: {description: How it is read., $ref: '#/components/schemas/ImportSettings'}
+    ImportToStart:
+      type: object
+      description: Where the rows of a file go, and how it is read.
+      additionalProperties: false
+      required: [collection]
+      properties:
+        collection: {description: Where to; it is made if there is none., $ref: '#/components/schemas/Name'}
+        namespace: {description: 'Where that is. Without it, `default`.', $ref: '#/components/schemas/Name'}
+        options: {description: How it is read and stored. Those of a preview are not remembered., $ref: '#/components/schemas/ImportSettings'}
+    ImportState:
+      type: string
+      description: |
+        Parts are missing (`receiving`), or all are there (`received`). The node works on a preview (`reading`) or stores rows
+        (`loading`). The others say how that has ended.
+      enum: [receiving, received, reading, previewed, unclear, loading, done, failed, cancelled]
+    FileImport:
+      type: object
+      description: A file on its way into a collection.
+      required: [import_id, file_name, size, part_bytes, parts, parts_received, state, questions]
+      properties:
+        import_id: {type: string, description: Its id.}
+        file_name: {type: string, description: What the file is called.}
+        size: {description: How many bytes it has., $ref: '#/components/schemas/Count'}
+        part_bytes: {description: How many bytes each part but the last has., $ref: '#/components/schemas/Count'}
+        parts: {description: How many parts there are., $ref: '#/components/schemas/Count'}
+        parts_received: {description: How many of them are here., $ref: '#/components/schemas/Count'}
+        state: {description: How far it is., $ref: '#/components/schemas/ImportState'}
+        questions:
+          type: array
+          description: What has to be said if it is `unclear`. Answers may lead to further questions.
+          items: {$ref: '#/components/schemas/ImportQuestion'}
+        preview: {description: 'What the file becomes, when a preview has ended well.', $ref: '#/components/schemas/ImportPreview'}
+        progress: {description: 'What became of the rows, from the first that were stored on.', $ref: '#/components/schemas/ImportProgress'}
+        error: {type: string, description: Why it has `failed`. For people.}
+    ImportQuestion:
+      type: object
+      description: Something in a file that can be read in several ways.
+      required: [text, choices]
+      properties:
+        text: {type: string, description: What is unclear. For people.}
+        choices:
+          type: array
+          description: The ways to read it.
+          items: {$ref: '#/components/schemas/ImportChoice'}
+    ImportChoice:
+      type: object
+      description: A way to read something, and the option that says so.
+      required: [meaning, option, value]
+      properties:
+        meaning: {type: string, description: What comes of it. For people.}
+        option: {type: string, description: 'The member of the options to set, such as `dates` or `last_row`.'}
+        value: {description: 'What to set it to. For `types` an object and for `nulls` a list, to be added to what the option has.'}
+    ImportPreview:
+      type: object
+      description: What a file becomes.
+      required: [about, rows, columns, notes, faulty, faulty_rows]
+      properties:
+        about: {type: string, description: 'What the file is, such as its encoding and separator. For people.'}
+        rows: {description: 'How many rows it has, faulty ones included.', $ref: '#/components/schemas/Count'}
+        columns:
+          type: array
+          description: 'The members of its documents, 2,000 at most; of JSON, those of the first 1,000 records.'
+          items: {$ref: '#/components/schemas/ImportColumn'}
+        notes:
+          type: array
+          description: What is left out, and what was taken for granted.
+          items: {type: string, description: A note. For people.}
+        faulty: {description: 'How many rows will be rejected, whatever the collection holds.', $ref: '#/components/schemas/Count'}
+        faulty_rows:
+          type: array
+          description: The first 20 of them.
+          items: {$ref: '#/components/schemas/RejectedRow'}
+    ImportColumn:
+      type: object
+      description: What a column becomes.
+      required: [name, type, examples, notes]
+      properties:
+        name: {type: string, description: The name of the member.}
+        type: {type: string, description: 'What it is, such as text, number or date. For people.'}
+        examples:
+          type: array
+          description: Up to three of its values.
+          items: {$ref: '#/components/schemas/ImportExample'}
+        notes:
+          type: array
+          description: What is worth knowing of it.
+          items: {type: string, description: A note. For people.}
+    ImportExample:
+      type: object
+      description: A value of a column, cut to 200 characters.
+      required: [written, stored]
+      properties:
+        written: {type: string, description: As the file has it.}
+        stored: {type: string, description: 'As it is stored: a text as it is, anything else in JSON.'}
+    ImportProgress:
+      type: object
+      description: What became of the rows of a file so far.
+      required: [share, written, unchanged, skipped, rejected, rejected_rows, notes]
+      properties:
+        share: {type: number, minimum: 0, maximum: 1, description: How much of the file is done.}
+        written: {description: How many rows were stored., $ref: '#/components/schemas/Count'}
+        unchanged: {description: How many were there already., $ref: '#/components/schemas/Count'}
+        skipped: {description: 'How many were left out, for their keys were taken.', $ref: '#/components/schemas/Count'}
+        rejected: {description: How many were rejected., $ref: '#/components/schemas/Count'}
+        rejected_rows:
+          type: array
+          description: The first 20 of those.
+          items: {$ref: '#/components/schemas/RejectedRow'}
+        notes:
+          type: array
+          description: What is left out, and what was taken for granted.
+          items: {type: string, description: A note. For people.}
+    RejectedRow:
+      type: object
+      description: A row that is not stored.
+      required: [row, reason, record]
+      properties:
+        row: {description: 'Its number, as spreadsheets count.', $ref: '#/components/schemas/Count'}
+        reason: {type: string, description: Why. For people.}
+        record: {type: string, description: 'What it holds, in JSON, cut to 1,000 characters.'}
+    RejectList:
+      type: object
+      description: A page of rows that are not stored.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The rows, in the order of the file.
+          items: {$ref: '#/components/schemas/RejectedRow'}
         cursor: {type: string, description: Where the next page begins; missing on the last.}
     GraphEdges:
       type: object

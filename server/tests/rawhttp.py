@@ -91,10 +91,21 @@ class RawConnection:
         length = int(dict(headers).get("content-length", "0"))
         if head or status in ("204", "304"):
             length = 0
+        elif ("transfer-encoding", "chunked") in headers:
+            return Reply(int(status), tuple(headers), b"".join(iter(self._chunk, b"")))
+        return Reply(int(status), tuple(headers), self._take(length))
+
+    def _chunk(self) -> bytes:
+        while b"\r\n" not in self._buffer:
+            self._receive()
+        size, _, self._buffer = self._buffer.partition(b"\r\n")
+        return self._take(int(size, 16) + 2)[:-2]
+
+    def _take(self, length: int) -> bytes:
         while len(self._buffer) < length:
             self._receive()
         body, self._buffer = self._buffer[:length], self._buffer[length:]
-        return Reply(int(status), tuple(headers), body)
+        return body
 
     def closed_within(self, timeout_s: float) -> float:
         """Wait until the server closes; return after how many seconds; fails if it does not, or sends more bytes."""

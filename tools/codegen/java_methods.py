@@ -45,6 +45,7 @@ _GROUPS: Final = (
     ),
     _Group("GraphCalls", "/namespaces/.*/graphs", "What a client can do with named graphs."),
     _Group("CollectionCalls", "/namespaces", "What a client can do with namespaces and collections."),
+    _Group("FileCalls", "/imports|/query/exports", "What a client can do with files: exports and imports."),
     _Group("OperationCalls", "/", "What else a client can do by one operation."),
 )
 
@@ -165,7 +166,7 @@ class _Method:
                 passed = [each.name if each in form else self._absent(each) for each in forms[-1]]
                 yield self._calling(form, [*passed, "options"], last=True)
         yield self._asking(forms[-1])
-        if any(argument.type == _MODEL for argument in self.method.arguments):
+        if any(argument.type == _MODEL and argument.required for argument in self.method.arguments):
             yield from self._with_constants(forms)
 
     def _with_constants(self, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:

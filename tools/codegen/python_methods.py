@@ -97,7 +97,7 @@ class _Emitter:
             elif (operation_id, argument.name) in _POSITIONAL:
                 by_position.append(f"{text} | None = None")
             elif argument.default is not None or (operation_id, argument.name) in _FALSE:
-                by_name.append(f"{text} = {literal(argument.default or False)}")
+                by_name.append(f"{text} = {literal(False if argument.default is None else argument.default)}")
             else:
                 by_name.append(f"{text} | None = None")
         if method.in_namespace:

@@ -24,6 +24,9 @@ export type {
 } from "./_generated/methods.js";
 export {
   EdgeDirection,
+  ExportFormat,
+  ImportDuplicates,
+  ImportFormat,
   IndexType,
   Model,
   type Node,

@@ -34,6 +34,7 @@ const FEATURES = [
   "schemas",
   "queries",
   "console",
+  "files",
 ];
 
 /** The adapter does not understand a command or one of its members. */
@@ -104,6 +105,15 @@ const OPS = {
   list_saved_queries: { options: ASK },
   drop_saved_query: { first: ["name"], options: WRITE },
   admin_history: { options: ["minutes", "timeout_ms"] },
+  create_export: { options: [...ASK, "query", "format"] },
+  create_import: { options: ["file_name", "size", "timeout_ms"] },
+  send_import_part: { first: ["import_id"], options: ["part", "data", "timeout_ms"] },
+  start_import: { first: ["import_id"], options: [...ASK, "collection", "key", "dates"] },
+  get_import: { first: ["import_id"], options: ["max_wait_ms", "timeout_ms"] },
+  preview_import: { first: ["import_id"], options: ["timeout_ms"] },
+  cancel_import: { first: ["import_id"], options: ["timeout_ms"] },
+  delete_import: { first: ["import_id"], options: ["timeout_ms"] },
+  list_import_rejects: { first: ["import_id"], options: ["timeout_ms"] },
   append_points: { first: ["collection", "points"], options: [...ASK, "tags"] },
   query_points: {
     first: ["collection"],

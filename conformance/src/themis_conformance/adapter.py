@@ -40,6 +40,7 @@ FEATURES: Final = (
     "points",
     "schemas",
     "console",
+    "files",
 )
 MODES: Final = ("sync", "async")
 

@@ -4,6 +4,7 @@ Its packages form layers, and imports go down only::
 
     main, cli
     api                          the HTTP edge
+    files                        exports and imports
     gateway                      from a URN to the shard that owns it
     shard                        one replica: proposals and reads
     replication | statemachine   Raft and its log | the deterministic commands

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import threading
 from pathlib import Path
 from typing import Any
@@ -32,6 +33,25 @@ def test_every_node_sees_all_shards_whoever_leads_them(cluster: Cluster) -> None
             options = {"consistency": level, "max_lag_ms": 10_000}
             answer = ask(cluster, node, query, options=options).json()
             assert answer["results"] == [[0, 495, 249_480], [1, 495, 249_975]], (node.id, level)
+
+
+def test_an_import_is_reached_through_any_node_and_comes_back_as_an_export(cluster: Cluster) -> None:
+    first, second, third = cluster.nodes
+    content = b"n\n" + b"".join(b"%d\n" % number for number in range(6000))
+    made = cluster.ask(first, "POST", "/imports", json={"file_name": "n.csv", "size": len(content)}).json()
+    at = f"/imports/{made['import_id']}"
+    part = {"part": 0, "data": base64.b64encode(content).decode()}
+    assert cluster.ask(second, "POST", f"{at}/parts", json=part).json()["state"] == "received"
+    start = {"namespace": "app", "collection": "imported", "options": {"types": {"n": "number"}}}
+    assert cluster.ask(third, "POST", f"{at}/start", json=start).status_code == 202
+
+    until(lambda: cluster.ask(second, "GET", f"{at}?max_wait_ms=1000").json()["state"] != "loading", "the import's end")
+
+    assert cluster.ask(third, "DELETE", at).json()["progress"]["written"] == 6000
+    assert cluster.ask(second, "GET", at).json()["code"] == "import_not_found"
+    asked = {"namespace": "app", "query": "FOR i IN imported RETURN i.n", "format": "json"}
+    path = cluster.ask(second, "POST", "/query/exports", json=asked).json()["path"]
+    assert sorted(cluster.ask(second, "GET", path).json()) == list(range(6000))
 
 
 def test_a_graph_is_searched_from_any_node(cluster: Cluster) -> None:

@@ -421,6 +421,11 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "graphPaths": ({"start": "docs/a", "target": "docs/b"}, {}),
     "queryAql": ({"query": "RETURN 1"}, {}),
     "queryExplain": ({"query": "RETURN 1"}, {}),
+    "createExport": ({"query": "RETURN 1"}, {}),
+    "createImport": ({"file_name": "a.csv", "size": 1}, {}),
+    "sendImportPart": ({"part": 0, "data": "AA=="}, {"import_id": "node-1-nothing"}),
+    "previewImport": ({"options": {}}, {"import_id": "node-1-nothing"}),
+    "startImport": ({"collection": "x"}, {"import_id": "node-1-nothing"}),
     "queryNext": ({"after": 0}, {"cursor": "node-1-nothing-2"}),
 }
 

@@ -17,6 +17,7 @@ from server.tests.conformance import SpecClient, SpecOperation, check_problem, c
 from server.tests.integration import cases
 from server.tests.integration.agent_cases import AGENT_CASES, LINE, MESSAGE, SAMPLE, TEXT
 from server.tests.integration.cases import BODIES, DOCUMENTS, Case, Stage, name, urn
+from server.tests.integration.file_cases import FILE_CASES
 from server.tests.integration.graph_cases import GRAPH_CASES
 from server.tests.integration.index_cases import INDEX_CASES
 from server.tests.integration.key_cases import KEY_CASES
@@ -33,6 +34,7 @@ CASES = [
     *QUERY_CASES,
     *GRAPH_CASES,
     *SAVED_CASES,
+    *FILE_CASES,
     *INDEX_CASES,
     *SCHEMA_CASES,
     *SERIES_CASES,
@@ -97,6 +99,8 @@ ELSEWHERE = {
     "queryAql": QUERY_ENDS | {"json_too_deep", "reserved_attribute", "idempotency_key_reused"},
     "queryNext": QUERY_ENDS,
     "queryExplain": QUERY_ENDS,
+    "createExport": QUERY_ENDS,
+    "sendImportPart": {"import_limit"},
     "createCollection": {"namespace_not_found"},
     "vectorSearch": {"query_limit", "query_stopped"},
     "queryPoints": {"query_limit"},
@@ -281,6 +285,7 @@ def test_every_write_is_refused_when_the_disk_is_full(fleet: Fleet) -> None:
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
     assert declared - NEEDS_OTHER_NODES == set(codes)
     stage.client.port = node.port
+    stage.client.call("createImport", {"file_name": "a.csv", "size": 1 << 30}, expect="import_limit")
     stage.client.call("getEntity", urn=stage.entity, expect=200)
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import email
 import hashlib
+import io
 import json
 import os
 import re
@@ -20,6 +21,9 @@ from pathlib import Path
 
 import pytest
 
+from server.tests.uploads import ended, sent
+from themis import ThemisClient
+from themis.files.writers import WRITERS, Manner
 from tools import scratch_node, sdks, tree
 from tools.package import recipes
 from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, run, the
@@ -143,6 +147,15 @@ def test_the_server_says_of_which_commit_it_is(installed: Path) -> None:
     said = json.loads(run(installed / "themis-server", "version", "-o", "json"))
     assert said["commit"].startswith(COMMIT)
     assert COMMIT in run(installed / "themis-server", "version")
+
+
+def test_the_server_imports_a_workbook_without_an_sdk_beside_it(endpoint: str) -> None:
+    workbook = io.BytesIO()
+    WRITERS["xlsx"]([{"name": "Ann", "age": 31}], workbook, Manner())
+    with ThemisClient(endpoint, "imported") as db:
+        file = sent(db, workbook.getvalue(), "staff.xlsx")
+        assert ended(db, db.start_import(file, "staff", key=["name"])).error is None
+        assert db.get("document", "staff", "Ann") == {"name": "Ann", "age": 31}
 
 
 @pytest.mark.parametrize("pattern", ["themis_python-*.whl", "themis_python-*.tar.gz"])

@@ -223,6 +223,19 @@ export const ErrorCode = {
    */
   CURSOR_NOT_FOUND: "cursor_not_found",
   /**
+   * 404: There is nothing to download at this address (any more).
+   *
+   * What to do: Get a new address with createExport, and fetch its `url`.
+   */
+  EXPORT_NOT_FOUND: "export_not_found",
+  /**
+   * 404: There is no import of this id (any more).
+   *
+   * What to do: Import the file again; rows that are stored already are not
+   * stored twice.
+   */
+  IMPORT_NOT_FOUND: "import_not_found",
+  /**
    * 405: The path exists, but not with this method. `allowed` and the Allow
    * header list those it has.
    *
@@ -323,6 +336,20 @@ export const ErrorCode = {
    * change is over.
    */
   TRANSFER_REFUSED: "transfer_refused",
+  /**
+   * 409: The import is not in a state in which this can be done.
+   *
+   * What to do: Send the missing parts, wait for its end or cancel it; for
+   * another file create another import.
+   */
+  IMPORT_CONFLICT: "import_conflict",
+  /**
+   * 409: The node does not take this file.
+   *
+   * What to do: Pack the file, delete other imports, or use `themis import`,
+   * which has no such limits.
+   */
+  IMPORT_LIMIT: "import_limit",
   /**
    * 409: A document that the query was to write is there already, or was
    * changed meanwhile.
@@ -789,6 +816,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     retryable: "no",
     itemOnly: false,
   },
+  export_not_found: {
+    code: "export_not_found",
+    status: 404,
+    title: "Export not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  import_not_found: {
+    code: "import_not_found",
+    status: 404,
+    title: "Import not found",
+    retryable: "no",
+    itemOnly: false,
+  },
   method_not_allowed: {
     code: "method_not_allowed",
     status: 405,
@@ -884,6 +925,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "transfer_refused",
     status: 409,
     title: "Transfer of the leader refused",
+    retryable: "no",
+    itemOnly: false,
+  },
+  import_conflict: {
+    code: "import_conflict",
+    status: 409,
+    title: "Import conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
+  import_limit: {
+    code: "import_limit",
+    status: 409,
+    title: "No room for the import",
     retryable: "no",
     itemOnly: false,
   },

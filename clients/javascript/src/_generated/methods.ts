@@ -26,9 +26,14 @@ import {
   type CollectionSchema,
   type EdgeDefinition,
   EdgeDirection,
+  ExportFormat,
   type FieldSample,
+  type FileExport,
+  type FileImport,
   type Graph,
   type GraphPath,
+  ImportDuplicates,
+  ImportFormat,
   type Index,
   IndexType,
   type IndexVerified,
@@ -44,6 +49,7 @@ import {
   type QueryOptimizer,
   type QueryStopped,
   QueryView,
+  type RejectedRow,
   type ReplicasSet,
   type SavedQuery,
   type SeriesFound,
@@ -68,6 +74,8 @@ import {
   isCollectionSchema,
   isDropped,
   isFieldSample,
+  isFileExport,
+  isFileImport,
   isGraph,
   isGraphList,
   isGraphNodes,
@@ -87,6 +95,7 @@ import {
   isQueryLanguage,
   isQueryList,
   isQueryStopped,
+  isRejectList,
   isReplicasSet,
   isSavedQuery,
   isSavedQueryList,
@@ -114,10 +123,18 @@ export type {
   EdgeDefinition,
   FieldSample,
   Figures,
+  FileExport,
+  FileImport,
   Graph,
   GraphEdges,
   GraphPath,
   HealthCounts,
+  ImportChoice,
+  ImportColumn,
+  ImportExample,
+  ImportPreview,
+  ImportProgress,
+  ImportQuestion,
   Index,
   IndexOnNode,
   IndexVerified,
@@ -149,6 +166,7 @@ export type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  RejectedRow,
   Replica,
   ReplicaCounts,
   ReplicasSet,
@@ -429,6 +447,215 @@ export interface QueryPointsOptions extends CallOptions, NamespaceOption {
    * it, ms.
    */
   readonly unit?: TimeUnit;
+}
+
+/** Options of `createExport`. */
+export interface CreateExportOptions extends CallOptions, NamespaceOption {
+  /** The text in AQL. */
+  readonly query: string;
+
+  /** The values of its parameters. */
+  readonly params?: Record<string, unknown>;
+
+  /** The format of the file. Without it, ndjson. */
+  readonly format?: ExportFormat;
+
+  /** What a browser calls the file. Without it, `export` and the format. */
+  readonly fileName?: string;
+
+  /**
+   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
+   * Without it, a comma.
+   */
+  readonly separator?: string;
+
+  /** The decimal mark in CSV. Without it, a point. */
+  readonly decimal?: string;
+
+  /** How many bytes of memory the query may take. */
+  readonly memoryLimit?: number;
+}
+
+/** Options of `createImport`. */
+export interface CreateImportOptions extends CallOptions {
+  /** What the file is called. */
+  readonly fileName: string;
+
+  /** How many bytes it has. An empty file is refused. */
+  readonly size: number;
+}
+
+/** Options of `getImport`. */
+export interface GetImportOptions extends CallOptions {
+  /**
+   * While it is `reading` or `loading`, how many milliseconds to wait for the
+   * end of that before answering.
+   */
+  readonly maxWaitMs?: number;
+}
+
+/** Options of `sendImportPart`. */
+export interface SendImportPartOptions extends CallOptions {
+  /** Which part it is, from 0. */
+  readonly part: number;
+
+  /**
+   * Its bytes in base64: as many as the import says, in the last part the rest.
+   */
+  readonly data: string;
+}
+
+/** Options of `previewImport`. */
+export interface PreviewImportOptions extends CallOptions {
+  /**
+   * The columns that name each document. Without them its `_key` or `_id` does,
+   * else a uuid made from the row.
+   */
+  readonly key?: readonly string[];
+
+  /**
+   * To make edges, the column with their beginnings; `airports/origin` says
+   * that it has keys of airports.
+   */
+  readonly edgeFrom?: string;
+
+  /** The column with the ends of edges, likewise. The two go together. */
+  readonly edgeTo?: string;
+
+  /**
+   * What happens if another document has the key. Without it, the row is
+   * rejected.
+   */
+  readonly onDuplicate?: ImportDuplicates;
+
+  /**
+   * Whether a new collection takes only rows with these columns, and of their
+   * types.
+   */
+  readonly table?: boolean;
+
+  /**
+   * The model of a new collection. Without it, graph for edges, relational for
+   * a table, else document.
+   */
+  readonly model?: Model;
+
+  /** Whether rows that do not fit the table are rejected without a question. */
+  readonly rejectFaulty?: boolean;
+
+  /** What the file is, if neither name nor content tell. */
+  readonly format?: ImportFormat;
+
+  /** How its text is written, such as cp1250 or shift_jis. */
+  readonly encoding?: string;
+
+  /** What stands between cells; the word tab for a tab. */
+  readonly separator?: string;
+
+  /** The row with the names of the columns, from 1; 0 if there is none. */
+  readonly header?: number;
+
+  /** The row below which all is left out. */
+  readonly lastRow?: number;
+
+  /** The decimal mark, a point or a comma. */
+  readonly decimal?: string;
+
+  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  readonly dates?: string;
+
+  /**
+   * What columns are, by their names: text, number, fraction, boolean, date or
+   * json.
+   */
+  readonly types?: Record<string, unknown>;
+
+  /** What stands for no value, beside empty cells. */
+  readonly nulls?: readonly string[];
+
+  /** The sheet of a workbook. */
+  readonly sheet?: string;
+
+  /** The member of a JSON object that has the records. */
+  readonly records?: string;
+}
+
+/** Options of `startImport`. */
+export interface StartImportOptions extends CallOptions, NamespaceOption {
+  /** Where to; it is made if there is none. */
+  readonly collection: string;
+
+  /**
+   * The columns that name each document. Without them its `_key` or `_id` does,
+   * else a uuid made from the row.
+   */
+  readonly key?: readonly string[];
+
+  /**
+   * To make edges, the column with their beginnings; `airports/origin` says
+   * that it has keys of airports.
+   */
+  readonly edgeFrom?: string;
+
+  /** The column with the ends of edges, likewise. The two go together. */
+  readonly edgeTo?: string;
+
+  /**
+   * What happens if another document has the key. Without it, the row is
+   * rejected.
+   */
+  readonly onDuplicate?: ImportDuplicates;
+
+  /**
+   * Whether a new collection takes only rows with these columns, and of their
+   * types.
+   */
+  readonly table?: boolean;
+
+  /**
+   * The model of a new collection. Without it, graph for edges, relational for
+   * a table, else document.
+   */
+  readonly model?: Model;
+
+  /** Whether rows that do not fit the table are rejected without a question. */
+  readonly rejectFaulty?: boolean;
+
+  /** What the file is, if neither name nor content tell. */
+  readonly format?: ImportFormat;
+
+  /** How its text is written, such as cp1250 or shift_jis. */
+  readonly encoding?: string;
+
+  /** What stands between cells; the word tab for a tab. */
+  readonly separator?: string;
+
+  /** The row with the names of the columns, from 1; 0 if there is none. */
+  readonly header?: number;
+
+  /** The row below which all is left out. */
+  readonly lastRow?: number;
+
+  /** The decimal mark, a point or a comma. */
+  readonly decimal?: string;
+
+  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  readonly dates?: string;
+
+  /**
+   * What columns are, by their names: text, number, fraction, boolean, date or
+   * json.
+   */
+  readonly types?: Record<string, unknown>;
+
+  /** What stands for no value, beside empty cells. */
+  readonly nulls?: readonly string[];
+
+  /** The sheet of a workbook. */
+  readonly sheet?: string;
+
+  /** The member of a JSON object that has the records. */
+  readonly records?: string;
 }
 
 /** Options of `adminMetrics`. */
@@ -1249,6 +1476,207 @@ export abstract class OperationMethods {
    */
   async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
     return ask(this.#core, "queryLanguage", isQueryLanguage, options);
+  }
+
+  /**
+   * Get an address at which the rows of a query are a file.
+   *
+   * The query begins at once, and what is wrong with it up to its first rows is
+   * answered here. One that writes is refused. The address is good for one
+   * download from the node that answered, which has to begin within a minute.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: Somebody has stopped the query.
+   */
+  async createExport(options: CreateExportOptions): Promise<FileExport> {
+    const answer = await ask(this.#core, "createExport", isFileExport, options, {
+      body: {
+        query: options.query,
+        params: options.params,
+        format: ifGiven(checkChoice, options.format, "format", Object.values(ExportFormat)),
+        file_name: options.fileName,
+        separator: ifGiven(checkText, options.separator, "separator", /^[,;|\t]$/),
+        decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
+        memory_limit: options.memoryLimit,
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return withoutSecrets(answer, "path", "url");
+  }
+
+  /**
+   * Announce a file that is to be imported.
+   *
+   * The answer says in which parts to send it.
+   *
+   * @throws ConflictError: The node does not take this file.
+   */
+  async createImport(options: CreateImportOptions): Promise<FileImport> {
+    return ask(this.#core, "createImport", isFileImport, options, {
+      body: { file_name: options.fileName, size: options.size },
+    });
+  }
+
+  /**
+   * Tell how far an import is.
+   *
+   * With its preview, its questions or what became of its rows, as its state
+   * has them.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   */
+  async getImport(importId: string, options: GetImportOptions = {}): Promise<FileImport> {
+    return ask(this.#core, "getImport", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      query: { max_wait_ms: options.maxWaitMs },
+    });
+  }
+
+  /**
+   * Delete an import and its file.
+   *
+   * What it does is cancelled. Rows that are stored stay.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   */
+  async deleteImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
+    return ask(this.#core, "deleteImport", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+    });
+  }
+
+  /**
+   * Send a part of the file of an import.
+   *
+   * Parts may be sent in any order, at the same time, and again. Once all are
+   * there, the file does not change any more.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws ConflictError: The import is not in a state in which this can be
+   * done. The node does not take this file.
+   */
+  async sendImportPart(importId: string, options: SendImportPartOptions): Promise<FileImport> {
+    return ask(this.#core, "sendImportPart", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      body: { part: options.part, data: options.data },
+    });
+  }
+
+  /**
+   * Begin to find out what the file of an import becomes.
+   *
+   * All of the file is read, and nothing is written. The import is `reading`,
+   * and then `previewed`, `unclear` or `failed`. A preview with other options
+   * takes the place of one that is under way.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws ConflictError: The import is not in a state in which this can be
+   * done.
+   */
+  async previewImport(importId: string, options: PreviewImportOptions = {}): Promise<FileImport> {
+    return ask(this.#core, "previewImport", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      body: {
+        options: {
+          key: options.key,
+          edge_from: options.edgeFrom,
+          edge_to: options.edgeTo,
+          on_duplicate: ifGiven(checkChoice, options.onDuplicate, "on duplicate", Object.values(ImportDuplicates)),
+          table: options.table,
+          model: ifGiven(checkChoice, options.model, "model", Object.values(Model)),
+          reject_faulty: options.rejectFaulty,
+          format: ifGiven(checkChoice, options.format, "format", Object.values(ImportFormat)),
+          encoding: options.encoding,
+          separator: options.separator,
+          header: options.header,
+          last_row: options.lastRow,
+          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
+          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/),
+          types: options.types,
+          nulls: options.nulls,
+          sheet: options.sheet,
+          records: options.records,
+        },
+      },
+    });
+  }
+
+  /**
+   * Begin to store the rows of the file of an import.
+   *
+   * The import is `loading`, and then `done`, `unclear` (nothing was written)
+   * or `failed`. It is no transaction. The same request again changes nothing
+   * while it is `loading` or `done`; after a failure it stores what is missing.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws ConflictError: The import is not in a state in which this can be
+   * done.
+   */
+  async startImport(importId: string, options: StartImportOptions): Promise<FileImport> {
+    return ask(this.#core, "startImport", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      body: {
+        collection: checkName(options.collection, "collection"),
+        options: {
+          key: options.key,
+          edge_from: options.edgeFrom,
+          edge_to: options.edgeTo,
+          on_duplicate: ifGiven(checkChoice, options.onDuplicate, "on duplicate", Object.values(ImportDuplicates)),
+          table: options.table,
+          model: ifGiven(checkChoice, options.model, "model", Object.values(Model)),
+          reject_faulty: options.rejectFaulty,
+          format: ifGiven(checkChoice, options.format, "format", Object.values(ImportFormat)),
+          encoding: options.encoding,
+          separator: options.separator,
+          header: options.header,
+          last_row: options.lastRow,
+          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
+          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/),
+          types: options.types,
+          nulls: options.nulls,
+          sheet: options.sheet,
+          records: options.records,
+        },
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+  }
+
+  /**
+   * Stop what an import does.
+   *
+   * Rows that are stored stay, which may be a few thousand more than are
+   * counted. The file stays, too.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   */
+  async cancelImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
+    return ask(this.#core, "cancelImport", isFileImport, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+    });
+  }
+
+  /**
+   * List the rows that an import has not stored.
+   *
+   * Those of its latest start or, after a preview, the faulty ones; the first
+   * 100,000, or 32 MiB of them.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   */
+  async listImportRejects(importId: string, options: CallOptions = {}): Promise<RejectedRow[]> {
+    return askAll(this.#core, "listImportRejects", isRejectList, options, {
+      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+    });
   }
 
   /**

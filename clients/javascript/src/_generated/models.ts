@@ -77,6 +77,88 @@ export const QueryView = {
 /** How the rows of a query are best shown. */
 export type QueryView = (typeof QueryView)[keyof typeof QueryView];
 
+/**
+ * One JSON array, a JSON value a line, or a table as `themis export` writes it.
+ */
+export const ExportFormat = {
+  /** `json`. */
+  JSON: "json",
+  /** `ndjson`. */
+  NDJSON: "ndjson",
+  /** `csv`. */
+  CSV: "csv",
+} as const;
+
+/**
+ * One JSON array, a JSON value a line, or a table as `themis export` writes it.
+ */
+export type ExportFormat = (typeof ExportFormat)[keyof typeof ExportFormat];
+
+/** Whether a text is a table with separators, or JSON. */
+export const ImportFormat = {
+  /** `csv`. */
+  CSV: "csv",
+  /** `json`. */
+  JSON: "json",
+} as const;
+
+/** Whether a text is a table with separators, or JSON. */
+export type ImportFormat = (typeof ImportFormat)[keyof typeof ImportFormat];
+
+/**
+ * What becomes of a row whose key another document has. It is rejected, left
+ * out, takes its place, or is added to it.
+ */
+export const ImportDuplicates = {
+  /** `fail`. */
+  FAIL: "fail",
+  /** `skip`. */
+  SKIP: "skip",
+  /** `replace`. */
+  REPLACE: "replace",
+  /** `merge`. */
+  MERGE: "merge",
+} as const;
+
+/**
+ * What becomes of a row whose key another document has. It is rejected, left
+ * out, takes its place, or is added to it.
+ */
+export type ImportDuplicates = (typeof ImportDuplicates)[keyof typeof ImportDuplicates];
+
+/**
+ * Parts are missing (`receiving`), or all are there (`received`). The node
+ * works on a preview (`reading`) or stores rows (`loading`). The others say how
+ * that has ended.
+ */
+export const ImportState = {
+  /** `receiving`. */
+  RECEIVING: "receiving",
+  /** `received`. */
+  RECEIVED: "received",
+  /** `reading`. */
+  READING: "reading",
+  /** `previewed`. */
+  PREVIEWED: "previewed",
+  /** `unclear`. */
+  UNCLEAR: "unclear",
+  /** `loading`. */
+  LOADING: "loading",
+  /** `done`. */
+  DONE: "done",
+  /** `failed`. */
+  FAILED: "failed",
+  /** `cancelled`. */
+  CANCELLED: "cancelled",
+} as const;
+
+/**
+ * Parts are missing (`receiving`), or all are there (`received`). The node
+ * works on a preview (`reading`) or stores rows (`loading`). The others say how
+ * that has ended.
+ */
+export type ImportState = (typeof ImportState)[keyof typeof ImportState];
+
 /** How edges are followed; outbound is from `_from` to `_to`. */
 export const EdgeDirection = {
   /** `outbound`. */
@@ -733,6 +815,326 @@ export interface SavedQuery {
 export interface SavedQueryList {
   /** The queries, in the order of their names. */
   readonly items: readonly SavedQuery[];
+
+  /** Where the next page begins; missing on the last. */
+  readonly cursor?: string;
+}
+
+/** A query whose rows are wanted as a file. */
+export interface ExportRequest {
+  /** The text in AQL. */
+  readonly query: string;
+
+  /** The values of its parameters. */
+  readonly params?: Record<string, unknown>;
+
+  /** Where collections are looked for. Without it, `default`. */
+  readonly namespace?: string;
+
+  /** The format of the file. Without it, ndjson. */
+  readonly format?: ExportFormat;
+
+  /** What a browser calls the file. Without it, `export` and the format. */
+  readonly file_name?: string;
+
+  /**
+   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
+   * Without it, a comma.
+   */
+  readonly separator?: string;
+
+  /** The decimal mark in CSV. Without it, a point. */
+  readonly decimal?: string;
+
+  /** How many bytes of memory the query may take. */
+  readonly memory_limit?: number;
+}
+
+/** Where the rows of a query can be downloaded, once. */
+export interface FileExport {
+  /** The address on the node that answered. */
+  readonly path: string;
+
+  /** The same with the endpoint of that node before it. */
+  readonly url: string;
+
+  /** What a browser calls the file. */
+  readonly file_name: string;
+
+  /** The id of the query, by which it is listed and stopped. */
+  readonly query_id: string;
+
+  /** Until when the download has to begin. */
+  readonly expires_at: string;
+}
+
+/** A file that is to be imported. */
+export interface ImportToCreate {
+  /** What the file is called. */
+  readonly file_name: string;
+
+  /** How many bytes it has. An empty file is refused. */
+  readonly size: number;
+}
+
+/** A part of a file. */
+export interface ImportPart {
+  /** Which part it is, from 0. */
+  readonly part: number;
+
+  /**
+   * Its bytes in base64: as many as the import says, in the last part the rest.
+   */
+  readonly data: string;
+}
+
+/**
+ * The options of `themis import`. How a file is written is found out where they
+ * do not say it.
+ */
+export interface ImportSettings {
+  /**
+   * The columns that name each document. Without them its `_key` or `_id` does,
+   * else a uuid made from the row.
+   */
+  readonly key?: readonly string[];
+
+  /**
+   * To make edges, the column with their beginnings; `airports/origin` says
+   * that it has keys of airports.
+   */
+  readonly edge_from?: string;
+
+  /** The column with the ends of edges, likewise. The two go together. */
+  readonly edge_to?: string;
+
+  /**
+   * What happens if another document has the key. Without it, the row is
+   * rejected.
+   */
+  readonly on_duplicate?: ImportDuplicates;
+
+  /**
+   * Whether a new collection takes only rows with these columns, and of their
+   * types.
+   */
+  readonly table?: boolean;
+
+  /**
+   * The model of a new collection. Without it, graph for edges, relational for
+   * a table, else document.
+   */
+  readonly model?: Model;
+
+  /** Whether rows that do not fit the table are rejected without a question. */
+  readonly reject_faulty?: boolean;
+
+  /** What the file is, if neither name nor content tell. */
+  readonly format?: ImportFormat;
+
+  /** How its text is written, such as cp1250 or shift_jis. */
+  readonly encoding?: string;
+
+  /** What stands between cells; the word tab for a tab. */
+  readonly separator?: string;
+
+  /** The row with the names of the columns, from 1; 0 if there is none. */
+  readonly header?: number;
+
+  /** The row below which all is left out. */
+  readonly last_row?: number;
+
+  /** The decimal mark, a point or a comma. */
+  readonly decimal?: string;
+
+  /** How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`. */
+  readonly dates?: string;
+
+  /**
+   * What columns are, by their names: text, number, fraction, boolean, date or
+   * json.
+   */
+  readonly types?: Record<string, unknown>;
+
+  /** What stands for no value, beside empty cells. */
+  readonly nulls?: readonly string[];
+
+  /** The sheet of a workbook. */
+  readonly sheet?: string;
+
+  /** The member of a JSON object that has the records. */
+  readonly records?: string;
+}
+
+/** How a file is read for a preview. */
+export interface ImportToPreview {
+  /** How it is read. */
+  readonly options?: ImportSettings;
+}
+
+/** Where the rows of a file go, and how it is read. */
+export interface ImportToStart {
+  /** Where to; it is made if there is none. */
+  readonly collection: string;
+
+  /** Where that is. Without it, `default`. */
+  readonly namespace?: string;
+
+  /** How it is read and stored. Those of a preview are not remembered. */
+  readonly options?: ImportSettings;
+}
+
+/** A way to read something, and the option that says so. */
+export interface ImportChoice {
+  /** What comes of it. For people. */
+  readonly meaning: string;
+
+  /** The member of the options to set, such as `dates` or `last_row`. */
+  readonly option: string;
+
+  /**
+   * What to set it to. For `types` an object and for `nulls` a list, to be
+   * added to what the option has.
+   */
+  readonly value: unknown;
+}
+
+/** Something in a file that can be read in several ways. */
+export interface ImportQuestion {
+  /** What is unclear. For people. */
+  readonly text: string;
+
+  /** The ways to read it. */
+  readonly choices: readonly ImportChoice[];
+}
+
+/** A value of a column, cut to 200 characters. */
+export interface ImportExample {
+  /** As the file has it. */
+  readonly written: string;
+
+  /** As it is stored: a text as it is, anything else in JSON. */
+  readonly stored: string;
+}
+
+/** What a column becomes. */
+export interface ImportColumn {
+  /** The name of the member. */
+  readonly name: string;
+
+  /** What it is, such as text, number or date. For people. */
+  readonly type: string;
+
+  /** Up to three of its values. */
+  readonly examples: readonly ImportExample[];
+
+  /** What is worth knowing of it. */
+  readonly notes: readonly string[];
+}
+
+/** A row that is not stored. */
+export interface RejectedRow {
+  /** Its number, as spreadsheets count. */
+  readonly row: number;
+
+  /** Why. For people. */
+  readonly reason: string;
+
+  /** What it holds, in JSON, cut to 1,000 characters. */
+  readonly record: string;
+}
+
+/** What a file becomes. */
+export interface ImportPreview {
+  /** What the file is, such as its encoding and separator. For people. */
+  readonly about: string;
+
+  /** How many rows it has, faulty ones included. */
+  readonly rows: number;
+
+  /**
+   * The members of its documents, 2,000 at most; of JSON, those of the first
+   * 1,000 records.
+   */
+  readonly columns: readonly ImportColumn[];
+
+  /** What is left out, and what was taken for granted. */
+  readonly notes: readonly string[];
+
+  /** How many rows will be rejected, whatever the collection holds. */
+  readonly faulty: number;
+
+  /** The first 20 of them. */
+  readonly faulty_rows: readonly RejectedRow[];
+}
+
+/** What became of the rows of a file so far. */
+export interface ImportProgress {
+  /** How much of the file is done. */
+  readonly share: number;
+
+  /** How many rows were stored. */
+  readonly written: number;
+
+  /** How many were there already. */
+  readonly unchanged: number;
+
+  /** How many were left out, for their keys were taken. */
+  readonly skipped: number;
+
+  /** How many were rejected. */
+  readonly rejected: number;
+
+  /** The first 20 of those. */
+  readonly rejected_rows: readonly RejectedRow[];
+
+  /** What is left out, and what was taken for granted. */
+  readonly notes: readonly string[];
+}
+
+/** A file on its way into a collection. */
+export interface FileImport {
+  /** Its id. */
+  readonly import_id: string;
+
+  /** What the file is called. */
+  readonly file_name: string;
+
+  /** How many bytes it has. */
+  readonly size: number;
+
+  /** How many bytes each part but the last has. */
+  readonly part_bytes: number;
+
+  /** How many parts there are. */
+  readonly parts: number;
+
+  /** How many of them are here. */
+  readonly parts_received: number;
+
+  /** How far it is. */
+  readonly state: string;
+
+  /**
+   * What has to be said if it is `unclear`. Answers may lead to further
+   * questions.
+   */
+  readonly questions: readonly ImportQuestion[];
+
+  /** What the file becomes, when a preview has ended well. */
+  readonly preview?: ImportPreview;
+
+  /** What became of the rows, from the first that were stored on. */
+  readonly progress?: ImportProgress;
+
+  /** Why it has `failed`. For people. */
+  readonly error?: string;
+}
+
+/** A page of rows that are not stored. */
+export interface RejectList {
+  /** The rows, in the order of the file. */
+  readonly items: readonly RejectedRow[];
 
   /** Where the next page begins; missing on the last. */
   readonly cursor?: string;

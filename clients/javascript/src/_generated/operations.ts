@@ -54,6 +54,15 @@ export type OperationId =
   | "queryStop"
   | "querySlow"
   | "queryLanguage"
+  | "createExport"
+  | "createImport"
+  | "getImport"
+  | "deleteImport"
+  | "sendImportPart"
+  | "previewImport"
+  | "startImport"
+  | "cancelImport"
+  | "listImportRejects"
   | "getTopology"
   | "getVersion"
   | "getReady"
@@ -487,6 +496,78 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "queryLanguage",
     method: "GET",
     path: "/query/language",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  createExport: {
+    operationId: "createExport",
+    method: "POST",
+    path: "/query/exports",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  createImport: {
+    operationId: "createImport",
+    method: "POST",
+    path: "/imports",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  getImport: {
+    operationId: "getImport",
+    method: "GET",
+    path: "/imports/{import_id}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  deleteImport: {
+    operationId: "deleteImport",
+    method: "DELETE",
+    path: "/imports/{import_id}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  sendImportPart: {
+    operationId: "sendImportPart",
+    method: "POST",
+    path: "/imports/{import_id}/parts",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  previewImport: {
+    operationId: "previewImport",
+    method: "POST",
+    path: "/imports/{import_id}/preview",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  startImport: {
+    operationId: "startImport",
+    method: "POST",
+    path: "/imports/{import_id}/start",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  cancelImport: {
+    operationId: "cancelImport",
+    method: "POST",
+    path: "/imports/{import_id}/cancel",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listImportRejects: {
+    operationId: "listImportRejects",
+    method: "GET",
+    path: "/imports/{import_id}/rejects",
     idempotent: true,
     isKeyed: false,
     isRead: false,

@@ -36,6 +36,8 @@ import type {
   Dropped,
   EntityList,
   FieldSample,
+  FileExport,
+  FileImport,
   Graph,
   GraphEdges,
   GraphList,
@@ -44,6 +46,12 @@ import type {
   GraphPathList,
   Health,
   HealthCounts,
+  ImportChoice,
+  ImportColumn,
+  ImportExample,
+  ImportPreview,
+  ImportProgress,
+  ImportQuestion,
   Index,
   IndexList,
   IndexOnNode,
@@ -83,6 +91,8 @@ import type {
   QueryStep,
   QueryStopped,
   QueryWarning,
+  RejectedRow,
+  RejectList,
   Replica,
   ReplicaCounts,
   ReplicasSet,
@@ -437,6 +447,81 @@ export const isQueryLanguage: Shape<QueryLanguage> = record<QueryLanguage>({
   keywords: list(text),
   operations: list(isQueryOperation),
   functions: list(isQueryFunction),
+});
+
+export const isFileExport: Shape<FileExport> = record<FileExport>({
+  path: text,
+  url: text,
+  file_name: text,
+  query_id: text,
+  expires_at: text,
+});
+
+export const isImportChoice: Shape<ImportChoice> = record<ImportChoice>({
+  meaning: text,
+  option: text,
+  value: anything,
+});
+
+export const isImportQuestion: Shape<ImportQuestion> = record<ImportQuestion>({
+  text: text,
+  choices: list(isImportChoice),
+});
+
+export const isImportExample: Shape<ImportExample> = record<ImportExample>({
+  written: text,
+  stored: text,
+});
+
+export const isImportColumn: Shape<ImportColumn> = record<ImportColumn>({
+  name: text,
+  type: text,
+  examples: list(isImportExample),
+  notes: list(text),
+});
+
+export const isRejectedRow: Shape<RejectedRow> = record<RejectedRow>({
+  row: integer,
+  reason: text,
+  record: text,
+});
+
+export const isImportPreview: Shape<ImportPreview> = record<ImportPreview>({
+  about: text,
+  rows: integer,
+  columns: list(isImportColumn),
+  notes: list(text),
+  faulty: integer,
+  faulty_rows: list(isRejectedRow),
+});
+
+export const isImportProgress: Shape<ImportProgress> = record<ImportProgress>({
+  share: number,
+  written: integer,
+  unchanged: integer,
+  skipped: integer,
+  rejected: integer,
+  rejected_rows: list(isRejectedRow),
+  notes: list(text),
+});
+
+export const isFileImport: Shape<FileImport> = record<FileImport>({
+  import_id: text,
+  file_name: text,
+  size: integer,
+  part_bytes: integer,
+  parts: integer,
+  parts_received: integer,
+  state: text,
+  questions: list(isImportQuestion),
+  preview: optional(isImportPreview),
+  progress: optional(isImportProgress),
+  error: optional(text),
+});
+
+export const isRejectList: Shape<RejectList> = record<RejectList>({
+  items: list(isRejectedRow),
+  cursor: optional(text),
 });
 
 export const isNode: Shape<Node> = record<Node>({

@@ -114,6 +114,12 @@ class ErrorCode(StrEnum):
     CURSOR_NOT_FOUND = "cursor_not_found"
     """404: Cursor not found"""
 
+    EXPORT_NOT_FOUND = "export_not_found"
+    """404: Export not found"""
+
+    IMPORT_NOT_FOUND = "import_not_found"
+    """404: Import not found"""
+
     METHOD_NOT_ALLOWED = "method_not_allowed"
     """405: Method not allowed"""
 
@@ -164,6 +170,12 @@ class ErrorCode(StrEnum):
 
     VERSION_UNSUPPORTED = "version_unsupported"
     """409: Version not supported"""
+
+    IMPORT_CONFLICT = "import_conflict"
+    """409: Import conflict"""
+
+    IMPORT_LIMIT = "import_limit"
+    """409: No room for the import"""
 
     QUERY_CONFLICT = "query_conflict"
     """409: Query conflict"""
@@ -574,6 +586,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Ask the query again.",
         retryable="no",
     ),
+    ErrorCode.EXPORT_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.EXPORT_NOT_FOUND,
+        status=404,
+        title="Export not found",
+        meaning="There is nothing to download at this address (any more).",
+        cause="It was downloaded already, nobody began to in time, it is another node's, or the node was restarted.",
+        remedy="Get a new address with createExport, and fetch its `url`.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.IMPORT_NOT_FOUND,
+        status=404,
+        title="Import not found",
+        meaning="There is no import of this id (any more).",
+        cause="It was deleted, nobody asked about it for too long, it was done and made room for another, or its node was restarted.",
+        remedy="Import the file again; rows that are stored already are not stored twice.",
+        retryable="no",
+    ),
     ErrorCode.METHOD_NOT_ALLOWED: ErrorInfo(
         code=ErrorCode.METHOD_NOT_ALLOWED,
         status=405,
@@ -725,6 +755,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The two nodes have no version of the peer protocol, or of the formats on disk, in common.",
         cause="A node more than one release older or newer than the cluster.",
         remedy="Bring the node to the release of the cluster; upgrade a cluster one release at a time.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_CONFLICT: ErrorInfo(
+        code=ErrorCode.IMPORT_CONFLICT,
+        status=409,
+        title="Import conflict",
+        meaning="The import is not in a state in which this can be done.",
+        cause="Parts of its file are missing, its rows are being stored, or a part of a complete file came again with other bytes.",
+        remedy="Send the missing parts, wait for its end or cancel it; for another file create another import.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_LIMIT: ErrorInfo(
+        code=ErrorCode.IMPORT_LIMIT,
+        status=409,
+        title="No room for the import",
+        meaning="The node does not take this file.",
+        cause="It is larger than one may be, the node has as many imports as it may, or its disk has no room.",
+        remedy="Pack the file, delete other imports, or use `themis import`, which has no such limits.",
         retryable="no",
     ),
     ErrorCode.QUERY_CONFLICT: ErrorInfo(

@@ -6,8 +6,9 @@ head as text that is put together once.
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable
 from http import HTTPStatus
-from typing import Final
+from typing import Final, TypeAlias
 
 from aiohttp.helpers import rfc822_formatted_time
 from aiohttp.http import HttpVersion11
@@ -16,6 +17,9 @@ from themis_server.api.request import Request
 
 JSON: Final = "application/json"
 PROBLEM_JSON: Final = "application/problem+json"
+
+Stream: TypeAlias = Callable[[Callable[[bytes], Awaitable[None]]], Awaitable[bool]]
+"""Sends a body piece by piece through what it is given, and returns whether that was all of it."""
 
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
@@ -27,7 +31,7 @@ class Answer:
     adds one either made it or has checked it.
     """
 
-    __slots__ = ("body", "closes", "head", "media_type", "reserved_bytes", "status", "waited_s")
+    __slots__ = ("body", "closes", "head", "media_type", "reserved_bytes", "status", "stream", "waited_s")
 
     def __init__(self, status: int, body: bytes = b"", head: str = "", media_type: str = JSON) -> None:
         self.status = status
@@ -38,6 +42,8 @@ class Answer:
         """Whether the connection is closed after this answer, whatever the client would like."""
         self.reserved_bytes = 0
         """What it takes of the room for answers until the client has it."""
+        self.stream: Stream | None = None
+        """In the place of a body whose length is not known. It is called once, unless the request is a HEAD."""
         self.waited_s = 0.0
         """How long the answer was held back because the client asked for that: no part of its latency."""
 
@@ -57,7 +63,9 @@ class Answer:
 
     def _head(self, connection: str) -> bytes:
         entity = ""
-        if self.status not in (304, 204):
+        if self.stream is not None:
+            entity = f"Content-Type: {self.media_type}\r\nTransfer-Encoding: chunked\r\n"
+        elif self.status not in (304, 204):
             entity = f"Content-Type: {self.media_type}\r\nContent-Length: {len(self.body)}\r\n"
         # A cache may make up how long it keeps a 404 that does not say so (RFC 9111, section 4.2.2).
         cache = "" if "Cache-Control: " in self.head else "Cache-Control: no-store\r\n"

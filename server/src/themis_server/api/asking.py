@@ -119,7 +119,10 @@ class Asking:
 
     def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> Asked:
         """Return the question of a request as `asked` does, whatever is known of others."""
-        request = decode_body(_request, raw, strict=self._strict_json)
+        return self.of(decode_body(_request, raw, strict=self._strict_json), raw, token, explains=explains)
+
+    def of(self, request: models.QueryRequest, raw: bytes, token: str | None, *, explains: bool = False) -> Asked:
+        """Return the question of a request that was read from the body `raw`."""
         settings = self._settings
         size = len(request.query.encode())
         if size > settings.text_bytes_max:

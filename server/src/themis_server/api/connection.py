@@ -22,6 +22,7 @@ from aiohttp.streams import EMPTY_PAYLOAD
 from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
+from themis_server.api.answer import Stream
 from themis_server.api.request import Request
 from themis_server.errors import ThemisServerError
 from themis_server.observability.log import get_logger
@@ -175,6 +176,8 @@ class Connection(RequestHandler):
             if not content.is_eof() or (self._astray and not self._messages):
                 answer.closes = True
             self._write(answer.to(request))
+            if answer.stream is not None and request.method != "HEAD":
+                answer.closes |= not await self._write_chunks(request, answer.stream)
             if self._paused:
                 answer.body = b""  # the transport has it
                 await self._until_taken()
@@ -203,6 +206,30 @@ class Connection(RequestHandler):
         transport = self.transport
         if transport is not None and not transport.is_closing():
             transport.write(data)
+
+    async def _write_chunks(self, request: Request, stream: Stream) -> bool:
+        """Write a body as fast as the client takes it; return whether it is whole. Only then it gets its last chunk."""
+
+        async def send(piece: bytes) -> None:
+            if self.transport is None or self.transport.is_closing():
+                raise ConnectionResetError("the client has gone")
+            if piece:  # an empty chunk is the last
+                self.transport.write(b"%x\r\n%b\r\n" % (len(piece), piece))
+            if self._paused:
+                await self._until_taken()
+
+        try:
+            # The time is over when the client goes away, which no write would tell while nothing is to be sent.
+            async with asyncio.timeout(None if self.transport is not None else 0) as wanted:
+                request.when_gone = lambda: None if wanted.expired() else wanted.reschedule(0)
+                is_whole = await stream(send)
+        except TimeoutError:
+            return False
+        finally:
+            request.when_gone = None
+        if is_whole:
+            self._write(b"0\r\n\r\n")
+        return is_whole
 
     async def _until_taken(self) -> None:
         """Wait until the client has taken most of what was written; give up on one that takes next to nothing."""

@@ -95,6 +95,12 @@ class Edge:
         self._listener.start()
         self._server.start_sweeping(limits.header_timeout_s)
 
+    def admit(self, sock: socket.socket) -> None:
+        """Serve a socket that a child process of the node has handed in: without TLS, for it is no stranger."""
+        assert self._listener is not None
+        sock.setblocking(False)
+        self._listener.serve(sock, None)
+
     def renew_tls(self, tls: ssl.SSLContext) -> bool:
         """Use other certificates for connections to come; False on a port that was opened without TLS."""
         if self._listener is None or self._listener.tls is None:

@@ -91,13 +91,17 @@ class Listener:
                 return
             sock.setblocking(False)
             if self._has_room():
-                task = self._loop.create_task(self._take(sock))
-                self._arriving.add(task)
-                task.add_done_callback(self._arriving.discard)
+                self.serve(sock, self.tls)
             else:
                 with suppress(OSError):
                     self._refuse(sock)
                 sock.close()
+
+    def serve(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
+        """Make a connection of a socket that does not block."""
+        task = self._loop.create_task(self._take(sock, tls))
+        self._arriving.add(task)
+        task.add_done_callback(self._arriving.discard)
 
     def _resume(self) -> None:
         self._paused = None
@@ -115,10 +119,10 @@ class Listener:
         self._leaving -= 1
         return True
 
-    async def _take(self, sock: socket.socket) -> None:
+    async def _take(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
         try:
             await self._loop.connect_accepted_socket(
-                self._server, sock, ssl=self.tls, ssl_handshake_timeout=self._handshake_timeout_s
+                self._server, sock, ssl=tls, ssl_handshake_timeout=self._handshake_timeout_s if tls else None
             )
         except OSError:  # it is gone already, or the handshake failed
             sock.close()

@@ -14,11 +14,13 @@ from typing import Annotated, Final, Literal, TypeAlias
 from msgspec import Meta, Struct, field
 
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
+from themis_server.config.file_sections import Files
 
 __all__ = [
     "Catalog",
     "Cluster",
     "Config",
+    "Files",
     "Http",
     "Idempotency",
     "Limits",
@@ -546,4 +548,5 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     idempotency: Idempotency = field(default_factory=Idempotency)
     catalog: Catalog = field(default_factory=Catalog)
     query: Query = field(default_factory=Query)
+    files: Files = field(default_factory=Files)
     log: Log = field(default_factory=Log)

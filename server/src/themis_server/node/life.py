@@ -179,7 +179,7 @@ class Node:
         # While it still serves: a request for a group that has gone elsewhere is forwarded there.
         await asyncio.to_thread(thread.hand_over)
         self._handed_over = True
-        await self._queries.close(self.config.limits.drain_timeout_s / 2)
+        await self._end_work(self.config.limits.drain_timeout_s / 2)
         await self._edge.close()
         await end_all(self._tasks)
         await self._knowledge.stop()
@@ -449,14 +449,14 @@ class Node:
             )
         )
         self._operations: ClusterOperations = serving.operations
-        self._queries = serving.queries
+        self._end_work = serving.end_work
         if self._port is not None:
             self._port.handlers |= serving.methods
         self._gauges = self._make_gauges()
         self._begin("catalog-tidy", tidy(serving.changes, lambda: self._knowledge.coordinates))
         self._begin("lag-watch", self._watch_lag())
         upkeep = Upkeep(self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage)
-        for name, work in upkeep.tasks().items():
+        for name, work in {**upkeep.tasks(), "import-sweep": serving.imports.sweep}.items():
             self._begin(name, without_end(name, work))
         return serving.edge
 

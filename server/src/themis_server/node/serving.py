@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import socket
 import ssl
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -15,7 +17,9 @@ from themis_server.api.handlers.batch import BatchHandlers
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.entity import EntityHandlers
+from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
+from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved import SavedQueryHandlers
@@ -26,6 +30,11 @@ from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
 from themis_server.errors import StartRefusedError
+from themis_server.files.children import Children
+from themis_server.files.exports import Exports
+from themis_server.files.imports import Imports
+from themis_server.files.one_import import Means
+from themis_server.files.spool import Spool
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.cluster import ClusterOperations, MetadataState
@@ -67,6 +76,7 @@ from themis_server.security.pem import TlsFilesError
 from themis_server.worker.pool import Workers
 
 _seldom = get_logger(__name__).limited()
+_PART_BYTES_MAX: Final = 512 << 10
 _KEPT_WORKER_BYTES_MAX: Final = 256 << 20
 """A worker that holds more than this after a query ends, and another is forked when it is needed."""
 
@@ -98,13 +108,19 @@ class Parts:
 
 @dataclass(frozen=True)
 class Serving:
-    """What serves: the edge for clients, methods for other nodes, the changes of the catalog, and queries."""
+    """What serves: the edge for clients, methods for other nodes, the changes of the catalog, queries and imports."""
 
     edge: Edge
     changes: CatalogChanges
     operations: ClusterOperations
     methods: Mapping[str, Handler]
     queries: Queries
+    imports: Imports
+
+    async def end_work(self, grace_s: float) -> None:
+        """End imports at once, and queries after `grace_s`."""
+        await self.imports.close()
+        await self.queries.close(grace_s)
 
 
 def serve(parts: Parts) -> Serving:
@@ -166,6 +182,11 @@ def serve(parts: Parts) -> Serving:
         clock,
     )
     appending = Appending(router, parts.shards, part_bytes_max=config.raft.entry_bytes_max // 2)
+
+    def admit(sock: socket.socket) -> None:
+        edge.admit(sock)  # it is made last, of all handlers
+
+    exports, imports = _files(parts, queries, admit)
     families = (
         EntityHandlers(Entities(router, parts.shards, writer), router, rules),
         BatchHandlers(batches, rules, limits),
@@ -190,6 +211,8 @@ def serve(parts: Parts) -> Serving:
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
+        ExportHandlers(exports, lambda: _endpoint(parts), clock, config),
+        ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorQuestions(parts.freshness, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(appending, asking, strict_json=limits.strict_json),
         AgentHandlers(appending, reading, clock),
@@ -202,8 +225,26 @@ def serve(parts: Parts) -> Serving:
         **everywhere.handlers(),
         **verifying.handlers(),
         **admin.methods(),
+        **imports.handlers(),
     }
-    return Serving(edge, changes, operations, methods, queries)
+    return Serving(edge, changes, operations, methods, queries, imports)
+
+
+def _files(parts: Parts, queries: Queries, admit: Callable[[socket.socket], None]) -> tuple[Exports, Imports]:
+    """Make what exports and imports."""
+    config, files = parts.config, parts.config.files
+    spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes)
+    children = Children(spool, files.memory_bytes_max, admit)
+    part_bytes = min(_PART_BYTES_MAX, config.limits.body_bytes_max // 2)  # in base64 a part is a third longer
+    means = Means(spool, children, asyncio.Semaphore(files.imports_running_max), part_bytes, files.runtime_max_s)
+    imports = Imports(config.node.id, parts.topology, parts.node_calls, means, files)
+    return Exports(queries, children, spool, files), imports
+
+
+def _endpoint(parts: Parts) -> str:
+    """Return the URL under which clients reach this node."""
+    node = parts.topology.current.node(parts.config.node.id)
+    return parts.config.http.endpoint() if node is None else node.endpoint
 
 
 def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: DocumentRules, asking: Asking) -> DataOf:

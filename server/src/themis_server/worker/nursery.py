@@ -70,7 +70,7 @@ class Nursery:
 
     def run(self) -> None:
         """Do what the node says until it is gone."""
-        _give_way()
+        give_way()
         for number in _HELD_BACK:
             signal.signal(number, signal.SIG_IGN)
         self._wake.setblocking(False)
@@ -109,8 +109,8 @@ class Nursery:
         pid = os.fork()
         if pid == 0:
             try:
-                _die_with(nursery)
-                _offer_memory()
+                die_with(nursery)
+                offer_memory()
                 signal.set_wakeup_fd(-1)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 for others in (self._control, self._woken, self._wake):
@@ -138,7 +138,7 @@ class Nursery:
             sys.exit(0)
 
 
-def _give_way() -> None:
+def give_way() -> None:
     """Let this process, and all that it forks, have what the node leaves of the cores."""
     os.nice(_GIVES_WAY)
     call = _SCHED_SETATTR.get(os.uname().machine)
@@ -148,7 +148,7 @@ def _give_way() -> None:
         ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # an older kernel refuses it, or takes the niceness alone
 
 
-def _die_with(parent: int) -> None:
+def die_with(parent: int) -> None:
     """Have the kernel kill this process when its parent ends."""
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
@@ -156,7 +156,7 @@ def _die_with(parent: int) -> None:
         os._exit(0)
 
 
-def _offer_memory() -> None:
+def offer_memory() -> None:
     """Have the kernel end this process before its node, should the machine run out of memory."""
     with suppress(OSError):
         Path("/proc/self/oom_score_adj").write_text(f"{_KILLED_FIRST}")

@@ -27,6 +27,11 @@ _ONE_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_
 _log = get_logger(__name__)
 
 
+def child_environment() -> dict[str, str]:
+    """Return the environment of a process that works for the node."""
+    return _ONE_THREAD | {name: value for name, value in os.environ.items() if not name.startswith(_OWN_SETTINGS)}
+
+
 class Workers:
     """Belongs to the event loop."""
 
@@ -91,7 +96,7 @@ class Workers:
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             pass_fds=[control.fileno()],
-            env=_ONE_THREAD | {name: value for name, value in os.environ.items() if not name.startswith(_OWN_SETTINGS)},
+            env=child_environment(),
         )
 
     # Taking and giving back

@@ -108,6 +108,12 @@ class ErrorCode(StrEnum):
     CURSOR_NOT_FOUND = "cursor_not_found"
     """404: Cursor not found"""
 
+    EXPORT_NOT_FOUND = "export_not_found"
+    """404: Export not found"""
+
+    IMPORT_NOT_FOUND = "import_not_found"
+    """404: Import not found"""
+
     METHOD_NOT_ALLOWED = "method_not_allowed"
     """405: Method not allowed"""
 
@@ -149,6 +155,12 @@ class ErrorCode(StrEnum):
 
     TRANSFER_REFUSED = "transfer_refused"
     """409: Transfer of the leader refused"""
+
+    IMPORT_CONFLICT = "import_conflict"
+    """409: Import conflict"""
+
+    IMPORT_LIMIT = "import_limit"
+    """409: No room for the import"""
 
     QUERY_CONFLICT = "query_conflict"
     """409: Query conflict"""
@@ -541,6 +553,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         remedy="Ask the query again.",
         retryable="no",
     ),
+    ErrorCode.EXPORT_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.EXPORT_NOT_FOUND,
+        status=404,
+        title="Export not found",
+        meaning="There is nothing to download at this address (any more).",
+        cause="It was downloaded already, nobody began to in time, it is another node's, or the node was restarted.",
+        remedy="Get a new address with createExport, and fetch its `url`.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.IMPORT_NOT_FOUND,
+        status=404,
+        title="Import not found",
+        meaning="There is no import of this id (any more).",
+        cause="It was deleted, nobody asked about it for too long, it was done and made room for another, or its node was restarted.",
+        remedy="Import the file again; rows that are stored already are not stored twice.",
+        retryable="no",
+    ),
     ErrorCode.METHOD_NOT_ALLOWED: ErrorInfo(
         code=ErrorCode.METHOD_NOT_ALLOWED,
         status=405,
@@ -665,6 +695,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The leader cannot be moved to this node, or did not move in time; `detail` says why. It is where it was, or where the shard has since put it.",
         cause="The node has no replica of the shard that votes, does not answer, or is too far behind; or another change of the shard is under way.",
         remedy="Choose another voter, which adminShard lists; or wait until the change is over.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_CONFLICT: ErrorInfo(
+        code=ErrorCode.IMPORT_CONFLICT,
+        status=409,
+        title="Import conflict",
+        meaning="The import is not in a state in which this can be done.",
+        cause="Parts of its file are missing, its rows are being stored, or a part of a complete file came again with other bytes.",
+        remedy="Send the missing parts, wait for its end or cancel it; for another file create another import.",
+        retryable="no",
+    ),
+    ErrorCode.IMPORT_LIMIT: ErrorInfo(
+        code=ErrorCode.IMPORT_LIMIT,
+        status=409,
+        title="No room for the import",
+        meaning="The node does not take this file.",
+        cause="It is larger than one may be, the node has as many imports as it may, or its disk has no room.",
+        remedy="Pack the file, delete other imports, or use `themis import`, which has no such limits.",
         retryable="no",
     ),
     ErrorCode.QUERY_CONFLICT: ErrorInfo(

@@ -25,7 +25,11 @@ from themis._generated.models import (
     Dropped,
     EdgeDefinition,
     EdgeDirection,
+    ExportFormat,
+    ExportRequest,
     FieldSample,
+    FileExport,
+    FileImport,
     Graph,
     GraphCreate,
     GraphList,
@@ -34,6 +38,13 @@ from themis._generated.models import (
     GraphPathList,
     GraphPathSearch,
     GraphTraversal,
+    ImportDuplicates,
+    ImportFormat,
+    ImportPart,
+    ImportSettings,
+    ImportToCreate,
+    ImportToPreview,
+    ImportToStart,
     Index,
     IndexCreate,
     IndexList,
@@ -61,6 +72,8 @@ from themis._generated.models import (
     QueryStopped,
     QueryToSave,
     QueryView,
+    RejectList,
+    RejectedRow,
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
@@ -1219,6 +1232,375 @@ class OperationMethods(Methods):
         What an editor needs to highlight, complete and explain, as this server understands it.
         """
         return self._run(ask(self._core, "queryLanguage", QueryLanguage, timeout))
+
+    def create_export(
+        self,
+        query: str,
+        *,
+        params: dict[str, Any] | None = None,
+        format: ExportFormat | None = None,
+        file_name: str | None = None,
+        separator: str | None = None,
+        decimal: str | None = None,
+        memory_limit: int | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> FileExport:
+        """Get an address at which the rows of a query are a file.
+
+        The query begins at once, and what is wrong with it up to its first rows is answered here. One that writes is
+        refused. The address is good for one download from the node that answered, which has to begin within a minute.
+
+        Args:
+            query: The text in AQL.
+            params: The values of its parameters.
+            format: The format of the file. Without it, ndjson.
+            file_name: What a browser calls the file. Without it, `export` and the format.
+            separator: What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.
+            decimal: The decimal mark in CSV. Without it, a point.
+            memory_limit: How many bytes of memory the query may take.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: Somebody has stopped the query.
+        """
+        return self._run(
+            ask(
+                self._core,
+                "createExport",
+                FileExport,
+                timeout,
+                body=ExportRequest(
+                    query=query,
+                    params=params,
+                    format=None if format is None else check_choice(format, "format", ("json", "ndjson", "csv")),
+                    file_name=file_name,
+                    separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
+                    decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
+                    memory_limit=memory_limit,
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+
+    def create_import(self, file_name: str, size: int, *, timeout: float | None = None) -> FileImport:
+        """Announce a file that is to be imported.
+
+        The answer says in which parts to send it.
+
+        Args:
+            file_name: What the file is called.
+            size: How many bytes it has. An empty file is refused.
+
+        Raises:
+            Conflict: The node does not take this file.
+        """
+        return self._run(
+            ask(self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size))
+        )
+
+    def get_import(self, import_id: str, *, max_wait_ms: int = 0, timeout: float | None = None) -> FileImport:
+        """Tell how far an import is.
+
+        With its preview, its questions or what became of its rows, as its state has them.
+
+        Args:
+            import_id: The id of the import, as received.
+            max_wait_ms: While it is `reading` or `loading`, how many milliseconds to wait for the end of that before
+                answering.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+        """
+        return self._run(
+            ask(
+                self._core,
+                "getImport",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                query={"max_wait_ms": max_wait_ms},
+            )
+        )
+
+    def delete_import(self, import_id: str, *, timeout: float | None = None) -> FileImport:
+        """Delete an import and its file.
+
+        What it does is cancelled. Rows that are stored stay.
+
+        Args:
+            import_id: The id of the import, as received.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+        """
+        return self._run(
+            ask(
+                self._core,
+                "deleteImport",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+            )
+        )
+
+    def send_import_part(self, import_id: str, part: int, data: str, *, timeout: float | None = None) -> FileImport:
+        """Send a part of the file of an import.
+
+        Parts may be sent in any order, at the same time, and again. Once all are there, the file does not change any
+        more.
+
+        Args:
+            import_id: The id of the import, as received.
+            part: Which part it is, from 0.
+            data: Its bytes in base64: as many as the import says, in the last part the rest.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+            Conflict: The import is not in a state in which this can be done. The node does not take this file.
+        """
+        return self._run(
+            ask(
+                self._core,
+                "sendImportPart",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                body=ImportPart(part=part, data=data),
+            )
+        )
+
+    def preview_import(
+        self,
+        import_id: str,
+        *,
+        key: list[str] | None = None,
+        edge_from: str | None = None,
+        edge_to: str | None = None,
+        on_duplicate: ImportDuplicates | None = None,
+        table: bool | None = None,
+        model: Model | None = None,
+        reject_faulty: bool | None = None,
+        format: ImportFormat | None = None,
+        encoding: str | None = None,
+        separator: str | None = None,
+        header: int | None = None,
+        last_row: int | None = None,
+        decimal: str | None = None,
+        dates: str | None = None,
+        types: dict[str, Any] | None = None,
+        nulls: list[str] | None = None,
+        sheet: str | None = None,
+        records: str | None = None,
+        timeout: float | None = None,
+    ) -> FileImport:
+        """Begin to find out what the file of an import becomes.
+
+        All of the file is read, and nothing is written. The import is `reading`, and then `previewed`, `unclear` or
+        `failed`. A preview with other options takes the place of one that is under way.
+
+        Args:
+            import_id: The id of the import, as received.
+            key: The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the
+                row.
+            edge_from: To make edges, the column with their beginnings; `airports/origin` says that it has keys of
+                airports.
+            edge_to: The column with the ends of edges, likewise. The two go together.
+            on_duplicate: What happens if another document has the key. Without it, the row is rejected.
+            table: Whether a new collection takes only rows with these columns, and of their types.
+            model: The model of a new collection. Without it, graph for edges, relational for a table, else document.
+            reject_faulty: Whether rows that do not fit the table are rejected without a question.
+            format: What the file is, if neither name nor content tell.
+            encoding: How its text is written, such as cp1250 or shift_jis.
+            separator: What stands between cells; the word tab for a tab.
+            header: The row with the names of the columns, from 1; 0 if there is none.
+            last_row: The row below which all is left out.
+            decimal: The decimal mark, a point or a comma.
+            dates: How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.
+            types: What columns are, by their names: text, number, fraction, boolean, date or json.
+            nulls: What stands for no value, beside empty cells.
+            sheet: The sheet of a workbook.
+            records: The member of a JSON object that has the records.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+            Conflict: The import is not in a state in which this can be done.
+        """
+        return self._run(
+            ask(
+                self._core,
+                "previewImport",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                body=ImportToPreview(
+                    options=ImportSettings(
+                        key=key,
+                        edge_from=edge_from,
+                        edge_to=edge_to,
+                        on_duplicate=None
+                        if on_duplicate is None
+                        else check_choice(on_duplicate, "on_duplicate", ("fail", "skip", "replace", "merge")),
+                        table=table,
+                        model=None
+                        if model is None
+                        else check_choice(model, "model", ("relational", "document", "graph", "vector", "timeseries")),
+                        reject_faulty=reject_faulty,
+                        format=None if format is None else check_choice(format, "format", ("csv", "json")),
+                        encoding=encoding,
+                        separator=separator,
+                        header=header,
+                        last_row=last_row,
+                        decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
+                        dates=None if dates is None else check_text(dates, "dates", r"^(day|month|year)-first\Z"),
+                        types=types,
+                        nulls=nulls,
+                        sheet=sheet,
+                        records=records,
+                    )
+                ),
+            )
+        )
+
+    def start_import(
+        self,
+        import_id: str,
+        collection: str,
+        *,
+        key: list[str] | None = None,
+        edge_from: str | None = None,
+        edge_to: str | None = None,
+        on_duplicate: ImportDuplicates | None = None,
+        table: bool | None = None,
+        model: Model | None = None,
+        reject_faulty: bool | None = None,
+        format: ImportFormat | None = None,
+        encoding: str | None = None,
+        separator: str | None = None,
+        header: int | None = None,
+        last_row: int | None = None,
+        decimal: str | None = None,
+        dates: str | None = None,
+        types: dict[str, Any] | None = None,
+        nulls: list[str] | None = None,
+        sheet: str | None = None,
+        records: str | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> FileImport:
+        """Begin to store the rows of the file of an import.
+
+        The import is `loading`, and then `done`, `unclear` (nothing was written) or `failed`. It is no transaction. The
+        same request again changes nothing while it is `loading` or `done`; after a failure it stores what is missing.
+
+        Args:
+            import_id: The id of the import, as received.
+            collection: Where to; it is made if there is none.
+            key: The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the
+                row.
+            edge_from: To make edges, the column with their beginnings; `airports/origin` says that it has keys of
+                airports.
+            edge_to: The column with the ends of edges, likewise. The two go together.
+            on_duplicate: What happens if another document has the key. Without it, the row is rejected.
+            table: Whether a new collection takes only rows with these columns, and of their types.
+            model: The model of a new collection. Without it, graph for edges, relational for a table, else document.
+            reject_faulty: Whether rows that do not fit the table are rejected without a question.
+            format: What the file is, if neither name nor content tell.
+            encoding: How its text is written, such as cp1250 or shift_jis.
+            separator: What stands between cells; the word tab for a tab.
+            header: The row with the names of the columns, from 1; 0 if there is none.
+            last_row: The row below which all is left out.
+            decimal: The decimal mark, a point or a comma.
+            dates: How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`.
+            types: What columns are, by their names: text, number, fraction, boolean, date or json.
+            nulls: What stands for no value, beside empty cells.
+            sheet: The sheet of a workbook.
+            records: The member of a JSON object that has the records.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+            Conflict: The import is not in a state in which this can be done.
+        """
+        return self._run(
+            ask(
+                self._core,
+                "startImport",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                body=ImportToStart(
+                    collection=check_name(collection, "collection"),
+                    namespace=namespace_of(self._core, namespace),
+                    options=ImportSettings(
+                        key=key,
+                        edge_from=edge_from,
+                        edge_to=edge_to,
+                        on_duplicate=None
+                        if on_duplicate is None
+                        else check_choice(on_duplicate, "on_duplicate", ("fail", "skip", "replace", "merge")),
+                        table=table,
+                        model=None
+                        if model is None
+                        else check_choice(model, "model", ("relational", "document", "graph", "vector", "timeseries")),
+                        reject_faulty=reject_faulty,
+                        format=None if format is None else check_choice(format, "format", ("csv", "json")),
+                        encoding=encoding,
+                        separator=separator,
+                        header=header,
+                        last_row=last_row,
+                        decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
+                        dates=None if dates is None else check_text(dates, "dates", r"^(day|month|year)-first\Z"),
+                        types=types,
+                        nulls=nulls,
+                        sheet=sheet,
+                        records=records,
+                    ),
+                ),
+            )
+        )
+
+    def cancel_import(self, import_id: str, *, timeout: float | None = None) -> FileImport:
+        """Stop what an import does.
+
+        Rows that are stored stay, which may be a few thousand more than are counted. The file stays, too.
+
+        Args:
+            import_id: The id of the import, as received.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+        """
+        return self._run(
+            ask(
+                self._core,
+                "cancelImport",
+                FileImport,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+            )
+        )
+
+    def list_import_rejects(self, import_id: str, *, timeout: float | None = None) -> list[RejectedRow]:
+        """List the rows that an import has not stored.
+
+        Those of its latest start or, after a preview, the faulty ones; the first 100,000, or 32 MiB of them.
+
+        Args:
+            import_id: The id of the import, as received.
+
+        Raises:
+            NotFound: There is no import of this id (any more).
+        """
+        return self._run(
+            ask_all(
+                self._core,
+                "listImportRejects",
+                RejectList,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+            )
+        )
 
     def version(self, *, timeout: float | None = None) -> VersionInfo:
         """Ask what the server is and can do.

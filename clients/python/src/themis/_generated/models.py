@@ -42,8 +42,12 @@ __all__ = [
     "EdgeDefinition",
     "EdgeDirection",
     "EntityList",
+    "ExportFormat",
+    "ExportRequest",
     "FieldSample",
     "Figures",
+    "FileExport",
+    "FileImport",
     "Graph",
     "GraphCreate",
     "GraphEdges",
@@ -55,6 +59,20 @@ __all__ = [
     "GraphTraversal",
     "Health",
     "HealthCounts",
+    "ImportChoice",
+    "ImportColumn",
+    "ImportDuplicates",
+    "ImportExample",
+    "ImportFormat",
+    "ImportPart",
+    "ImportPreview",
+    "ImportProgress",
+    "ImportQuestion",
+    "ImportSettings",
+    "ImportState",
+    "ImportToCreate",
+    "ImportToPreview",
+    "ImportToStart",
     "Index",
     "IndexCreate",
     "IndexList",
@@ -115,6 +133,8 @@ __all__ = [
     "QueryView",
     "QueryWarning",
     "ReadLevel",
+    "RejectList",
+    "RejectedRow",
     "Replica",
     "ReplicaCounts",
     "ReplicaReplacement",
@@ -167,6 +187,24 @@ GeoJSON or an array [longitude, latitude], or it has two fields, a latitude and 
 
 QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
 """How the rows of a query are best shown."""
+
+ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
+"""One JSON array, a JSON value a line, or a table as `themis export` writes it."""
+
+ImportFormat: TypeAlias = Literal["csv", "json"]
+"""Whether a text is a table with separators, or JSON."""
+
+ImportDuplicates: TypeAlias = Literal["fail", "skip", "replace", "merge"]
+"""What becomes of a row whose key another document has. It is rejected, left out, takes its place, or is added
+to it.
+"""
+
+ImportState: TypeAlias = Literal[
+    "receiving", "received", "reading", "previewed", "unclear", "loading", "done", "failed", "cancelled"
+]
+"""Parts are missing (`receiving`), or all are there (`received`). The node works on a preview (`reading`) or
+stores rows (`loading`). The others say how that has ended.
+"""
 
 EdgeDirection: TypeAlias = Literal["outbound", "inbound", "any"]
 """How edges are followed; outbound is from `_from` to `_to`."""
@@ -755,6 +793,311 @@ class SavedQueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
 
     items: list[SavedQuery]
     """The queries, in the order of their names."""
+
+    cursor: str | None = None
+    """Where the next page begins; missing on the last."""
+
+
+class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A query whose rows are wanted as a file."""
+
+    query: str
+    """The text in AQL."""
+
+    params: dict[str, Any] | None = None
+    """The values of its parameters."""
+
+    namespace: str | None = None
+    """Where collections are looked for. Without it, `default`."""
+
+    format: ExportFormat | None = None
+    """The format of the file. Without it, ndjson."""
+
+    file_name: str | None = None
+    """What a browser calls the file. Without it, `export` and the format."""
+
+    separator: str | None = None
+    """What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma."""
+
+    decimal: str | None = None
+    """The decimal mark in CSV. Without it, a point."""
+
+    memory_limit: int | None = None
+    """How many bytes of memory the query may take."""
+
+
+class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Where the rows of a query can be downloaded, once."""
+
+    path: str
+    """The address on the node that answered."""
+
+    url: str
+    """The same with the endpoint of that node before it."""
+
+    file_name: str
+    """What a browser calls the file."""
+
+    query_id: str
+    """The id of the query, by which it is listed and stopped."""
+
+    expires_at: datetime.datetime
+    """Until when the download has to begin."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"FileExport(path=..., url=..., file_name={self.file_name!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
+
+
+class ImportToCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A file that is to be imported."""
+
+    file_name: str
+    """What the file is called."""
+
+    size: int
+    """How many bytes it has. An empty file is refused."""
+
+
+class ImportPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A part of a file."""
+
+    part: int
+    """Which part it is, from 0."""
+
+    data: str
+    """Its bytes in base64: as many as the import says, in the last part the rest."""
+
+
+class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """The options of `themis import`. How a file is written is found out where they do not say it."""
+
+    key: list[str] | None = None
+    """The columns that name each document. Without them its `_key` or `_id` does, else a uuid made from the row."""
+
+    edge_from: str | None = None
+    """To make edges, the column with their beginnings; `airports/origin` says that it has keys of airports."""
+
+    edge_to: str | None = None
+    """The column with the ends of edges, likewise. The two go together."""
+
+    on_duplicate: ImportDuplicates | None = None
+    """What happens if another document has the key. Without it, the row is rejected."""
+
+    table: bool | None = None
+    """Whether a new collection takes only rows with these columns, and of their types."""
+
+    model: Model | None = None
+    """The model of a new collection. Without it, graph for edges, relational for a table, else document."""
+
+    reject_faulty: bool | None = None
+    """Whether rows that do not fit the table are rejected without a question."""
+
+    format: ImportFormat | None = None
+    """What the file is, if neither name nor content tell."""
+
+    encoding: str | None = None
+    """How its text is written, such as cp1250 or shift_jis."""
+
+    separator: str | None = None
+    """What stands between cells; the word tab for a tab."""
+
+    header: int | None = None
+    """The row with the names of the columns, from 1; 0 if there is none."""
+
+    last_row: int | None = None
+    """The row below which all is left out."""
+
+    decimal: str | None = None
+    """The decimal mark, a point or a comma."""
+
+    dates: str | None = None
+    """How 1/2/2024 is meant: `day-first`, `month-first` or `year-first`."""
+
+    types: dict[str, Any] | None = None
+    """What columns are, by their names: text, number, fraction, boolean, date or json."""
+
+    nulls: list[str] | None = None
+    """What stands for no value, beside empty cells."""
+
+    sheet: str | None = None
+    """The sheet of a workbook."""
+
+    records: str | None = None
+    """The member of a JSON object that has the records."""
+
+
+class ImportToPreview(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """How a file is read for a preview."""
+
+    options: ImportSettings | None = None
+    """How it is read."""
+
+
+class ImportToStart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """Where the rows of a file go, and how it is read."""
+
+    collection: str
+    """Where to; it is made if there is none."""
+
+    namespace: str | None = None
+    """Where that is. Without it, `default`."""
+
+    options: ImportSettings | None = None
+    """How it is read and stored. Those of a preview are not remembered."""
+
+
+class ImportChoice(msgspec.Struct, kw_only=True, frozen=True):
+    """A way to read something, and the option that says so."""
+
+    meaning: str
+    """What comes of it. For people."""
+
+    option: str
+    """The member of the options to set, such as `dates` or `last_row`."""
+
+    value: Any
+    """What to set it to. For `types` an object and for `nulls` a list, to be added to what the option has."""
+
+
+class ImportQuestion(msgspec.Struct, kw_only=True, frozen=True):
+    """Something in a file that can be read in several ways."""
+
+    text: str
+    """What is unclear. For people."""
+
+    choices: list[ImportChoice]
+    """The ways to read it."""
+
+
+class ImportExample(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A value of a column, cut to 200 characters."""
+
+    written: str
+    """As the file has it."""
+
+    stored: str
+    """As it is stored: a text as it is, anything else in JSON."""
+
+
+class ImportColumn(msgspec.Struct, kw_only=True, frozen=True):
+    """What a column becomes."""
+
+    name: str
+    """The name of the member."""
+
+    type: str
+    """What it is, such as text, number or date. For people."""
+
+    examples: list[ImportExample]
+    """Up to three of its values."""
+
+    notes: list[str]
+    """What is worth knowing of it."""
+
+
+class RejectedRow(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A row that is not stored."""
+
+    row: int
+    """Its number, as spreadsheets count."""
+
+    reason: str
+    """Why. For people."""
+
+    record: str
+    """What it holds, in JSON, cut to 1,000 characters."""
+
+
+class ImportPreview(msgspec.Struct, kw_only=True, frozen=True):
+    """What a file becomes."""
+
+    about: str
+    """What the file is, such as its encoding and separator. For people."""
+
+    rows: int
+    """How many rows it has, faulty ones included."""
+
+    columns: list[ImportColumn]
+    """The members of its documents, 2,000 at most; of JSON, those of the first 1,000 records."""
+
+    notes: list[str]
+    """What is left out, and what was taken for granted."""
+
+    faulty: int
+    """How many rows will be rejected, whatever the collection holds."""
+
+    faulty_rows: list[RejectedRow]
+    """The first 20 of them."""
+
+
+class ImportProgress(msgspec.Struct, kw_only=True, frozen=True):
+    """What became of the rows of a file so far."""
+
+    share: float
+    """How much of the file is done."""
+
+    written: int
+    """How many rows were stored."""
+
+    unchanged: int
+    """How many were there already."""
+
+    skipped: int
+    """How many were left out, for their keys were taken."""
+
+    rejected: int
+    """How many were rejected."""
+
+    rejected_rows: list[RejectedRow]
+    """The first 20 of those."""
+
+    notes: list[str]
+    """What is left out, and what was taken for granted."""
+
+
+class FileImport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A file on its way into a collection."""
+
+    import_id: str
+    """Its id."""
+
+    file_name: str
+    """What the file is called."""
+
+    size: int
+    """How many bytes it has."""
+
+    part_bytes: int
+    """How many bytes each part but the last has."""
+
+    parts: int
+    """How many parts there are."""
+
+    parts_received: int
+    """How many of them are here."""
+
+    state: str
+    """How far it is."""
+
+    questions: list[ImportQuestion]
+    """What has to be said if it is `unclear`. Answers may lead to further questions."""
+
+    preview: ImportPreview | None = None
+    """What the file becomes, when a preview has ended well."""
+
+    progress: ImportProgress | None = None
+    """What became of the rows, from the first that were stored on."""
+
+    error: str | None = None
+    """Why it has `failed`. For people."""
+
+
+class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of rows that are not stored."""
+
+    items: list[RejectedRow]
+    """The rows, in the order of the file."""
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""

@@ -35,7 +35,7 @@ def understood(source: Input, wishes: Wishes, ask: Ask) -> Rows:
     encoding = encoding_of(source, wishes.encoding, ask)
     form = wishes.format
     if form is None:
-        is_json = _JSON_NAME.search(source.path.name) is not None
+        is_json = _JSON_NAME.search(source.name) is not None
         if not is_json:
             is_json = _JSON_BEGINNING.match(next(pieces(source, encoding), "")) is not None
         form = "json" if is_json else "csv"

@@ -6,28 +6,27 @@ import argparse
 import os
 import sys
 import time
-from collections.abc import Callable, Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Final, NamedTuple, cast
 
 import msgspec
 
-from themis import AlreadyExists, NotFound, ThemisClient, ThemisError
-from themis._generated.models import Collection, Model
+from themis import ThemisError
+from themis._generated.models import Model
 from themis.files import report
 from themis.files.arangodump import DumpedRows, collections_of
 from themis.files.checkpoint import Checkpoint
 from themis.files.dates import ORDERS
+from themis.files.destination import Naming, collection_for, usual_model
 from themis.files.formats import FORMATS, understood
-from themis.files.guessing import schema_of
-from themis.files.keys import Ends, Keys
 from themis.files.loading import Counts, load
 from themis.files.opening import DAMAGES, Input, received
 from themis.files.piece import Reject, Rows
 from themis.files.storing import DUPLICATES, Store
 from themis.files.trouble import Ask, Choice, Unclear, Unreadable
-from themis.files.wishes import TYPES, Wishes, column_called, typed
+from themis.files.wishes import TYPES, Wishes, typed
 from themis.flags import add_connection_flags, connected
 from themis.shell.complaint import complaint
 from themis.shell.text import visible
@@ -41,7 +40,6 @@ see what each column becomes. What was broken off goes on where it was, and a se
 
 _NOT_CLEAR: Final = 2
 _REASONS_SHOWN: Final = 5
-_BYTES_PER_ROW: Final = 100
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
@@ -152,7 +150,7 @@ class _Job(NamedTuple):
     source: Input
     rows: Rows
     collection: str
-    model: Model | None
+    model: Model
 
 
 def _jobs(name: str, options: argparse.Namespace) -> Iterator[_Job]:
@@ -168,7 +166,7 @@ def _jobs(name: str, options: argparse.Namespace) -> Iterator[_Job]:
         raise Unreadable("--collection NAME says where to")
     with _opened(name) as source:
         rows = understood(source, _wishes(options), _ask(options))
-        usual: Model | None = "graph" if options.edge else "relational" if options.table else None
+        usual = usual_model(edges=bool(options.edge), table=options.table)
         yield _Job(source, rows, collection, options.model or usual)
 
 
@@ -223,22 +221,17 @@ def _ask(options: argparse.Namespace) -> Ask:
 
 def _load(options: argparse.Namespace, job: _Job) -> Counts:
     source, rows = job.source, job.rows
-    columns = [member.name for member in rows.members]
-    key = [column_called(_decoded(name), columns) for name in options.key]
-    edge = [_end(_decoded(name), columns) for name in options.edge or ()]
-    ends = Ends(edge) if edge else None
+    naming = Naming.of(rows, map(_decoded, options.key), map(_decoded, options.edge or ()))
     told = len(rows.notes)
     for note in [*rows.notes, *(f"{member.name}: {note}" for member in rows.members for note in member.notes)]:
         print(visible(f"{source.name}, {note}"), file=sys.stderr)
     begun = time.monotonic()
     with connected(options) as client:
-        collection, is_new = _collection(client, job.collection, job.model or "document")
-        if options.table:
-            _make_table(client, collection.name, rows, key, is_new=is_new)
+        collection = collection_for(client, job.collection, job.model, rows, naming.key, table=options.table)
         how = {name: value for name, value in vars(options).items() if name in _DECISIVE}
         status = source.path.stat()
         file = [str(source.path.resolve()), status.st_size, status.st_mtime_ns]
-        checkpoint = Checkpoint([file, collection.id, str(collection.created_at), how, key, edge])
+        checkpoint = Checkpoint([file, collection.id, str(collection.created_at), how, naming.key, naming.edge])
         if options.restart:
             checkpoint.forget()
         done, _ = checkpoint.read()
@@ -248,12 +241,12 @@ def _load(options: argparse.Namespace, job: _Job) -> Counts:
         with _rejects(options.rejects, source.name, goes_on=done > 0) as reject, _promise(progress):
             counts = load(
                 rows.pieces(),
-                Keys(key, rows.count or status.st_size // _BYTES_PER_ROW),
-                ends,
+                naming.keys(rows, source),
+                naming.ends(),
                 Store(client, cast(Model, collection.model), collection.name, options.on_duplicate),
                 checkpoint,
                 reject,
-                progress,
+                lambda so_far: progress(so_far.total()),
             )
         progress.end()
         checkpoint.forget()
@@ -290,35 +283,6 @@ def _promise(progress: report.Progress) -> Generator[None]:
         progress.end()
         print("Broken off. The same command goes on where it was.", file=sys.stderr)
         raise
-
-
-def _end(name: str, columns: Sequence[str]) -> str:
-    """An end of edges as `--edge` names it: a column, which may have a collection before it."""
-    collection, slash, column = name.rpartition("/")
-    return f"{collection}{slash}{column_called(column, columns)}"
-
-
-def _collection(client: ThemisClient, name: str, model: Model) -> tuple[Collection, bool]:
-    """The collection, which is made if there is none, and whether it was."""
-    try:
-        return client.get_collection(name), False
-    except NotFound:
-        try:
-            return client.create_collection(name, model), True
-        except AlreadyExists:  # somebody was quicker
-            return client.get_collection(name), False
-
-
-def _make_table(client: ThemisClient, name: str, rows: Rows, key: list[str], *, is_new: bool) -> None:
-    """Give a new collection a schema; another one has to have one."""
-    if is_new:
-        one = key[0] if len(key) == 1 else None  # only this is written as a primary key is
-        client.set_schema(name, schema_of(rows.members, one), primary_key=None if one is None else [one])
-        return
-    try:
-        client.get_schema(name)
-    except NotFound:
-        raise Unreadable(f"{name} is there already, and is no table: load it without --table") from None
 
 
 @contextmanager

@@ -13,7 +13,7 @@ from themis.files.keys import Ends, Keys, Nameless
 from themis.files.piece import Piece, Reject
 from themis.files.storing import Store, Stored
 
-__all__ = ["Counts", "load"]
+__all__ = ["Batch", "Counts", "load", "named"]
 
 _IN_FLIGHT_MAX: Final = 4
 """While the server writes some batches, the next are read and encoded; more would only wait."""
@@ -33,7 +33,9 @@ class Counts:
         return self.written + self.unchanged + self.skipped + self.rejected
 
 
-class _Batch(NamedTuple):
+class Batch(NamedTuple):
+    """The documents of a piece with their rows and keys, and the rows that have none."""
+
     rows: list[int]
     items: list[tuple[str, dict[str, Any]]]
     rejects: list[Reject]
@@ -46,14 +48,14 @@ def load(
     keys: Keys,
     ends: Ends | None,
     store: Store,
-    checkpoint: Checkpoint,
+    checkpoint: Checkpoint | None,
     reject: Callable[[Reject], None],
-    progress: Callable[[int], None],
+    progress: Callable[[Counts], None],
 ) -> Counts:
     """Store all documents that were not stored before an import broke off; returns what became of all rows."""
-    done, counted = checkpoint.read()
+    done, counted = (0, list[int]()) if checkpoint is None else checkpoint.read()
     counts = Counts(*counted)
-    under_way: deque[tuple[_Batch, Future[Stored]]] = deque()
+    under_way: deque[tuple[Batch, Future[Stored]]] = deque()
 
     def settle(most: int) -> None:
         while len(under_way) > most:
@@ -70,13 +72,14 @@ def load(
             for fault in sorted([*batch.rejects, *faults]):
                 counts.rejected += 1
                 reject(fault)
-            checkpoint.write(batch.last_row, list(astuple(counts)))
-            progress(counts.total())
+            if checkpoint is not None:
+                checkpoint.write(batch.last_row, list(astuple(counts)))
+            progress(counts)
 
     with ThreadPoolExecutor(_IN_FLIGHT_MAX) as pool:
         try:
             for piece in pieces:
-                batch = _batch(piece, keys, ends)
+                batch = named(piece, keys, ends)
                 if batch.last_row <= done:
                     continue
                 # Documents of one name are written in the order of their rows.
@@ -87,14 +90,15 @@ def load(
             settle(0)
         except BaseException:
             store.stop()
-            checkpoint.keep()
+            if checkpoint is not None:
+                checkpoint.keep()
             for _, answer in under_way:
                 answer.cancel()
             raise
     return counts
 
 
-def _batch(piece: Piece, keys: Keys, ends: Ends | None) -> _Batch:
+def named(piece: Piece, keys: Keys, ends: Ends | None) -> Batch:
     """Name the documents of a piece; what has no name is rejected."""
     rows: list[int] = []
     items: list[tuple[str, dict[str, Any]]] = []
@@ -110,4 +114,4 @@ def _batch(piece: Piece, keys: Keys, ends: Ends | None) -> _Batch:
         rows.append(row)
         items.append((key, document))
     last_row = max([*piece.rows[-1:], *(reject.row for reject in piece.rejects)], default=0)
-    return _Batch(rows, items, rejects, frozenset(key for key, _ in items), last_row)
+    return Batch(rows, items, rejects, frozenset(key for key, _ in items), last_row)

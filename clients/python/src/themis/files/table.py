@@ -12,7 +12,7 @@ from typing import Any, Final, Protocol, TypeVar
 from themis.files.columns import Column, Misfit, Tally, decide, evidence_of
 from themis.files.layout import Layout, is_total, last_row, layout_of
 from themis.files.piece import Member, Piece, Reject, chunks
-from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
+from themis.files.trouble import Ask, Choice, FaultyRows, Question, Unclear, Unreadable
 from themis.files.wishes import Wishes, column_called
 
 __all__ = ["Sheet", "Table"]
@@ -183,18 +183,20 @@ class Table:
             return
         del tallies[self._width :]
         if not self._wishes.rejecting:
-            raise Unreadable(
+            raise FaultyRows(
                 f"{self._name}, row {self._long_rows[0]} has more cells than there are columns ({self._width}): a text "
-                "with a separator in it needs quotes. --rejects FILE leaves such rows out, and writes them there."
+                "with a separator in it needs quotes.",
+                "--rejects FILE leaves such rows out, and writes them there.",
             )
 
     def _check_torn(self) -> None:
         """Two rows that have the cells of one: a line break in a text without quotes has parted them."""
         if self._torn and not self._wishes.rejecting:
             first, second = self._torn[:2]
-            raise Unreadable(
+            raise FaultyRows(
                 f"{self._name}: rows {first} and {second} seem to be one, with a line break in a text. Put that text "
-                "into quotes, or write all separators of both rows. --rejects FILE takes such rows."
+                "into quotes, or write all separators of both rows.",
+                "--rejects FILE takes such rows.",
             )
 
     def _check_names(self, tallies: list[Tally]) -> None:

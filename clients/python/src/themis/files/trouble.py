@@ -7,11 +7,19 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any, NamedTuple, TypeAlias
 
-__all__ = ["Ask", "Choice", "Question", "Unclear", "Unreadable", "needed"]
+__all__ = ["Ask", "Choice", "FaultyRows", "Question", "Unclear", "Unreadable", "needed"]
 
 
 class Unreadable(Exception):
     """A file that cannot be read as it is: the text names the cause, and what to do about it."""
+
+
+class FaultyRows(Unreadable):
+    """A file that can be read if some of its rows are left out: what is wrong with them, and how to say so."""
+
+    def __init__(self, fault: str, remedy: str) -> None:
+        super().__init__(f"{fault} {remedy}")
+        self.fault = fault
 
 
 class Choice(NamedTuple):

@@ -35,6 +35,7 @@ FEATURES = (
     "sessions",
     "cluster",
     "query",
+    "files",
 )
 
 _encode = msgspec.json.Encoder().encode

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What else a client can do by one operation. */
-abstract class AsyncOperationCalls extends AsyncCollectionCalls {
+abstract class AsyncOperationCalls extends AsyncFileCalls {
 
   AsyncOperationCalls() {}
 

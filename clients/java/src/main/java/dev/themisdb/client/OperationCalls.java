@@ -19,7 +19,7 @@ import dev.themisdb.client.generated.VersionInfo;
 import java.util.List;
 
 /** What else a client can do by one operation. */
-abstract class OperationCalls extends CollectionCalls {
+abstract class OperationCalls extends FileCalls {
 
   OperationCalls() {}
 

@@ -253,6 +253,20 @@ public enum ErrorCode {
   CURSOR_NOT_FOUND("cursor_not_found", 404, "Cursor not found", Retryable.NO, false),
 
   /**
+   * 404: There is nothing to download at this address (any more).
+   *
+   * <p>What to do: Get a new address with createExport, and fetch its {@code url}.
+   */
+  EXPORT_NOT_FOUND("export_not_found", 404, "Export not found", Retryable.NO, false),
+
+  /**
+   * 404: There is no import of this id (any more).
+   *
+   * <p>What to do: Import the file again; rows that are stored already are not stored twice.
+   */
+  IMPORT_NOT_FOUND("import_not_found", 404, "Import not found", Retryable.NO, false),
+
+  /**
    * 405: The path exists, but not with this method. {@code allowed} and the Allow header list those
    * it has.
    *
@@ -362,6 +376,22 @@ public enum ErrorCode {
    * <p>What to do: Choose another voter, which adminShard lists; or wait until the change is over.
    */
   TRANSFER_REFUSED("transfer_refused", 409, "Transfer of the leader refused", Retryable.NO, false),
+
+  /**
+   * 409: The import is not in a state in which this can be done.
+   *
+   * <p>What to do: Send the missing parts, wait for its end or cancel it; for another file create
+   * another import.
+   */
+  IMPORT_CONFLICT("import_conflict", 409, "Import conflict", Retryable.NO, false),
+
+  /**
+   * 409: The node does not take this file.
+   *
+   * <p>What to do: Pack the file, delete other imports, or use {@code themis import}, which has no
+   * such limits.
+   */
+  IMPORT_LIMIT("import_limit", 409, "No room for the import", Retryable.NO, false),
 
   /**
    * 409: A document that the query was to write is there already, or was changed meanwhile.

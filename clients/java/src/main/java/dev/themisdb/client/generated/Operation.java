@@ -834,6 +834,146 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Get an address at which the rows of a query are a file. */
+  CREATE_EXPORT(
+      "createExport",
+      "POST",
+      "/query/exports",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.ANY,
+      true),
+
+  /** Download the rows of a query, once. */
+  DOWNLOAD_EXPORT(
+      "downloadExport",
+      "GET",
+      "/query/exports/{ticket}",
+      List.of("ticket"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/octet-stream",
+      List.of(200),
+      Routing.ANY,
+      false),
+
+  /** Announce a file that is to be imported. */
+  CREATE_IMPORT(
+      "createImport",
+      "POST",
+      "/imports",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.ANY,
+      true),
+
+  /** Tell how far an import is. */
+  GET_IMPORT(
+      "getImport",
+      "GET",
+      "/imports/{import_id}",
+      List.of("import_id"),
+      List.of("max_wait_ms"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Delete an import and its file. */
+  DELETE_IMPORT(
+      "deleteImport",
+      "DELETE",
+      "/imports/{import_id}",
+      List.of("import_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Send a part of the file of an import. */
+  SEND_IMPORT_PART(
+      "sendImportPart",
+      "POST",
+      "/imports/{import_id}/parts",
+      List.of("import_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Begin to find out what the file of an import becomes. */
+  PREVIEW_IMPORT(
+      "previewImport",
+      "POST",
+      "/imports/{import_id}/preview",
+      List.of("import_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(202),
+      Routing.ANY,
+      true),
+
+  /** Begin to store the rows of the file of an import. */
+  START_IMPORT(
+      "startImport",
+      "POST",
+      "/imports/{import_id}/start",
+      List.of("import_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(202),
+      Routing.ANY,
+      true),
+
+  /** Stop what an import does. */
+  CANCEL_IMPORT(
+      "cancelImport",
+      "POST",
+      "/imports/{import_id}/cancel",
+      List.of("import_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** List the rows that an import has not stored. */
+  LIST_IMPORT_REJECTS(
+      "listImportRejects",
+      "GET",
+      "/imports/{import_id}/rejects",
+      List.of("import_id"),
+      List.of("limit", "cursor"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Read the topology, or wait for a newer one. */
   GET_TOPOLOGY(
       "getTopology",

@@ -36,7 +36,7 @@ public final class Adapter {
   private static final String[] FEATURES = {
     "vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks",
     "tokens", "tls", "administration", "replicas", "sessions", "names", "queries", "indexes",
-    "schemas", "points", "console"
+    "schemas", "points", "console", "files"
   };
 
   private record Client(AutoCloseable client, Recorder recorder) {}

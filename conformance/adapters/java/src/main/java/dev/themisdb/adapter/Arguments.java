@@ -6,8 +6,10 @@ import dev.themisdb.client.AdminHistoryOptions;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CollectionSettings;
 import dev.themisdb.client.Consistency;
+import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateIndexOptions;
 import dev.themisdb.client.DeleteEntry;
+import dev.themisdb.client.GetImportOptions;
 import dev.themisdb.client.ListOptions;
 import dev.themisdb.client.NamespaceSettings;
 import dev.themisdb.client.PutEntry;
@@ -17,8 +19,10 @@ import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SampleFieldsOptions;
 import dev.themisdb.client.SaveQueryOptions;
 import dev.themisdb.client.SetSchemaOptions;
+import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
+import dev.themisdb.client.generated.ExportFormat;
 import dev.themisdb.client.generated.IndexType;
 import dev.themisdb.client.generated.QueryView;
 import java.time.Duration;
@@ -44,6 +48,19 @@ final class Arguments {
           "list_saved_queries",
           "drop_saved_query",
           "admin_history");
+
+  /** Ops of the feature files. */
+  static final Set<String> FILES =
+      Set.of(
+          "create_export",
+          "create_import",
+          "send_import_part",
+          "preview_import",
+          "start_import",
+          "get_import",
+          "cancel_import",
+          "delete_import",
+          "list_import_rejects");
 
   private final String op;
   private final JsonNode args;
@@ -251,6 +268,25 @@ final class Arguments {
   AdminHistoryOptions historyOptions() {
     AdminHistoryOptions.Builder builder = AdminHistoryOptions.builder();
     take("minutes", value -> builder.minutes(value.longValue()));
+    return builder.build();
+  }
+
+  CreateExportOptions exportOptions() {
+    CreateExportOptions.Builder builder = CreateExportOptions.builder();
+    take("format", value -> builder.format(ExportFormat.of(value.textValue())));
+    return builder.build();
+  }
+
+  StartImportOptions startOptions() {
+    StartImportOptions.Builder builder = StartImportOptions.builder();
+    take("key", value -> builder.key(texts(value)));
+    take("dates", value -> builder.dates(value.textValue()));
+    return builder.build();
+  }
+
+  GetImportOptions waitOptions() {
+    GetImportOptions.Builder builder = GetImportOptions.builder();
+    take("max_wait_ms", value -> builder.maxWait(millis(value)));
     return builder.build();
   }
 

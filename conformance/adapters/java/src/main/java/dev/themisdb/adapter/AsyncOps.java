@@ -7,7 +7,9 @@ import dev.themisdb.client.AdminHistoryOptions;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateIndexOptions;
+import dev.themisdb.client.GetImportOptions;
 import dev.themisdb.client.NamespaceSettings;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryPointsOptions;
@@ -15,6 +17,7 @@ import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SampleFieldsOptions;
 import dev.themisdb.client.SaveQueryOptions;
 import dev.themisdb.client.SetSchemaOptions;
+import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import java.time.Duration;
@@ -149,6 +152,9 @@ final class AsyncOps {
       return client.countCollection(name, options);
     }
     CallOptions options = args.call();
+    if (Arguments.FILES.contains(op)) {
+      return files(client, op, args, options);
+    }
     if (Arguments.CONSOLE.contains(op)) {
       return console(client, op, args, options);
     }
@@ -248,6 +254,32 @@ final class AsyncOps {
       case "list_saved_queries" -> client.listSavedQueries(options);
       case "drop_saved_query" -> client.dropSavedQuery(name, options);
       default -> client.adminHistory(history, options);
+    };
+  }
+
+  private static CompletableFuture<?> files(
+      AsyncThemisClient client, String op, Arguments args, CallOptions options) {
+    String id = args.textOrNull("import_id");
+    String query = args.textOrNull("query");
+    String name = args.textOrNull("file_name");
+    String data = args.textOrNull("data");
+    String collection = args.textOrNull("collection");
+    int size = args.has("size") ? args.number("size") : 0;
+    int part = args.has("part") ? args.number("part") : 0;
+    CreateExportOptions export = args.exportOptions();
+    StartImportOptions start = args.startOptions();
+    GetImportOptions waiting = args.waitOptions();
+    args.done();
+    return switch (op) {
+      case "create_export" -> client.createExport(query, export, options);
+      case "create_import" -> client.createImport(name, size, options);
+      case "send_import_part" -> client.sendImportPart(id, part, data, options);
+      case "preview_import" -> client.previewImport(id, options);
+      case "start_import" -> client.startImport(id, collection, start, options);
+      case "get_import" -> client.getImport(id, waiting, options);
+      case "cancel_import" -> client.cancelImport(id, options);
+      case "delete_import" -> client.deleteImport(id, options);
+      default -> client.listImportRejects(id, options);
     };
   }
 

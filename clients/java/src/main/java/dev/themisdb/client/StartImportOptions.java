@@ -1,0 +1,470 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.generated.ImportDuplicates;
+import dev.themisdb.client.generated.ImportFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What may be given to {@link ThemisClient#startImport}. What is not named is as it was, or as the
+ * server has it by default.
+ *
+ * <p>Immutable; made by {@link #builder}.
+ */
+public final class StartImportOptions {
+
+  /** Nothing is named. */
+  public static final StartImportOptions DEFAULT = builder().build();
+
+  private final @Nullable List<String> key;
+  private final @Nullable String edgeFrom;
+  private final @Nullable String edgeTo;
+  private final @Nullable ImportDuplicates onDuplicate;
+  private final @Nullable Boolean table;
+  private final @Nullable String model;
+  private final @Nullable Boolean rejectFaulty;
+  private final @Nullable ImportFormat format;
+  private final @Nullable String encoding;
+  private final @Nullable String separator;
+  private final @Nullable Integer header;
+  private final @Nullable Integer lastRow;
+  private final @Nullable String decimal;
+  private final @Nullable String dates;
+  private final @Nullable ObjectNode types;
+  private final @Nullable List<String> nulls;
+  private final @Nullable String sheet;
+  private final @Nullable String records;
+
+  private StartImportOptions(Builder builder) {
+    key = builder.key;
+    edgeFrom = builder.edgeFrom;
+    edgeTo = builder.edgeTo;
+    onDuplicate = builder.onDuplicate;
+    table = builder.table;
+    model = builder.model;
+    rejectFaulty = builder.rejectFaulty;
+    format = builder.format;
+    encoding = builder.encoding;
+    separator = builder.separator;
+    header = builder.header;
+    lastRow = builder.lastRow;
+    decimal = builder.decimal;
+    dates = builder.dates;
+    types = builder.types;
+    nulls = builder.nulls;
+    sheet = builder.sheet;
+    records = builder.records;
+  }
+
+  /**
+   * Starts from the defaults.
+   *
+   * @return a builder
+   */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * The columns that name each document. Without them its {@code _key} or {@code _id} does, else a
+   * uuid made from the row.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable List<String> key() {
+    return key;
+  }
+
+  /**
+   * To make edges, the column with their beginnings; {@code airports/origin} says that it has keys
+   * of airports.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String edgeFrom() {
+    return edgeFrom;
+  }
+
+  /**
+   * The column with the ends of edges, likewise. The two go together.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String edgeTo() {
+    return edgeTo;
+  }
+
+  /**
+   * What happens if another document has the key. Without it, the row is rejected.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable ImportDuplicates onDuplicate() {
+    return onDuplicate;
+  }
+
+  /**
+   * Whether a new collection takes only rows with these columns, and of their types.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean table() {
+    return table;
+  }
+
+  /**
+   * The model of a new collection. Without it, graph for edges, relational for a table, else
+   * document.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String model() {
+    return model;
+  }
+
+  /**
+   * Whether rows that do not fit the table are rejected without a question.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean rejectFaulty() {
+    return rejectFaulty;
+  }
+
+  /**
+   * What the file is, if neither name nor content tell.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable ImportFormat format() {
+    return format;
+  }
+
+  /**
+   * How its text is written, such as cp1250 or shift_jis.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String encoding() {
+    return encoding;
+  }
+
+  /**
+   * What stands between cells; the word tab for a tab.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String separator() {
+    return separator;
+  }
+
+  /**
+   * The row with the names of the columns, from 1; 0 if there is none.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Integer header() {
+    return header;
+  }
+
+  /**
+   * The row below which all is left out.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Integer lastRow() {
+    return lastRow;
+  }
+
+  /**
+   * The decimal mark, a point or a comma.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String decimal() {
+    return decimal;
+  }
+
+  /**
+   * How 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code year-first}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String dates() {
+    return dates;
+  }
+
+  /**
+   * What columns are, by their names: text, number, fraction, boolean, date or json.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable ObjectNode types() {
+    return types;
+  }
+
+  /**
+   * What stands for no value, beside empty cells.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable List<String> nulls() {
+    return nulls;
+  }
+
+  /**
+   * The sheet of a workbook.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String sheet() {
+    return sheet;
+  }
+
+  /**
+   * The member of a JSON object that has the records.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String records() {
+    return records;
+  }
+
+  /** Makes {@link StartImportOptions}. */
+  public static final class Builder {
+
+    private @Nullable List<String> key;
+    private @Nullable String edgeFrom;
+    private @Nullable String edgeTo;
+    private @Nullable ImportDuplicates onDuplicate;
+    private @Nullable Boolean table;
+    private @Nullable String model;
+    private @Nullable Boolean rejectFaulty;
+    private @Nullable ImportFormat format;
+    private @Nullable String encoding;
+    private @Nullable String separator;
+    private @Nullable Integer header;
+    private @Nullable Integer lastRow;
+    private @Nullable String decimal;
+    private @Nullable String dates;
+    private @Nullable ObjectNode types;
+    private @Nullable List<String> nulls;
+    private @Nullable String sheet;
+    private @Nullable String records;
+
+    private Builder() {}
+
+    /**
+     * The columns that name each document. Without them its {@code _key} or {@code _id} does, else
+     * a uuid made from the row.
+     *
+     * @param key what to take
+     * @return this
+     */
+    public Builder key(List<String> key) {
+      this.key = List.copyOf(key);
+      return this;
+    }
+
+    /**
+     * To make edges, the column with their beginnings; {@code airports/origin} says that it has
+     * keys of airports.
+     *
+     * @param edgeFrom what to take
+     * @return this
+     */
+    public Builder edgeFrom(String edgeFrom) {
+      this.edgeFrom = edgeFrom;
+      return this;
+    }
+
+    /**
+     * The column with the ends of edges, likewise. The two go together.
+     *
+     * @param edgeTo what to take
+     * @return this
+     */
+    public Builder edgeTo(String edgeTo) {
+      this.edgeTo = edgeTo;
+      return this;
+    }
+
+    /**
+     * What happens if another document has the key. Without it, the row is rejected.
+     *
+     * @param onDuplicate what to take
+     * @return this
+     */
+    public Builder onDuplicate(ImportDuplicates onDuplicate) {
+      this.onDuplicate = onDuplicate;
+      return this;
+    }
+
+    /**
+     * Whether a new collection takes only rows with these columns, and of their types.
+     *
+     * @param table what to take
+     * @return this
+     */
+    public Builder table(boolean table) {
+      this.table = table;
+      return this;
+    }
+
+    /**
+     * The model of a new collection. Without it, graph for edges, relational for a table, else
+     * document.
+     *
+     * @param model what to take
+     * @return this
+     */
+    public Builder model(String model) {
+      this.model = model;
+      return this;
+    }
+
+    /**
+     * Whether rows that do not fit the table are rejected without a question.
+     *
+     * @param rejectFaulty what to take
+     * @return this
+     */
+    public Builder rejectFaulty(boolean rejectFaulty) {
+      this.rejectFaulty = rejectFaulty;
+      return this;
+    }
+
+    /**
+     * What the file is, if neither name nor content tell.
+     *
+     * @param format what to take
+     * @return this
+     */
+    public Builder format(ImportFormat format) {
+      this.format = format;
+      return this;
+    }
+
+    /**
+     * How its text is written, such as cp1250 or shift_jis.
+     *
+     * @param encoding what to take
+     * @return this
+     */
+    public Builder encoding(String encoding) {
+      this.encoding = encoding;
+      return this;
+    }
+
+    /**
+     * What stands between cells; the word tab for a tab.
+     *
+     * @param separator what to take
+     * @return this
+     */
+    public Builder separator(String separator) {
+      this.separator = separator;
+      return this;
+    }
+
+    /**
+     * The row with the names of the columns, from 1; 0 if there is none.
+     *
+     * @param header what to take
+     * @return this
+     */
+    public Builder header(int header) {
+      this.header = header;
+      return this;
+    }
+
+    /**
+     * The row below which all is left out.
+     *
+     * @param lastRow what to take
+     * @return this
+     */
+    public Builder lastRow(int lastRow) {
+      this.lastRow = lastRow;
+      return this;
+    }
+
+    /**
+     * The decimal mark, a point or a comma.
+     *
+     * @param decimal what to take
+     * @return this
+     */
+    public Builder decimal(String decimal) {
+      this.decimal = decimal;
+      return this;
+    }
+
+    /**
+     * How 1/2/2024 is meant: {@code day-first}, {@code month-first} or {@code year-first}.
+     *
+     * @param dates what to take
+     * @return this
+     */
+    public Builder dates(String dates) {
+      this.dates = dates;
+      return this;
+    }
+
+    /**
+     * What columns are, by their names: text, number, fraction, boolean, date or json.
+     *
+     * @param types what to take
+     * @return this
+     */
+    public Builder types(ObjectNode types) {
+      this.types = types;
+      return this;
+    }
+
+    /**
+     * What stands for no value, beside empty cells.
+     *
+     * @param nulls what to take
+     * @return this
+     */
+    public Builder nulls(List<String> nulls) {
+      this.nulls = List.copyOf(nulls);
+      return this;
+    }
+
+    /**
+     * The sheet of a workbook.
+     *
+     * @param sheet what to take
+     * @return this
+     */
+    public Builder sheet(String sheet) {
+      this.sheet = sheet;
+      return this;
+    }
+
+    /**
+     * The member of a JSON object that has the records.
+     *
+     * @param records what to take
+     * @return this
+     */
+    public Builder records(String records) {
+      this.records = records;
+      return this;
+    }
+
+    /**
+     * Makes the value.
+     *
+     * @return what was named
+     */
+    public StartImportOptions build() {
+      return new StartImportOptions(this);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.time.Instant;
+import java.util.Objects;
+
+/**
+ * Where the rows of a query can be downloaded, once.
+ *
+ * @param path the address on the node that answered
+ * @param url the same with the endpoint of that node before it
+ * @param fileName what a browser calls the file
+ * @param queryId the id of the query, by which it is listed and stopped
+ * @param expiresAt until when the download has to begin
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record FileExport(
+    @JsonProperty(value = "path", required = true) String path,
+    @JsonProperty(value = "url", required = true) String url,
+    @JsonProperty(value = "file_name", required = true) String fileName,
+    @JsonProperty(value = "query_id", required = true) String queryId,
+    @JsonProperty(value = "expires_at", required = true)
+        @JsonDeserialize(using = InstantReader.class)
+        @JsonSerialize(using = ToStringSerializer.class)
+        Instant expiresAt) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param path the address on the node that answered
+   * @param url the same with the endpoint of that node before it
+   * @param fileName what a browser calls the file
+   * @param queryId the id of the query, by which it is listed and stopped
+   * @param expiresAt until when the download has to begin
+   */
+  public FileExport {
+    Objects.requireNonNull(path, "path");
+    Objects.requireNonNull(url, "url");
+    Objects.requireNonNull(fileName, "file_name");
+    Objects.requireNonNull(queryId, "query_id");
+    Objects.requireNonNull(expiresAt, "expires_at");
+  }
+
+  /**
+   * Describes it without its secret.
+   *
+   * @return the components as text
+   */
+  @Override
+  public String toString() {
+    return "FileExport[path=..., url=..., fileName="
+        + fileName
+        + ", queryId="
+        + queryId
+        + ", expiresAt="
+        + expiresAt
+        + "]";
+  }
+}

@@ -1,0 +1,64 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file on its way into a collection.
+ *
+ * @param importId its id
+ * @param fileName what the file is called
+ * @param size how many bytes it has
+ * @param partBytes how many bytes each part but the last has
+ * @param parts how many parts there are
+ * @param partsReceived how many of them are here
+ * @param state how far it is
+ * @param questions what has to be said if it is {@code unclear}. Answers may lead to further
+ *     questions
+ * @param preview what the file becomes, when a preview has ended well; null if absent
+ * @param progress what became of the rows, from the first that were stored on; null if absent
+ * @param error why it has {@code failed}. For people; null if absent
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record FileImport(
+    @JsonProperty(value = "import_id", required = true) String importId,
+    @JsonProperty(value = "file_name", required = true) String fileName,
+    @JsonProperty(value = "size", required = true) long size,
+    @JsonProperty(value = "part_bytes", required = true) long partBytes,
+    @JsonProperty(value = "parts", required = true) long parts,
+    @JsonProperty(value = "parts_received", required = true) long partsReceived,
+    @JsonProperty(value = "state", required = true) String state,
+    @JsonProperty(value = "questions", required = true) List<ImportQuestion> questions,
+    @Nullable ImportPreview preview,
+    @Nullable ImportProgress progress,
+    @Nullable String error) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param importId its id
+   * @param fileName what the file is called
+   * @param size how many bytes it has
+   * @param partBytes how many bytes each part but the last has
+   * @param parts how many parts there are
+   * @param partsReceived how many of them are here
+   * @param state how far it is
+   * @param questions what has to be said if it is {@code unclear}. Answers may lead to further
+   *     questions
+   * @param preview what the file becomes, when a preview has ended well; null if absent
+   * @param progress what became of the rows, from the first that were stored on; null if absent
+   * @param error why it has {@code failed}. For people; null if absent
+   */
+  public FileImport {
+    Objects.requireNonNull(importId, "import_id");
+    Objects.requireNonNull(fileName, "file_name");
+    Objects.requireNonNull(state, "state");
+    questions = List.copyOf(questions);
+  }
+}

@@ -1,0 +1,36 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Objects;
+
+/**
+ * A way to read something, and the option that says so.
+ *
+ * @param meaning what comes of it. For people
+ * @param option the member of the options to set, such as {@code dates} or {@code last_row}
+ * @param value what to set it to. For {@code types} an object and for {@code nulls} a list, to be
+ *     added to what the option has
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ImportChoice(
+    @JsonProperty(value = "meaning", required = true) String meaning,
+    @JsonProperty(value = "option", required = true) String option,
+    @JsonProperty(value = "value", required = true) JsonNode value) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param meaning what comes of it. For people
+   * @param option the member of the options to set, such as {@code dates} or {@code last_row}
+   * @param value what to set it to. For {@code types} an object and for {@code nulls} a list, to be
+   *     added to what the option has
+   */
+  public ImportChoice {
+    Objects.requireNonNull(meaning, "meaning");
+    Objects.requireNonNull(option, "option");
+    Objects.requireNonNull(value, "value");
+  }
+}

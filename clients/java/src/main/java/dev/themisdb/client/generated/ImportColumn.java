@@ -1,0 +1,38 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a column becomes.
+ *
+ * @param name the name of the member
+ * @param type what it is, such as text, number or date. For people
+ * @param examples up to three of its values
+ * @param notes what is worth knowing of it
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ImportColumn(
+    @JsonProperty(value = "name", required = true) String name,
+    @JsonProperty(value = "type", required = true) String type,
+    @JsonProperty(value = "examples", required = true) List<ImportExample> examples,
+    @JsonProperty(value = "notes", required = true) List<String> notes) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param name the name of the member
+   * @param type what it is, such as text, number or date. For people
+   * @param examples up to three of its values
+   * @param notes what is worth knowing of it
+   */
+  public ImportColumn {
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(type, "type");
+    examples = List.copyOf(examples);
+    notes = List.copyOf(notes);
+  }
+}

@@ -1,0 +1,29 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Objects;
+
+/**
+ * A value of a column, cut to 200 characters.
+ *
+ * @param written as the file has it
+ * @param stored as it is stored: a text as it is, anything else in JSON
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ImportExample(
+    @JsonProperty(value = "written", required = true) String written,
+    @JsonProperty(value = "stored", required = true) String stored) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param written as the file has it
+   * @param stored as it is stored: a text as it is, anything else in JSON
+   */
+  public ImportExample {
+    Objects.requireNonNull(written, "written");
+    Objects.requireNonNull(stored, "stored");
+  }
+}

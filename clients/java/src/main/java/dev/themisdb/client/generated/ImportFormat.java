@@ -1,0 +1,48 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/** Whether a text is a table with separators, or JSON. */
+public enum ImportFormat {
+  /** {@code csv}. */
+  CSV("csv"),
+
+  /** {@code json}. */
+  JSON("json");
+
+  private final String wire;
+
+  ImportFormat(String wire) {
+    this.wire = wire;
+  }
+
+  /**
+   * Returns the name that the API has for it.
+   *
+   * @return the name, in lower case
+   */
+  @JsonValue
+  public String wire() {
+    return wire;
+  }
+
+  /**
+   * Finds the constant of a name of the API.
+   *
+   * @param wire the name, in lower case
+   * @return the constant
+   * @throws IllegalArgumentException if there is none
+   */
+  @JsonCreator
+  public static ImportFormat of(String wire) {
+    for (ImportFormat each : values()) {
+      if (each.wire.equals(wire)) {
+        return each;
+      }
+    }
+    throw new IllegalArgumentException("there is no ImportFormat " + wire);
+  }
+}

@@ -1,0 +1,23 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import java.util.Objects;
+
+/**
+ * A part of a file.
+ *
+ * @param part which part it is, from 0
+ * @param data its bytes in base64: as many as the import says, in the last part the rest
+ */
+public record ImportPart(int part, String data) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param part which part it is, from 0
+   * @param data its bytes in base64: as many as the import says, in the last part the rest
+   */
+  public ImportPart {
+    Objects.requireNonNull(data, "data");
+  }
+}

@@ -1,0 +1,44 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+
+/**
+ * What became of the rows of a file so far.
+ *
+ * @param share how much of the file is done
+ * @param written how many rows were stored
+ * @param unchanged how many were there already
+ * @param skipped how many were left out, for their keys were taken
+ * @param rejected how many were rejected
+ * @param rejectedRows the first 20 of those
+ * @param notes what is left out, and what was taken for granted
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ImportProgress(
+    @JsonProperty(value = "share", required = true) double share,
+    @JsonProperty(value = "written", required = true) long written,
+    @JsonProperty(value = "unchanged", required = true) long unchanged,
+    @JsonProperty(value = "skipped", required = true) long skipped,
+    @JsonProperty(value = "rejected", required = true) long rejected,
+    @JsonProperty(value = "rejected_rows", required = true) List<RejectedRow> rejectedRows,
+    @JsonProperty(value = "notes", required = true) List<String> notes) {
+  /**
+   * Checks what must be there, and copies the lists.
+   *
+   * @param share how much of the file is done
+   * @param written how many rows were stored
+   * @param unchanged how many were there already
+   * @param skipped how many were left out, for their keys were taken
+   * @param rejected how many were rejected
+   * @param rejectedRows the first 20 of those
+   * @param notes what is left out, and what was taken for granted
+   */
+  public ImportProgress {
+    rejectedRows = List.copyOf(rejectedRows);
+    notes = List.copyOf(notes);
+  }
+}

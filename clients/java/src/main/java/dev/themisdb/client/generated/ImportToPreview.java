@@ -1,0 +1,14 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a file is read for a preview.
+ *
+ * @param options how it is read; null if absent
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ImportToPreview(@Nullable ImportSettings options) {}

@@ -1,0 +1,83 @@
+"""POST /query/exports, and the download that follows."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from datetime import UTC, datetime
+from functools import partial
+from typing import Final
+from urllib.parse import quote
+
+import msgspec
+from aiohttp.http import HttpVersion11
+
+from themis_server._generated import models
+from themis_server.api.answer import Answer
+from themis_server.api.asking import Asking
+from themis_server.api.call import Call
+from themis_server.api.codec import decode_body
+from themis_server.api.routes import Handler
+from themis_server.clock import Clock
+from themis_server.config import Config
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.files.exports import Exports, Wanted
+from themis_server.files.messages import WriteCsv, given
+
+_NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
+_NOT_PLAIN: Final = re.compile(r"[^A-Za-z0-9 ._-]")
+_request = msgspec.json.Decoder(models.ExportRequest)
+
+
+class ExportHandlers:
+    """Serves exports. `endpoint` tells under which URL clients reach this node."""
+
+    def __init__(self, exports: Exports, endpoint: Callable[[], str], clock: Clock, config: Config) -> None:
+        self._exports = exports
+        self._endpoint = endpoint
+        self._clock = clock
+        self._wait_s = config.files.export_wait_s
+        self._strict_json = config.limits.strict_json
+        self._asking = Asking(config.query, strict_json=self._strict_json)
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"createExport": self.create, "downloadExport": self.download}
+
+    async def create(self, call: Call) -> Answer:
+        """Begin a query, and answer where its rows are."""
+        call.query()
+        raw = await call.body()
+        request = decode_body(_request, raw, strict=self._strict_json)
+        options = models.QueryOptions(memory_limit=request.memory_limit)
+        query = models.QueryRequest(
+            query=request.query, params=request.params, namespace=request.namespace, options=options
+        )
+        form: models.ExportFormat = given(request.format, "ndjson")
+        name = _NOT_IN_NAMES.sub("_", given(request.file_name, f"export.{form}"))
+        wanted = Wanted(name, form, WriteCsv(given(request.separator, ","), given(request.decimal, ".")))
+        export = await call.while_wanted(self._exports.create(self._asking.of(query, raw, None), wanted))
+        path = f"/query/exports/{export.ticket}"
+        where = models.FileExport(
+            path=path,
+            url=self._endpoint() + path,
+            file_name=name,
+            query_id=export.page.query_id,
+            expires_at=datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC),
+        )
+        return Answer(201, msgspec.json.encode(where))
+
+    async def download(self, call: Call) -> Answer:
+        """Answer the file."""
+        call.query()
+        (ticket,) = call.path_values()
+        if call.request.version < HttpVersion11:
+            detail = "a download needs HTTP/1.1, of proxies too: without chunks a file that broke off would look whole"
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
+        export = self._exports.find(ticket) if call.request.method == "HEAD" else self._exports.take(ticket)
+        name = export.wanted.name
+        names = f"filename=\"{_NOT_PLAIN.sub('_', name)}\"; filename*=UTF-8''{quote(name)}"  # RFC 6266
+        head = f"Content-Disposition: attachment; {names}\r\nX-Content-Type-Options: nosniff\r\n"
+        answer = Answer(200, head=head, media_type="application/octet-stream")
+        answer.stream = partial(self._exports.write, export)
+        return answer

@@ -1,0 +1,59 @@
+"""Rows that an import has not stored: a child writes them to a file, one a line, and its node reads pages of that."""
+
+from __future__ import annotations
+
+from itertools import islice
+from pathlib import Path
+from typing import BinaryIO, Final
+
+import msgspec
+
+from themis_server._generated.models import RejectedRow, RejectList
+from themis_server.errors import ErrorCode, ThemisServerError
+
+_SHOWN: Final = 20
+_ROWS_MAX: Final = 100_000
+_BYTES_MAX: Final = 32 << 20
+"""Less than the spool leaves free beyond the disk's usual reserve."""
+_CURSOR_DIGITS_MAX: Final = 12
+
+
+class Rejects:
+    """Counts all, writes down many, and has the `first` few at hand."""
+
+    def __init__(self, file: BinaryIO) -> None:
+        self._file = file
+        self.count = 0
+        self.first: list[RejectedRow] = []
+
+    def add(self, row: RejectedRow) -> None:
+        """Take note of a row."""
+        self.count += 1
+        if self.count <= _SHOWN:
+            self.first.append(row)
+        if self.count <= _ROWS_MAX and self._file.tell() < _BYTES_MAX:
+            self._file.write(msgspec.json.encode(row) + b"\n")
+            self._file.flush()
+
+
+def page_of(path: Path, cursor: str, limit: int) -> RejectList:
+    """Return rows from a cursor on, which is a place in the file; raises invalid_cursor."""
+    if not cursor.isdecimal() or len(cursor) > _CURSOR_DIGITS_MAX:
+        raise _invalid_cursor()
+    place = int(cursor)
+    try:
+        with path.open("rb") as file:
+            file.seek(max(place - 1, 0))
+            if place and file.read(1) != b"\n":
+                raise _invalid_cursor()
+            lines = [line for line in islice(file, limit + 1) if line.endswith(b"\n")]  # the last may be half written
+    except FileNotFoundError:  # nothing was read yet
+        lines = []
+    return RejectList(
+        items=[msgspec.json.decode(line, type=RejectedRow) for line in lines[:limit]],
+        cursor=str(place + sum(map(len, lines[:limit]))) if len(lines) > limit else None,
+    )
+
+
+def _invalid_cursor() -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INVALID_CURSOR, "the cursor is none of this listing", parameter="cursor")

@@ -1,0 +1,135 @@
+"""The rows of queries as files, downloaded from a real node."""
+
+from __future__ import annotations
+
+import io
+import json
+from collections.abc import Iterator
+from typing import Any
+
+import httpx
+import pytest
+
+from server.tests.process import Fleet, Node, wait_for
+from server.tests.rawhttp import RawConnection, exchange, request
+from themis import NotFound, QueryError, ThemisClient, TooManyRequests
+from themis._generated.models import ExportFormat
+from themis.files.writers import WRITERS, Manner
+
+ENDLESS = "FOR i IN 1..1000000000 RETURN {i, text: REPEAT('x', 1000)}"
+FORMATS = pytest.mark.parametrize("form", ["json", "ndjson", "csv"])
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with Fleet(tmp_path_factory.mktemp("exports")) as fleet:
+        yield fleet.start()
+    fleet.check_logs()
+
+
+@pytest.fixture
+def db(node: Node) -> Iterator[ThemisClient]:
+    with ThemisClient(node.endpoint) as client:
+        yield client
+
+
+@FORMATS
+@pytest.mark.parametrize("count", [0, 12_000])
+def test_a_file_is_what_themis_export_writes(db: ThemisClient, form: ExportFormat, count: int) -> None:
+    rows: list[Any] = [{"n": number} for number in range(count)]
+    if rows:  # columns that only the last page has
+        rows += [{"big": 2**63 - 1, "formula": "=1+1", "text": 'Zoë;\n"', "list": [1, None], "price": 1.5}, 7]
+    expected = io.BytesIO()
+    WRITERS["jsonl" if form == "ndjson" else form](rows, expected, Manner(";", ",", "utf-8-sig"))
+
+    export = db.create_export("FOR r IN @rows RETURN r", params={"rows": rows}, format=form, separator=";", decimal=",")
+
+    assert httpx.get(export.url, timeout=60).content == expected.getvalue()
+
+
+def test_a_document_that_was_sent_in_several_lines_is_one_line(node: Node, db: ThemisClient) -> None:
+    put = request("PUT", "/namespaces/default/collections/pretty/entities/a", b'{\n"a": [1,\n2]\n}')
+    db.create_collection("pretty", "document")
+    assert exchange(node.port, put).status == 201
+
+    (line,) = httpx.get(db.create_export("FOR d IN pretty RETURN d").url).content.splitlines()
+
+    assert json.loads(line)["a"] == [1, 2]
+
+
+def test_an_address_is_good_for_one_download(node: Node, db: ThemisClient) -> None:
+    export = db.create_export("RETURN 1", file_name='Zoë "1"\r\n.json')
+    assert exchange(node.port, f"GET {export.path} HTTP/1.0\r\n\r\n".encode()).code == "bad_request"
+
+    with RawConnection(node.port) as connection:
+        connection.send(b"".join(request(method, export.path) for method in ("HEAD", "GET", "GET")))
+        head, first, second = connection.reply(head=True), connection.reply(), connection.reply()
+
+    assert (head.status, first.body, second.code) == (200, b"1\n", "export_not_found")
+    names = "filename=\"Zo_ _1___.json\"; filename*=UTF-8''Zo%C3%AB%20%221%22__.json"
+    assert first.header("content-disposition") == f"attachment; {names}"
+
+
+@pytest.mark.parametrize(
+    "query", ["INSERT {} INTO kept", "LET unused = (INSERT {} INTO kept) RETURN 1", "FOR k IN kept REMOVE k IN kept"]
+)
+def test_a_query_that_writes_is_refused(db: ThemisClient, query: str) -> None:
+    db.put("document", "kept", "one", {})
+    with pytest.raises(QueryError, match="writes to kept"):
+        db.create_export(query)
+    assert db.count_collection("kept").count == 1
+
+
+def test_a_query_that_would_make_a_collection_is_refused(db: ThemisClient) -> None:
+    with pytest.raises(QueryError, match="writes to fresh"):
+        db.create_export("INSERT {} INTO fresh")
+    with pytest.raises(NotFound):
+        db.get_collection("fresh")
+
+
+@FORMATS
+def test_a_failure_on_the_way_breaks_the_download_off(node: Node, db: ThemisClient, form: ExportFormat) -> None:
+    export = db.create_export("FOR i IN 1..20000 RETURN i < 19000 ? i : FAIL('late')", format=form)
+
+    with pytest.raises(httpx.RemoteProtocolError, match="incomplete chunked read"):
+        httpx.get(export.url, timeout=60)
+
+    def reasons() -> list[str]:
+        failed = [event for event in node.events() if event["event"] == "export.failed"]
+        return [event["why"] for event in failed if event["query_id"] == export.query_id]
+
+    assert "late" in wait_for(reasons, "the log to say why")[0]
+
+
+def test_rows_are_computed_no_faster_than_they_are_taken(db: ThemisClient) -> None:
+    export = db.create_export(ENDLESS)
+    counts: list[int] = []
+
+    def stands_still() -> bool:
+        counts.extend(query.rows for query in db.running_queries().items if query.query_id == export.query_id)
+        return counts[-10:].count(counts[-1]) == 10
+
+    with httpx.stream("GET", export.url):
+        wait_for(stands_still, "the query to wait for its reader", every_s=0.03)
+
+    assert counts[-1] < 100_000  # what the buffers of two sockets may hold
+
+
+@pytest.mark.parametrize("form", ["ndjson", "csv"])
+def test_the_query_ends_when_its_reader_goes_away(db: ThemisClient, form: ExportFormat) -> None:
+    with httpx.stream("GET", db.create_export(ENDLESS, format=form).url):
+        assert db.running_queries().items
+    wait_for(lambda: not db.running_queries().items, "the query to end")
+
+
+def test_exports_are_limited_in_number_and_age(fleet: Fleet) -> None:
+    node = fleet.start(settings={"files.exports_max": 1, "files.export_wait_s": 2})
+    with ThemisClient(node.endpoint, max_retries=0) as db, httpx.Client() as browser:
+        with pytest.raises(QueryError):
+            db.create_export("RETURN")
+        forgotten = db.create_export(ENDLESS)
+        wait_for(lambda: not db.running_queries().items, "the query to end", every_s=0.1)
+        assert browser.get(forgotten.url).status_code == 404
+
+        with browser.stream("GET", db.create_export(ENDLESS).url), pytest.raises(TooManyRequests, match="exports_max"):
+            db.create_export("RETURN 1")
