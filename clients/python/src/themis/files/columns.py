@@ -98,9 +98,10 @@ class Tally:
 
     def add(self, cells: Sequence[str], first_row: int) -> None:
         """Note the cells of successive rows."""
-        new = set(cells).difference(self.seen)
+        # In the order of the rows, so that each run asks about the same cell: the first.
+        new = [cell for cell in dict.fromkeys(cells) if cell not in self.seen]
         if len(self.examples) < _EXAMPLES:
-            fresh = [cell.strip() for cell in dict.fromkeys(cells) if cell in new and cell.strip(EMPTY_TEXT + " ")]
+            fresh = [cell.strip() for cell in new if cell.strip(EMPTY_TEXT + " ")]
             self.examples += fresh[: _EXAMPLES - len(self.examples)]
         for cell in new:
             looks = look(cell.strip(" \t\r\n\0\u00a0"))
@@ -114,7 +115,7 @@ class Tally:
                 self.odd_blank = cell.strip()
         if len(self.seen) > _SEEN_MAX:
             self.seen.clear()
-        self.seen |= new
+        self.seen.update(new)
 
     @property
     def kinds(self) -> dict[Kind, int]:
