@@ -8,7 +8,7 @@ import msgspec
 
 _TEXT_MAX: Final = 200
 _VALUE_BYTES_MAX: Final = 300
-_MEMBERS_MAX: Final = 100
+_MEMBERS_MAX: Final = 500
 
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _text: Final = msgspec.json.Decoder(str).decode

@@ -60,5 +60,5 @@ def test_a_preview_shortens_texts_and_leaves_out_what_is_long() -> None:
     members, cut = preview(json.dumps(document).encode())
     assert json.loads(msgspec.json.encode(members)) == {"name": "Ä" * 200, "n": 9007199254740993, "tags": ["a"]}
     assert cut == {"name": 3002, "embedding": 2500}
-    members, cut = preview(json.dumps({f"m{number}": number for number in range(300)}).encode())
-    assert (len(members), len(cut)) == (100, 200)
+    members, cut = preview(json.dumps({f"m{number}": number for number in range(700)}).encode())
+    assert (len(members), len(cut)) == (500, 200)
