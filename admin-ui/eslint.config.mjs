@@ -1,0 +1,30 @@
+import hooks from "eslint-plugin-react-hooks";
+import tseslint from "typescript-eslint";
+
+// From the top down. A folder imports only those after it.
+const LAYERS = ["app", "pages", "results", "editor", "workspace", "ui", "aql", "api", "values"];
+
+export default tseslint.config(
+  { ignores: ["dist/", "src/api/spec.d.ts"] },
+  {
+    files: ["**/*.{ts,tsx}"],
+    extends: [...tseslint.configs.strictTypeChecked, ...tseslint.configs.stylisticTypeChecked],
+    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    rules: {
+      eqeqeq: "error",
+      "@typescript-eslint/no-confusing-void-expression": ["error", { ignoreArrowShorthand: true }],
+      "@typescript-eslint/restrict-template-expressions": ["error", { allowNumber: true }],
+      "no-restricted-syntax": [
+        "error",
+        { selector: "[name=/^(dangerouslySetInnerHTML|innerHTML)$/]", message: "Users' text stays text." },
+      ],
+    },
+  },
+  { files: ["src/**/*.{ts,tsx}"], ...hooks.configs.flat.recommended },
+  ...LAYERS.map((layer, at) => ({
+    files: [`src/${layer}/**/*.{ts,tsx}`],
+    rules: {
+      "no-restricted-imports": ["error", { patterns: ["../*", ...LAYERS.slice(0, at).map((above) => `@/${above}/*`)] }],
+    },
+  })),
+);

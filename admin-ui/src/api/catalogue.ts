@@ -1,0 +1,46 @@
+/** What several pages ask about the data and its language. */
+
+import { queryOptions } from "@tanstack/react-query";
+import { call } from "./call";
+import { orNull } from "./errors";
+
+export type Place = Record<"namespace" | "collection", string>;
+
+type Page<T> = (query: { limit: number; cursor?: string }) => Promise<{ items: T[]; cursor?: string }>;
+
+/** All pages of a listing. A namespace comes to be with its first write: until then it is empty. */
+async function all<T>(page: Page<T>, cursor?: string): Promise<T[]> {
+  const found = await orNull(page({ limit: 1000, cursor }), "namespace_not_found");
+  if (!found) return [];
+  return found.cursor ? [...found.items, ...(await all(page, found.cursor))] : found.items;
+}
+
+export const namespacesQuery = queryOptions({
+  queryKey: ["namespaces"],
+  queryFn: async () => (await all((query) => call("get", "/namespaces", { query }))).map(({ name }) => name),
+});
+
+export const collectionsQuery = (namespace: string) =>
+  queryOptions({
+    queryKey: ["collections", namespace],
+    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/collections", { path: { namespace }, query })),
+  });
+
+export const savedQuery = (namespace: string) =>
+  queryOptions({
+    queryKey: ["saved", namespace],
+    queryFn: () => all((query) => call("get", "/namespaces/{namespace}/queries", { path: { namespace }, query })),
+  });
+
+export const fieldsQuery = (path: Place) =>
+  queryOptions({
+    queryKey: ["fields", path],
+    queryFn: () => call("get", "/namespaces/{namespace}/collections/{collection}/fields", { path }),
+    staleTime: 30_000,
+  });
+
+export const languageQuery = queryOptions({
+  queryKey: ["language"],
+  queryFn: () => call("get", "/query/language", {}),
+  staleTime: "static",
+});

@@ -1,0 +1,36 @@
+import { Alert, Link } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { nodesQuery, statusQuery, useOutage } from "@/api/cluster";
+import { Row } from "@/ui/layout";
+import { href, useRoute } from "@/ui/route";
+
+/** Says on every page who does not answer, and where else to go if that is this node. */
+export function Banner() {
+    const outage = useOutage();
+    const route = useRoute();
+    const { data: status } = useQuery(statusQuery);
+    const { data: nodes = [] } = useQuery({ ...nodesQuery, refetchInterval: 60_000 });
+    if (!outage) {
+        const silent = status?.unreachable?.map(({ node_id }) => node_id).join(", ");
+        return (
+            silent && (
+                <Alert severity="warning" sx={{ mb: 2 }}>
+                    {status?.node_id} gets no answer from {silent}.
+                </Alert>
+            )
+        );
+    }
+    const others = nodes.filter(({ node_id, endpoint }) => node_id !== status?.node_id && /^https?:/.test(endpoint));
+    return (
+        <Alert severity="error" sx={{ mb: 2 }}>
+            <Row>
+                <span id="outage">{outage} Nothing can be changed from here meanwhile.</span>
+                {others.map(({ node_id, endpoint }) => (
+                    <Link key={node_id} color="inherit" href={`${endpoint}/console/${href(...route)}`}>
+                        Go to {node_id}
+                    </Link>
+                ))}
+            </Row>
+        </Alert>
+    );
+}

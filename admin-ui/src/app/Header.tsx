@@ -1,0 +1,105 @@
+import { mdiMagnify, mdiThemeLightDark } from "@mdi/js";
+import { Box, Button, Link, useColorScheme } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useEffect, useState } from "react";
+import { statusQuery } from "@/api/cluster";
+import { Icon, IconAction } from "@/ui/controls";
+import { Health } from "@/ui/Health";
+import { Hint, Row } from "@/ui/layout";
+import { href } from "@/ui/route";
+import { counted } from "@/values/words";
+import { GoTo } from "./GoTo";
+import logo from "./logo.svg";
+import { PAGES } from "./pages";
+
+function ClusterHealth() {
+    const { data: status, error } = useQuery(statusQuery);
+    if (error) return <Health is="down">No answer</Health>;
+    if (!status) return null;
+    const { cluster, node_id, findings, shards } = status;
+    return (
+        <>
+            <Hint sx={{ display: { xs: "none", md: "inline" } }}>
+                {cluster}, seen from {node_id}
+            </Hint>
+            <Link href={href("metrics")} underline="hover" sx={{ p: 0.5 }}>
+                {findings.length ? (
+                    <Health is={shards.down ? "down" : "degraded"}>{counted(findings.length, "finding")}</Health>
+                ) : (
+                    <Health is="healthy" />
+                )}
+            </Link>
+        </>
+    );
+}
+
+function SchemeSwitch() {
+    const { colorScheme, setMode } = useColorScheme();
+    const other = colorScheme === "dark" ? "light" : "dark";
+    // Back at the system's scheme, the page follows the system again.
+    const choose = () => setMode(matchMedia(`(prefers-color-scheme: ${other})`).matches ? "system" : other);
+    return <IconAction icon={mdiThemeLightDark} label={`Use the ${other} theme`} onClick={choose} />;
+}
+
+export function Header({ path, namespace }: { path: string; namespace: string }) {
+    const [searching, setSearching] = useState(false);
+    useEffect(() => {
+        const open = (event: KeyboardEvent) => {
+            if (event.key !== "k" || !(event.ctrlKey || event.metaKey)) return;
+            event.preventDefault();
+            event.stopPropagation();
+            setSearching(true);
+        };
+        addEventListener("keydown", open, { capture: true });
+        return () => removeEventListener("keydown", open, { capture: true });
+    }, []);
+    return (
+        <Row
+            as="header"
+            data-pane
+            tabIndex={-1}
+            sx={{ px: 2, rowGap: 0, bgcolor: "background.paper", borderBottom: 1, borderColor: "divider" }}
+        >
+            <Row sx={{ fontWeight: 700, fontSize: "1rem", py: 1.25, mr: { sm: 2 } }}>
+                <img src={logo} alt="" width={26} height={26} />
+                ThemisDB
+            </Row>
+            <Box
+                component="nav"
+                aria-label="Pages"
+                sx={{
+                    display: "flex",
+                    alignSelf: "stretch",
+                    order: { xs: 1, sm: 0 },
+                    width: { xs: "100%", sm: "auto" },
+                }}
+            >
+                {PAGES.map((page) => (
+                    <Button
+                        key={page.path}
+                        href={href(page.path)}
+                        aria-current={page.path === path ? "page" : undefined}
+                        startIcon={<Icon path={page.icon} />}
+                        sx={{
+                            flex: "auto",
+                            px: { sm: 2 },
+                            py: 1,
+                            borderRadius: 0,
+                            color: "text.secondary",
+                            "&[aria-current]": { color: "primary.main", boxShadow: "inset 0 -3px" },
+                            ".MuiButton-icon": { display: { xs: "none", md: "flex" } },
+                        }}
+                    >
+                        {page.title}
+                    </Button>
+                ))}
+            </Box>
+            <Row sx={{ ml: "auto" }}>
+                <ClusterHealth />
+                <IconAction icon={mdiMagnify} label="Go to (Ctrl+K)" onClick={() => setSearching(true)} />
+                <SchemeSwitch />
+            </Row>
+            {searching && <GoTo namespace={namespace} onClose={() => setSearching(false)} />}
+        </Row>
+    );
+}

@@ -1,0 +1,97 @@
+/** Writes the query that was put together in the builder. */
+
+import type { RuleGroupType, RuleType } from "react-querybuilder";
+import { fromTyped, stringify } from "@/values/json";
+import { listed } from "@/values/words";
+import { quoted } from "./text";
+
+export interface Field {
+  /** Its path as AQL spells it, by which a recipe names it. */
+  name: string;
+  /** Its path for people, and as a column of the rows. */
+  label: string;
+  /** It holds texts only, so that `007` or `42` typed for it is a text. */
+  textual: boolean;
+}
+
+export interface Recipe {
+  collection: string;
+  filter: RuleGroupType;
+  /** Empty for whole documents. */
+  columns: string[];
+  groupBy: string;
+  /** Of each group, beside its count. */
+  measure: string;
+  aggregate: string;
+  sortBy: string;
+  descending: boolean;
+  limit: number;
+}
+
+export const OPERATORS = [
+  { name: "==", label: "is" },
+  { name: "!=", label: "is not" },
+  { name: "<", label: "is less than" },
+  { name: "<=", label: "is at most" },
+  { name: ">", label: "is more than" },
+  { name: ">=", label: "is at least" },
+  { name: "IN", label: "is one of (a, b)" },
+  { name: "CONTAINS", label: "contains" },
+  { name: "STARTS_WITH", label: "begins with" },
+  { name: "null", label: "has no value" },
+  { name: "notNull", label: "has a value" },
+];
+
+function comparison({ field, operator, value }: RuleType, fields: readonly Field[]): string {
+  const [left, typed] = [`d.${field}`, String(value)];
+  const textual = fields.find(({ name }) => name === field)?.textual;
+  const literal = (text: string) => stringify(textual ? text : fromTyped(text));
+  switch (operator) {
+    case "null":
+      return `${left} == null`;
+    case "notNull":
+      return `${left} != null`;
+    case "IN":
+      return `${left} IN [${listed(typed).map(literal).join(", ")}]`;
+    case "CONTAINS":
+    case "STARTS_WITH":
+      return `${operator}(${left}, ${stringify(typed)})`;
+    case "<":
+    case "<=":
+      // In AQL null is less than everything, which nobody means here.
+      return `(${left} != null AND ${left} ${operator} ${literal(typed)})`;
+    default:
+      return `${left} ${operator} ${literal(typed)}`;
+  }
+}
+
+function condition(group: RuleGroupType, fields: readonly Field[]): string {
+  const parts = group.rules.map((rule) => {
+    if (!("rules" in rule)) return comparison(rule, fields);
+    const inner = condition(rule, fields);
+    return inner && `(${inner})`;
+  });
+  return parts.filter(Boolean).join(` ${group.combinator.toUpperCase()} `);
+}
+
+export function build(recipe: Recipe, fields: readonly Field[], keywords: readonly string[] | undefined): string {
+  const { columns, groupBy, measure, aggregate, sortBy } = recipe;
+  const label = (field: string) => fields.find(({ name }) => name === field)?.label ?? field;
+  const object = (members: [string, string][]) =>
+    `{${members.map(([name, value]) => `${quoted(name, keywords)}: ${value}`).join(", ")}}`;
+  const filter = condition(recipe.filter, fields);
+  const lines = [`FOR d IN ${quoted(recipe.collection, keywords)}`, filter && `FILTER ${filter}`];
+  let order = sortBy && `d.${sortBy}`;
+  let row = columns.length ? object(columns.map((field) => [label(field), `d.${field}`])) : "d";
+  if (groupBy) {
+    lines.push(`COLLECT g = d.${groupBy} AGGREGATE n = COUNT()${measure && `, m = ${aggregate}(d.${measure})`}`);
+    const members: [string, string][] = [
+      [label(groupBy), "g"],
+      [label(groupBy) === "count" ? "documents" : "count", "n"],
+    ];
+    if (measure) members.push([`${aggregate.toLowerCase()}_${label(measure)}`, "m"]);
+    [order, row] = [measure ? "m" : "n", object(members)];
+  }
+  lines.push(order && `SORT ${order}${recipe.descending ? " DESC" : ""}`, `LIMIT ${recipe.limit}`, `RETURN ${row}`);
+  return lines.filter(Boolean).join("\n  ");
+}

@@ -1,0 +1,35 @@
+/** As much of AQL's spelling as an editor needs. Parsing is the server's work. */
+
+import { fromTyped, type JsonObject, member } from "@/values/json";
+
+const TOKEN = /\/\/.*|\/\*[^]*?(?:\*\/|$)|(["'`´])(?:\\[^]|(?!\1)[^\\])*\1?|@{0,2}[\w$]+|\S/g;
+
+/** The words, strings and signs of a query, without its comments. */
+export function tokens(query: string): string[] {
+  return (query.match(TOKEN) ?? []).filter((token) => !/^\/[/*]/.test(token));
+}
+
+/** The bind parameters, as the server wants them named: `@x` is `x`, and `@@x` is `@x`. */
+export function parameterNames(query: string): string[] {
+  return [...new Set(tokens(query).filter((token) => /^@@?\w/.test(token)))].map((token) => token.slice(1));
+}
+
+/** The values of the parameters that the query uses, from what was typed for them. Empty fields give none. */
+export function parameterValues(query: string, typed: Readonly<Record<string, string>>): JsonObject {
+  return Object.fromEntries(
+    parameterNames(query).flatMap((name) => {
+      const text = member(typed, name);
+      return typeof text === "string" && text !== "" ? [[name, name.startsWith("@") ? text : fromTyped(text)]] : [];
+    }),
+  );
+}
+
+/** A name as it may stand in a query. Where the keywords are not known, every name is quoted. */
+export function quoted(name: string, keywords: readonly string[] | undefined): string {
+  const bare = /^_*[A-Za-z]\w*$/.test(name) && keywords?.includes(name.toUpperCase()) === false;
+  return bare ? name : `\`${name.replace(/[\\`]/g, "\\$&")}\``;
+}
+
+export function unquoted(token: string): string {
+  return /^[`´]/.test(token) ? token.slice(1, -1).replace(/\\(.)/g, "$1") : token;
+}

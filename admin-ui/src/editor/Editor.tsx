@@ -1,0 +1,156 @@
+/** An editor for AQL and JSON: a plain field at once, and Monaco as soon as it is there. */
+
+import { styled, useColorScheme } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import type { editor } from "monaco-editor/editor/editor.api";
+import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from "react";
+import { INK, MONOSPACE } from "@/ui/theme";
+import { completion } from "./completion";
+import { monacoQuery } from "./load";
+
+interface Props {
+    label: string;
+    value: string;
+    /** Without it the text can only be read. */
+    onChange?: (value: string) => void;
+    /** Ctrl+Enter. */
+    onSubmit?: () => void;
+    /** With a namespace the text is AQL about it, else JSON. */
+    namespace?: string;
+    fault?: { line?: number; column?: number; detail: string };
+    height: number | string;
+    /** It becomes higher with its lines, up to a part of the window. */
+    grows?: boolean;
+}
+
+// A browser needs longer to lay out more in a plain field than Monaco needs to come.
+const PLAIN_MAX = 100_000;
+const LINE = 18;
+
+const OPTIONS: editor.IStandaloneEditorConstructionOptions = {
+    acceptSuggestionOnEnter: "off",
+    automaticLayout: true,
+    editContext: false,
+    fixedOverflowWidgets: true,
+    fontFamily: MONOSPACE,
+    fontSize: 13,
+    lineHeight: LINE,
+    lineNumbersMinChars: 3,
+    minimap: { enabled: false },
+    overviewRulerLanes: 0,
+    padding: { top: 8 },
+    renderLineHighlight: "none",
+    scrollBeyondLastLine: false,
+    scrollbar: { alwaysConsumeMouseWheel: false },
+    tabSize: 2,
+    wordBasedSuggestions: "off",
+    wordWrap: "on",
+    wrappingIndent: "indent",
+};
+
+const Frame = styled("div")({
+    border: `1px solid ${INK.line}`,
+    borderRadius: 6,
+    resize: "vertical",
+    overflow: "hidden",
+    minHeight: 80,
+    paddingBottom: 10,
+    "&:focus-within": { outline: `2px solid ${INK.accent}`, outlineOffset: -1 },
+    "& > *": { width: "100%", height: "100%" },
+    "& > textarea": {
+        border: 0,
+        outline: 0,
+        resize: "none",
+        padding: "8px 8px 0 34px",
+        font: `13px/${LINE}px ${MONOSPACE}`,
+        color: "inherit",
+        background: "none",
+    },
+});
+
+export function Editor({ label, value, onChange, onSubmit, namespace, fault, height, grows }: Props) {
+    const { data: monaco, isError } = useQuery(monacoQuery);
+    const { colorScheme = "light" } = useColorScheme();
+    const [instance, setInstance] = useState<editor.IStandaloneCodeEditor>();
+    const host = useRef<HTMLDivElement>(null);
+    const plain = useRef<HTMLTextAreaElement>(null);
+    const language = namespace === undefined ? "json" : "aql";
+    const [waits] = useState(!monaco);
+    const readOnly = !onChange;
+
+    useLayoutEffect(() => monaco?.editor.setTheme(colorScheme), [monaco, colorScheme]);
+
+    useLayoutEffect(() => {
+        const field = plain.current;
+        if (!monaco || !host.current) return;
+        const model = monaco.editor.createModel(field?.value ?? "", language);
+        // Tab completes AQL. JSON has no use for it, so there it moves on as everywhere.
+        const made = monaco.editor.create(host.current, {
+            ...OPTIONS,
+            model,
+            readOnly,
+            ariaLabel: label,
+            tabFocusMode: language === "json",
+        });
+        if (field && document.activeElement === field) {
+            made.setPosition(model.getPositionAt(field.selectionStart));
+            made.focus();
+        }
+        setInstance(made);
+        return () => {
+            made.dispose();
+            model.dispose();
+        };
+    }, [monaco, language, readOnly, label]);
+
+    // In one effect, so that a value from outside is not reported as the user's.
+    useLayoutEffect(() => {
+        if (!instance) return;
+        if (instance.getValue() !== value) instance.setValue(value);
+        const listener = instance.onDidChangeModelContent(() => onChange?.(instance.getValue()));
+        return () => listener.dispose();
+    }, [instance, value, onChange]);
+
+    useEffect(() => {
+        if (!monaco || namespace === undefined) return;
+        const provider = monaco.languages.registerCompletionItemProvider("aql", completion(monaco, namespace));
+        return () => provider.dispose();
+    }, [monaco, namespace]);
+
+    useEffect(() => {
+        const model = instance?.getModel();
+        if (!monaco || !model || !fault?.line) return;
+        const { line, column = 1, detail } = fault;
+        const place = { startLineNumber: line, endLineNumber: line, startColumn: column, endColumn: column };
+        monaco.editor.setModelMarkers(model, "server", [
+            { ...place, message: detail, severity: monaco.MarkerSeverity.Error },
+        ]);
+        return () => monaco.editor.setModelMarkers(model, "server", []);
+    }, [monaco, instance, fault]);
+
+    const submit = (event: KeyboardEvent) => {
+        if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+        event.preventDefault();
+        event.stopPropagation();
+        instance?.trigger(null, "hideSuggestWidget", null);
+        if (!event.repeat) onSubmit?.();
+    };
+    return (
+        <Frame
+            style={{ height, minHeight: grows ? `min(${value.split("\n").length * LINE + 22}px, 40vh)` : undefined }}
+            onKeyDownCapture={submit}
+        >
+            <div ref={host} hidden={!monaco} />
+            {waits && !instance && (value.length <= PLAIN_MAX || isError) && (
+                <textarea
+                    ref={plain}
+                    aria-label={label}
+                    value={value}
+                    readOnly={readOnly}
+                    spellCheck={false}
+                    onChange={(event) => onChange?.(event.target.value)}
+                />
+            )}
+        </Frame>
+    );
+}

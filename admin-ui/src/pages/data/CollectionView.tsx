@@ -1,0 +1,73 @@
+import { Button, Chip, Link, Stack, Tab, Tabs, Typography } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { collectionsQuery, type Place } from "@/api/catalogue";
+import { ExportDialog } from "@/results/ExportDialog";
+import { Opens } from "@/ui/dialogs";
+import { Hint, Row } from "@/ui/layout";
+import { go, href } from "@/ui/route";
+import { browse } from "@/workspace/runs";
+import { DropCollection } from "./catalogueDialogs";
+import { Count } from "./Count";
+import { Documents } from "./documents/Documents";
+import { Fields } from "./Fields";
+import { Indexes } from "./Indexes";
+import { Schema } from "./Schema";
+
+const SECTIONS = [
+    ["Documents", Documents],
+    ["Fields", Fields],
+    ["Indexes", Indexes],
+    ["Schema", Schema],
+] as const;
+const ALL_DOCUMENTS = 'FOR d IN @@collection RETURN UNSET(d, "_id", "_rev")';
+
+export function CollectionView({
+    place,
+    section,
+    documentKey,
+}: {
+    place: Place;
+    section: string;
+    documentKey?: string;
+}) {
+    const { namespace, collection } = place;
+    const model = useQuery(collectionsQuery(namespace)).data?.find(({ name }) => name === collection)?.model;
+    const [chosen, Section] = SECTIONS.find(([title]) => title.toLowerCase() === section) ?? SECTIONS[0];
+    const question = { namespace, query: ALL_DOCUMENTS, typed: { "@collection": collection } };
+    return (
+        <Stack spacing={1}>
+            <Row data-pane tabIndex={-1}>
+                <Typography variant="h1">
+                    <Link href={href("data", namespace)}>{namespace}</Link> / {collection}
+                </Typography>
+                {model && <Chip label={model} />}
+                <Hint sx={{ mr: "auto" }}>
+                    Documents: <Count place={place} />
+                </Hint>
+                <Row>
+                    <Button onClick={() => void browse(place)}>Ask in AQL</Button>
+                    <Button href={href("data", namespace, "+import", collection)}>Import</Button>
+                    <Opens
+                        reads
+                        dialog={(close) => <ExportDialog question={question} name={collection} onClose={close} />}
+                    >
+                        Export
+                    </Opens>
+                    <Opens color="error" dialog={(close) => <DropCollection place={place} onClose={close} />}>
+                        Drop collection
+                    </Opens>
+                </Row>
+            </Row>
+            <Tabs
+                value={chosen}
+                aria-label="Of this collection"
+                onChange={(_, title: string) => go("data", namespace, collection, title.toLowerCase())}
+            >
+                {SECTIONS.map(([title]) => (
+                    <Tab key={title} value={title} label={title} />
+                ))}
+            </Tabs>
+            <Section place={place} documentKey={documentKey} />
+        </Stack>
+    );
+}

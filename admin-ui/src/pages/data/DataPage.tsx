@@ -1,0 +1,22 @@
+import { useRoute } from "@/ui/route";
+import { useHomeNamespace } from "@/workspace/namespace";
+import { CollectionView } from "./CollectionView";
+import { ImportView } from "./import/ImportView";
+import { NamespaceView } from "./NamespaceView";
+
+/** `#/data/NAMESPACE/COLLECTION/SECTION/KEY`, as far as it goes. No collection can be called `+import`. */
+export default function DataPage() {
+    const home = useHomeNamespace();
+    const [, namespace = home, collection, section, key] = useRoute();
+    if (namespace === undefined) return null;
+    if (collection === undefined) return <NamespaceView namespace={namespace} />;
+    if (collection === "+import") return <ImportView namespace={namespace} into={section} />;
+    return (
+        <CollectionView
+            key={`${namespace}/${collection}`}
+            place={{ namespace, collection }}
+            section={section ?? "documents"}
+            documentKey={key}
+        />
+    );
+}

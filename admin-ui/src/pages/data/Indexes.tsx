@@ -1,0 +1,179 @@
+import { Alert } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { POLL_MS } from "@/api/cache";
+import { type Api, call } from "@/api/call";
+import type { Place } from "@/api/catalogue";
+import { Asked, Missing } from "@/ui/Asked";
+import { Check, Choice, Input } from "@/ui/controls";
+import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { ActionDialog, type Closable, Opens, Sheet } from "@/ui/dialogs";
+import { Health } from "@/ui/Health";
+import { Panel } from "@/ui/Panel";
+import { count, duration, listed, percent } from "@/values/words";
+
+const INDEXES = "/namespaces/{namespace}/collections/{collection}/indexes";
+const TYPES = [
+    ["persistent", "persistent: finds values and ranges"],
+    ["geo", "geo: finds places"],
+    ["ttl", "ttl: deletes documents when their time has come"],
+] as const;
+
+function NewIndex({ place, onClose }: Closable & { place: Place }) {
+    const [fields, setFields] = useState("");
+    const [type, setType] = useState<Api["IndexType"]>("persistent");
+    const [sparse, setSparse] = useState(false);
+    const [seconds, setSeconds] = useState("");
+    const expires = type === "ttl";
+    async function create() {
+        const body = {
+            fields: listed(fields),
+            type,
+            sparse: type === "persistent" ? sparse : undefined,
+            expire_after_s: expires ? Number(seconds) : undefined,
+        };
+        const { name } = await call("post", INDEXES, { path: place, body, once: true });
+        return `The index ${name} is created.`;
+    }
+    return (
+        <ActionDialog
+            title="New index"
+            verb="Create"
+            danger={expires}
+            ready={listed(fields).length > 0 && (!expires || /^\d+$/.test(seconds))}
+            act={create}
+            onClose={onClose}
+        >
+            <Input
+                autoFocus
+                label="Fields"
+                helperText="With commas between: origin, address.city, tags[*]"
+                value={fields}
+                onChange={setFields}
+            />
+            <Choice label="Type" value={type} options={TYPES} onChange={setType} />
+            {type === "persistent" && (
+                <Check label="Leave out documents that lack a field" value={sparse} onChange={setSparse} />
+            )}
+            {expires && (
+                <Input
+                    label="Seconds after the moment in the field"
+                    helperText="Documents whose time has passed are deleted at once."
+                    value={seconds}
+                    onChange={setSeconds}
+                />
+            )}
+        </ActionDialog>
+    );
+}
+
+const VERIFIED: Column<Api["IndexOnNode"]>[] = [
+    { name: "Node", value: (node) => node.node_id },
+    figures("Documents", (node) => node.documents, count),
+    figures("Entries", (node) => node.entries, count),
+    figures("Lacking", (node) => node.lacking, count),
+    figures("Surplus", (node) => node.surplus, count),
+];
+
+function Verification({ path, onClose }: Closable & { path: Place & { index: string } }) {
+    const query = useQuery({
+        queryKey: ["verified", path],
+        queryFn: ({ signal }) => call("post", `${INDEXES}/{index}/verify`, { path, signal, deadlineMs: null }),
+        staleTime: "static",
+        gcTime: 0,
+        refetchInterval: false,
+    });
+    return (
+        <Sheet title={`Verify ${path.index}`} onClose={onClose}>
+            <Asked query={query}>
+                {({ sound, nodes, missing }) => (
+                    <>
+                        <Alert severity={sound ? "success" : "error"}>
+                            {sound
+                                ? "The index agrees with the documents."
+                                : "The index is wrong. Drop it and create it again."}
+                        </Alert>
+                        <Missing nodes={missing} />
+                        <DataTable label="By node" columns={VERIFIED} rows={nodes} />
+                    </>
+                )}
+            </Asked>
+        </Sheet>
+    );
+}
+
+function Actions({ path }: { path: Place & { index: string } }) {
+    async function drop() {
+        await call("delete", `${INDEXES}/{index}`, { path, once: true });
+        return `The index ${path.index} is dropped.`;
+    }
+    return (
+        <>
+            <Opens
+                reads
+                aria-label={`Verify ${path.index}`}
+                dialog={(close) => <Verification path={path} onClose={close} />}
+            >
+                Verify
+            </Opens>
+            <Opens
+                color="error"
+                aria-label={`Drop ${path.index}`}
+                dialog={(close) => (
+                    <ActionDialog danger title={`Drop the index ${path.index}?`} verb="Drop" act={drop} onClose={close}>
+                        The documents stay. Queries that use the index become slower.
+                    </ActionDialog>
+                )}
+            >
+                Drop
+            </Opens>
+        </>
+    );
+}
+
+export function Indexes({ place }: { place: Place }) {
+    const query = useQuery({
+        queryKey: ["indexes", place],
+        queryFn: async () => (await call("get", INDEXES, { path: place })).items,
+        refetchInterval: ({ state }) => (state.data?.some((index) => index.state === "building") ? 1000 : POLL_MS),
+    });
+    const columns: Column<Api["Index"]>[] = [
+        { name: "Name", value: ({ name }) => name },
+        { name: "Fields", value: ({ fields }) => fields.join(", ") },
+        {
+            name: "Type",
+            value: ({ type, sparse, expire_after_s: after }) =>
+                [type, sparse && "sparse", after !== undefined && `after ${duration(after)}`]
+                    .filter(Boolean)
+                    .join(", "),
+        },
+        {
+            name: "State",
+            cell: ({ state, progress }) =>
+                state === "ready" ? <Health is="healthy">ready</Health> : `building, ${percent(progress)}`,
+        },
+        { name: "Actions", cell: ({ name }) => <Actions path={{ ...place, index: name }} /> },
+    ];
+    return (
+        <Panel
+            title="Indexes"
+            actions={
+                <Opens variant="contained" dialog={(close) => <NewIndex place={place} onClose={close} />}>
+                    New index
+                </Opens>
+            }
+        >
+            <Asked query={query}>
+                {(indexes) => (
+                    <DataTable
+                        label="Indexes"
+                        columns={columns}
+                        rows={indexes}
+                        rowKey={({ name }) => name}
+                        empty="No indexes. Documents are found by their keys without one."
+                    />
+                )}
+            </Asked>
+        </Panel>
+    );
+}

@@ -1,0 +1,71 @@
+import { Button, Link, Stack, Typography } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import type { Api } from "@/api/call";
+import { collectionsQuery } from "@/api/catalogue";
+import { Asked } from "@/ui/Asked";
+import { Input } from "@/ui/controls";
+import { type Column, DataTable } from "@/ui/DataTable";
+import { Opens } from "@/ui/dialogs";
+import { Row } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { go, href } from "@/ui/route";
+import { moment } from "@/values/words";
+import { NamespaceChoice } from "@/workspace/namespace";
+import { DropNamespace, NewCollection, NewNamespace } from "./catalogueDialogs";
+import { Count } from "./Count";
+
+const COLUMNS: Column<Api["Collection"]>[] = [
+    {
+        name: "Name",
+        value: ({ name }) => name,
+        cell: ({ namespace, name }) => <Link href={href("data", namespace, name)}>{name}</Link>,
+    },
+    { name: "Model", value: ({ model }) => model },
+    { name: "Documents", cell: ({ namespace, name }) => <Count place={{ namespace, collection: name }} /> },
+    { name: "Created", value: ({ created_at }) => created_at, cell: ({ created_at }) => moment(created_at) },
+    { name: "Description", value: ({ options }) => options.description },
+];
+
+export function NamespaceView({ namespace }: { namespace: string }) {
+    const collections = useQuery(collectionsQuery(namespace));
+    const [search, setSearch] = useState("");
+    const actions = (
+        <>
+            <Input label="Find a collection" type="search" value={search} onChange={setSearch} />
+            <Opens dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>New collection</Opens>
+            <Button variant="contained" href={href("data", namespace, "+import")}>
+                Import a file
+            </Button>
+        </>
+    );
+    return (
+        <Stack>
+            <Row>
+                <Typography variant="h1" sx={{ mr: 1 }}>
+                    Data
+                </Typography>
+                <NamespaceChoice value={namespace} onChange={(name) => go("data", name)} />
+                <Opens dialog={(close) => <NewNamespace onClose={close} />}>New namespace</Opens>
+                {collections.data?.length === 0 && (
+                    <Opens color="error" dialog={(close) => <DropNamespace namespace={namespace} onClose={close} />}>
+                        Drop namespace
+                    </Opens>
+                )}
+            </Row>
+            <Panel title="Collections" actions={actions}>
+                <Asked query={collections}>
+                    {(all) => (
+                        <DataTable
+                            label="Collections"
+                            columns={COLUMNS}
+                            rows={all.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))}
+                            pageSize={25}
+                            empty="No collections."
+                        />
+                    )}
+                </Asked>
+            </Panel>
+        </Stack>
+    );
+}

@@ -1,0 +1,113 @@
+import { Alert, Link } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { type Api, call } from "@/api/call";
+import type { Place } from "@/api/catalogue";
+import { orNull } from "@/api/errors";
+import { Editor } from "@/editor/Editor";
+import { Asked } from "@/ui/Asked";
+import { DataTable } from "@/ui/DataTable";
+import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
+import { Hint } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { href } from "@/ui/route";
+import { checked, indented, stringify } from "@/values/json";
+import { counted } from "@/values/words";
+import { keyOf } from "./documents/stored";
+
+type Rules = Api["CollectionSchema"];
+
+const SCHEMA = "/namespaces/{namespace}/collections/{collection}/schema";
+const BLANK = { schema: { type: "object", properties: {}, required: [] }, primary_key: [], checks: {}, generated: {} };
+
+function written(rules: Rules | null): string {
+    const { schema, primary_key, checks, generated } = rules ?? BLANK;
+    return indented(stringify({ schema, ...(primary_key.length > 0 && { primary_key }), checks, generated }));
+}
+
+function EditSchema({ place, rules, onClose }: Closable & { place: Place; rules: Rules | null }) {
+    const [text, setText] = useState(() => written(rules));
+    async function save() {
+        await call("put", SCHEMA, { path: place, raw: checked(text), once: true });
+        return "The schema is set.";
+    }
+    return (
+        <ActionDialog title={`Schema of ${place.collection}`} width="md" verb="Set" act={save} onClose={onClose}>
+            <Hint>
+                <code>schema</code> is a JSON Schema, <code>primary_key</code> a list of fields, and <code>checks</code>{" "}
+                are conditions in AQL, as in <code>{'{"positive": "NEW.price > 0"}'}</code>. Documents that are there
+                stay, and are checked.
+            </Hint>
+            <Editor label="New schema" value={text} onChange={setText} height="45vh" />
+        </ActionDialog>
+    );
+}
+
+function Verdict({ place, rules: { state, violations, violating } }: { place: Place; rules: Rules }) {
+    if (state === "valid") return <Alert severity="success">All documents conform.</Alert>;
+    if (state !== "violated") return <Alert severity="info">The documents are being checked.</Alert>;
+    const link = (key: string) => (
+        <Link href={href("data", place.namespace, place.collection, "documents", key)}>{key}</Link>
+    );
+    return (
+        <>
+            <Alert severity="warning">
+                {counted(violations, "older document does", "older documents do")} not conform.
+            </Alert>
+            <DataTable
+                label="Documents that do not conform"
+                height={200}
+                rows={violating.map((urn) => keyOf({ urn }))}
+                columns={[{ name: "The first of them", cell: link }]}
+            />
+        </>
+    );
+}
+
+export function Schema({ place }: { place: Place }) {
+    const query = useQuery({
+        queryKey: ["schema", place],
+        queryFn: () => orNull(call("get", SCHEMA, { path: place }), "schema_not_found"),
+        refetchInterval: 3000,
+    });
+    const { data } = query;
+    async function drop() {
+        await call("delete", SCHEMA, { path: place, once: true });
+        return "The schema is dropped.";
+    }
+    const actions = data !== undefined && (
+        <>
+            {data && (
+                <Opens
+                    color="error"
+                    dialog={(close) => (
+                        <ActionDialog danger title="Drop the schema?" verb="Drop" act={drop} onClose={close}>
+                            The documents stay, and the collection takes any document from then on.
+                        </ActionDialog>
+                    )}
+                >
+                    Drop schema
+                </Opens>
+            )}
+            <Opens variant="contained" dialog={(close) => <EditSchema place={place} rules={data} onClose={close} />}>
+                {data ? "Change schema" : "Set a schema"}
+            </Opens>
+        </>
+    );
+    return (
+        <Panel title="Schema" actions={actions}>
+            <Asked query={query}>
+                {(rules) =>
+                    rules ? (
+                        <>
+                            <Verdict place={place} rules={rules} />
+                            <Editor label="Schema" value={written(rules)} height="50vh" />
+                        </>
+                    ) : (
+                        <Hint>No schema: this collection takes any document.</Hint>
+                    )
+                }
+            </Asked>
+        </Panel>
+    );
+}

@@ -1,0 +1,90 @@
+import { useState } from "react";
+import { type Api, call } from "@/api/call";
+import type { Place } from "@/api/catalogue";
+import { Choice, Input } from "@/ui/controls";
+import { ActionDialog, type Closable } from "@/ui/dialogs";
+import { go } from "@/ui/route";
+
+const NAME_RULE = "Up to 63 letters, digits, _ . and -";
+const MODELS = ["document", "relational", "graph", "vector", "timeseries"] as const;
+
+export function NewNamespace({ onClose }: Closable) {
+    const [name, setName] = useState("");
+    async function create() {
+        await call("post", "/namespaces", { body: { name }, once: true });
+        go("data", name);
+        return `${name} is created.`;
+    }
+    return (
+        <ActionDialog title="New namespace" verb="Create" ready={name !== ""} act={create} onClose={onClose}>
+            <Input autoFocus label="Name" helperText={NAME_RULE} value={name} onChange={setName} />
+        </ActionDialog>
+    );
+}
+
+export function DropNamespace({ namespace, onClose }: Closable & { namespace: string }) {
+    async function drop() {
+        await call("delete", "/namespaces/{namespace}", { path: { namespace }, once: true });
+        go("data");
+        return `${namespace} is dropped.`;
+    }
+    return (
+        <ActionDialog danger title={`Drop ${namespace}?`} verb="Drop" act={drop} onClose={onClose}>
+            It has no collections. Its saved queries go with it.
+        </ActionDialog>
+    );
+}
+
+export function NewCollection({ namespace, onClose }: Closable & { namespace: string }) {
+    const [name, setName] = useState("");
+    const [model, setModel] = useState<Api["Model"]>("document");
+    async function create() {
+        await call("post", "/namespaces/{namespace}/collections", {
+            path: { namespace },
+            body: { name, model },
+            once: true,
+        });
+        go("data", namespace, name);
+        return `${name} is created.`;
+    }
+    return (
+        <ActionDialog
+            title={`New collection in ${namespace}`}
+            verb="Create"
+            ready={name !== ""}
+            act={create}
+            onClose={onClose}
+        >
+            <Input autoFocus label="Name" helperText={NAME_RULE} value={name} onChange={setName} />
+            <Choice
+                label="Model"
+                helperText="It cannot be changed later. A collection of model graph holds edges."
+                value={model}
+                options={MODELS}
+                onChange={setModel}
+            />
+        </ActionDialog>
+    );
+}
+
+export function DropCollection({ place, onClose }: Closable & { place: Place }) {
+    const [typed, setTyped] = useState("");
+    async function drop() {
+        await call("delete", "/namespaces/{namespace}/collections/{collection}", { path: place, once: true });
+        go("data", place.namespace);
+        return `${place.collection} is dropped.`;
+    }
+    return (
+        <ActionDialog
+            danger
+            title={`Drop ${place.collection}?`}
+            verb="Drop"
+            ready={typed === place.collection}
+            act={drop}
+            onClose={onClose}
+        >
+            All its documents and indexes are deleted. This cannot be undone.
+            <Input autoFocus label="Type its name" value={typed} onChange={setTyped} />
+        </ActionDialog>
+    );
+}

@@ -1,0 +1,118 @@
+import { mdiClose } from "@mdi/js";
+import { Button } from "@mui/material";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { useEffect, useMemo, useRef, useState } from "react";
+import { orNull } from "@/api/errors";
+import { Editor } from "@/editor/Editor";
+import { Asked } from "@/ui/Asked";
+import { IconAction, WriteButton } from "@/ui/controls";
+import { ActionDialog, type Closable, Opens } from "@/ui/dialogs";
+import { Failure } from "@/ui/Failure";
+import { Hint, Row } from "@/ui/layout";
+import { notify } from "@/ui/notices";
+import { Panel } from "@/ui/Panel";
+import { indented } from "@/values/json";
+import { bytes } from "@/values/words";
+import { ConflictDialog } from "./ConflictDialog";
+import { type Draft, setDraft, settle, useDraft } from "./drafts";
+import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
+
+function DeleteDialog({
+    address,
+    version,
+    onDeleted,
+    onClose,
+}: Closable & { address: Address; version: Version; onDeleted: () => void }) {
+    // What the user has seen, whatever comes in behind the dialog.
+    const [seen] = useState(version);
+    async function act() {
+        await remove(address, seen);
+        setDraft(address, undefined);
+        onDeleted();
+        return "The document is deleted.";
+    }
+    return (
+        <ActionDialog danger title={`Delete ${address.key}?`} verb="Delete" act={act} onClose={onClose}>
+            This cannot be undone.
+        </ActionDialog>
+    );
+}
+
+function Editing({ address, base, draft, onClose }: Closable & { address: Address; base: Version; draft?: Draft }) {
+    const original = useMemo(() => indented(base.text), [base.text]);
+    const size = useMemo(() => new Blob([base.text]).size, [base.text]);
+    const [conflict, setConflict] = useState<{ mine: Draft; theirs: Version | null }>();
+    const { mutate, isPending, error, reset } = useMutation({
+        mutationFn: async (mine: Draft) => {
+            const saved = await orNull(write(address, mine.text, mine.base), "precondition_failed");
+            if (saved) {
+                settle(address, mine, saved);
+                notify("The document is saved.");
+            } else {
+                setConflict({ mine, theirs: await read(address) });
+            }
+        },
+    });
+    const save = () => {
+        if (draft && !isPending) mutate(draft);
+    };
+    const discard = () => {
+        setDraft(address, undefined);
+        reset();
+    };
+    return (
+        <>
+            <Editor
+                label="Document"
+                height="max(300px, 100vh - 350px)"
+                value={draft?.text ?? original}
+                onChange={(text) => setDraft(address, text === original && !isPending ? undefined : { base, text })}
+                onSubmit={save}
+            />
+            <Row>
+                <WriteButton variant="contained" disabled={!draft} loading={isPending} onClick={save}>
+                    Save
+                </WriteButton>
+                <Button disabled={!draft} onClick={discard}>
+                    Discard
+                </Button>
+                <Hint sx={{ mr: "auto" }}>
+                    {bytes(size)}
+                    {draft && ", not saved"}
+                </Hint>
+                <Opens
+                    color="error"
+                    dialog={(close) => (
+                        <DeleteDialog address={address} version={base} onDeleted={onClose} onClose={close} />
+                    )}
+                >
+                    Delete
+                </Opens>
+            </Row>
+            <Failure error={error} />
+            {conflict && <ConflictDialog address={address} {...conflict} onClose={() => setConflict(undefined)} />}
+        </>
+    );
+}
+
+export function DocumentPane({ address, onClose }: Closable & { address: Address }) {
+    const stored = useQuery(documentQuery(address));
+    const draft = useDraft(address);
+    const base = draft?.base ?? stored.data;
+    const pane = useRef<HTMLDivElement>(null);
+    // On a narrow screen it is below the list.
+    useEffect(() => {
+        pane.current?.scrollIntoView({ block: "nearest" });
+    }, [stored.isPending]);
+    return (
+        <div ref={pane}>
+            <Panel
+                title={address.key}
+                actions={<IconAction icon={mdiClose} label="Close the document" onClick={onClose} />}
+            >
+                <Asked query={stored}>{(found) => !found && <Hint>No document has this key.</Hint>}</Asked>
+                {base && <Editing address={address} base={base} draft={draft} onClose={onClose} />}
+            </Panel>
+        </div>
+    );
+}

@@ -1,0 +1,47 @@
+import { useState } from "react";
+import { call } from "@/api/call";
+import type { Place } from "@/api/catalogue";
+import { orNull } from "@/api/errors";
+import { Editor } from "@/editor/Editor";
+import { Input } from "@/ui/controls";
+import { ActionDialog, type Closable } from "@/ui/dialogs";
+import { checked } from "@/values/json";
+import { ENTITIES, keyOf, write } from "./stored";
+
+export function NewDocument({
+    place,
+    onCreated,
+    onClose,
+}: Closable & { place: Place; onCreated: (key: string) => void }) {
+    const [key, setKey] = useState("");
+    const [text, setText] = useState("{\n  \n}");
+    async function insert(): Promise<string> {
+        if (!key) return keyOf(await call("post", ENTITIES, { path: place, raw: checked(text), once: true }));
+        await write({ ...place, key }, text, null);
+        return key;
+    }
+    async function create() {
+        const created = await orNull(insert(), "precondition_failed");
+        if (created === null) throw new Error("Another document has this key.");
+        onCreated(created);
+        return "The document is created.";
+    }
+    return (
+        <ActionDialog
+            title={`New document in ${place.collection}`}
+            width="md"
+            verb="Create"
+            act={create}
+            onClose={onClose}
+        >
+            <Input
+                autoFocus
+                label="Key"
+                helperText="Without one, its primary key or a new uuid."
+                value={key}
+                onChange={setKey}
+            />
+            <Editor label="New document" value={text} onChange={setText} height="40vh" />
+        </ActionDialog>
+    );
+}

@@ -1,0 +1,49 @@
+/** A document as the node has it. It stays text from there and back, so what nobody edits does not change. */
+
+import { queryOptions } from "@tanstack/react-query";
+import { cache } from "@/api/cache";
+import { send } from "@/api/call";
+import type { Place } from "@/api/catalogue";
+import { orNull } from "@/api/errors";
+import { checked } from "@/values/json";
+
+export type Address = Place & { key: string };
+
+export interface Version {
+  text: string;
+  etag: string;
+}
+
+export const ENTITIES = "/namespaces/{namespace}/collections/{collection}/entities";
+
+export function keyOf({ name, urn }: { name?: string; urn: string }): string {
+  return name ?? urn.slice(urn.lastIndexOf(":") + 1);
+}
+
+/** Null if there is no such document. */
+export async function read(path: Address): Promise<Version | null> {
+  const reply = await orNull(send("get", `${ENTITIES}/{key}`, { path }), "entity_not_found");
+  return reply && { text: reply.text, etag: etagOf(reply.headers) };
+}
+
+export const documentQuery = (path: Address) =>
+  queryOptions({ queryKey: ["document", path], queryFn: () => read(path) });
+
+/** Writes only over the version that is named, or with null only where there is none. */
+export async function write(path: Address, typed: string, over: Version | null): Promise<Version> {
+  const text = checked(typed);
+  const header = over ? { "If-Match": over.etag } : ({ "If-None-Match": "*" } as const);
+  const { headers } = await send("put", `${ENTITIES}/{key}`, { path, header, raw: text, once: true });
+  const version = { text, etag: etagOf(headers) };
+  cache.setQueryData(documentQuery(path).queryKey, version);
+  return version;
+}
+
+export async function remove(path: Address, version: Version): Promise<void> {
+  await send("delete", `${ENTITIES}/{key}`, { path, header: { "If-Match": version.etag }, once: true });
+}
+
+/** A proxy that compresses makes `W/"7"` or `"7-gzip"` of it. */
+function etagOf(headers: Headers): string {
+  return `"${headers.get("ETag")?.match(/\d+/)?.[0] ?? ""}"`;
+}

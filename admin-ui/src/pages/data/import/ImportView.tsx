@@ -1,0 +1,107 @@
+import { Box, Button, LinearProgress, Link, Stack, Typography } from "@mui/material";
+import { useMutation } from "@tanstack/react-query";
+import { useRef, useState } from "react";
+import { WriteButton } from "@/ui/controls";
+import { Failure } from "@/ui/Failure";
+import { Hint } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { href } from "@/ui/route";
+import { catalogueName } from "@/values/words";
+import { Importing } from "./Importing";
+import { upload, useJob } from "./job";
+
+interface Props {
+    namespace: string;
+    /** Without it, a collection that is called like the file. */
+    into?: string;
+}
+
+function Upload({ namespace, into }: Props) {
+    const [share, setShare] = useState(0);
+    const chooser = useRef<HTMLInputElement>(null);
+    const sending = useRef<AbortController>();
+    const { mutate, isPending, error } = useMutation({
+        mutationFn: async (file: File) => {
+            setShare(0);
+            sending.current = new AbortController();
+            const import_id = await upload(file, setShare, sending.current.signal);
+            useJob.setState({
+                job: {
+                    import_id,
+                    namespace,
+                    collection: into ?? catalogueName(file.name.replace(/(\.[a-z]\w*)+$/i, "")),
+                    options: {},
+                },
+            });
+        },
+    });
+    const take = (files: FileList | null) => {
+        if (files?.[0] && !isPending) mutate(files[0]);
+    };
+    return (
+        <Panel title="File">
+            <Box
+                sx={{
+                    p: 4,
+                    display: "grid",
+                    gap: 2,
+                    placeItems: "center",
+                    textAlign: "center",
+                    border: "2px dashed",
+                    borderColor: "divider",
+                    borderRadius: 1,
+                }}
+                onDragOver={(event) => event.preventDefault()}
+                onDrop={(event) => {
+                    event.preventDefault();
+                    take(event.dataTransfer.files);
+                }}
+            >
+                <input
+                    ref={chooser}
+                    hidden
+                    type="file"
+                    onChange={({ target }) => {
+                        take(target.files);
+                        target.value = "";
+                    }}
+                />
+                {isPending ? (
+                    <>
+                        <LinearProgress
+                            aria-label="Sending the file"
+                            variant="determinate"
+                            value={share * 100}
+                            sx={{ width: "100%" }}
+                        />
+                        <Button onClick={() => sending.current?.abort(new Error("Stopped. Nothing is imported."))}>
+                            Stop sending
+                        </Button>
+                    </>
+                ) : (
+                    <WriteButton variant="contained" size="medium" onClick={() => chooser.current?.click()}>
+                        Choose a file
+                    </WriteButton>
+                )}
+                <Hint>
+                    Or drop it here: CSV, a workbook, JSON or JSON Lines, packed or not. You see what it becomes before
+                    anything is written.
+                </Hint>
+            </Box>
+            <Failure error={error} />
+        </Panel>
+    );
+}
+
+export function ImportView(props: Props) {
+    const { job } = useJob();
+    const { namespace } = job ?? props;
+    return (
+        <Stack>
+            <Typography variant="h1">
+                Import into <Link href={href("data", namespace)}>{namespace}</Link>
+            </Typography>
+            {job ? <Importing key={job.import_id} job={job} /> : <Upload {...props} />}
+        </Stack>
+    );
+}

@@ -1,0 +1,70 @@
+/** The import of this window. The node does the work, so it goes on while the user looks elsewhere, or reloads. */
+
+import { type Api, call } from "@/api/call";
+import { orNull } from "@/api/errors";
+import { isObject } from "@/values/json";
+import { kept } from "@/workspace/kept";
+
+export type Settings = Api["ImportSettings"];
+
+export interface Job {
+  import_id: string;
+  namespace: string;
+  collection: string;
+  options: Settings;
+}
+
+export const useJob = kept<{ job?: Job }>("import", "window", {});
+
+async function base64(blob: Blob): Promise<string> {
+  return btoa(Array.from(new Uint8Array(await blob.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
+}
+
+export async function forget(import_id: string): Promise<void> {
+  await orNull(call("delete", "/imports/{import_id}", { path: { import_id } }), "import_not_found");
+}
+
+/** Sends a file part by part, and has the node begin its preview. */
+export async function upload(file: File, progress: (share: number) => void, signal: AbortSignal): Promise<string> {
+  if (file.size === 0) throw new Error(`${file.name} is empty.`);
+  const { import_id, parts, part_bytes } = await call("post", "/imports", {
+    body: { file_name: file.name, size: file.size },
+  });
+  const path = { import_id };
+  try {
+    for (let part = 0; part < parts; part++) {
+      const data = await base64(file.slice(part * part_bytes, (part + 1) * part_bytes));
+      await call("post", "/imports/{import_id}/parts", { path, body: { part, data }, signal, deadlineMs: 60_000 });
+      progress((part + 1) / parts);
+    }
+    await call("post", "/imports/{import_id}/preview", { path, body: {} });
+    return import_id;
+  } catch (error) {
+    // The first error is the one to show; an import that stays behind ends by itself.
+    forget(import_id).catch(console.warn);
+    throw error;
+  }
+}
+
+/** The options with one of them set; without it for an empty value, so that the node finds it out. */
+export function having(options: Settings, name: string, value: unknown): Settings {
+  const others = Object.entries(options).filter(([other]) => other !== name);
+  const empty = value === "" || (Array.isArray(value) && value.length === 0);
+  return Object.fromEntries(empty ? others : [...others, [name, value]]);
+}
+
+/** The options with the answer to one of the reader's questions. */
+export function answered(options: Settings, { option, value }: Api["ImportChoice"]): Settings {
+  if (option === "types" && isObject(value)) return having(options, option, { ...options.types, ...value });
+  if (option === "nulls" && Array.isArray(value))
+    return having(options, option, [...(options.nulls ?? []), ...(value as string[])]);
+  return having(options, option, value);
+}
+
+export async function allRejects(import_id: string, cursor?: string): Promise<Api["RejectedRow"][]> {
+  const page = await call("get", "/imports/{import_id}/rejects", {
+    path: { import_id },
+    query: { limit: 1000, cursor },
+  });
+  return page.cursor ? [...page.items, ...(await allRejects(import_id, page.cursor))] : page.items;
+}

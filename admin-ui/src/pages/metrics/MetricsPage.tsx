@@ -1,0 +1,60 @@
+import { Alert, Stack, Typography } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { lazy } from "react";
+import { statusQuery } from "@/api/cluster";
+import { Asked } from "@/ui/Asked";
+import { Boundary } from "@/ui/Boundary";
+import { Panel } from "@/ui/Panel";
+import { counted, figure } from "@/values/words";
+import { findingsOf, requestsPerSecond } from "./findings";
+import { historyQuery, LIVE_MINUTES } from "./history";
+import { Queries } from "./Queries";
+
+const Figures = lazy(() => import("./Figures"));
+
+function Findings() {
+    const status = useQuery(statusQuery);
+    const { data: history } = useQuery(historyQuery(LIVE_MINUTES));
+    return (
+        <Panel title="Findings">
+            <Asked query={status}>
+                {({ findings, nodes, shards }) => {
+                    const all = [...findings, ...(history ? findingsOf(history) : [])];
+                    return (
+                        <>
+                            {all.length === 0 && !status.error && (
+                                <Alert severity="success" role="note">
+                                    Nothing needs your attention.
+                                </Alert>
+                            )}
+                            {all.map((finding) => (
+                                <Alert key={finding} severity={shards.down ? "error" : "warning"} role="note">
+                                    {finding}
+                                </Alert>
+                            ))}
+                            <span>
+                                Healthy: {nodes.healthy} of {counted(nodes.total, "node")}, {shards.healthy} of{" "}
+                                {counted(shards.total, "shard")}.
+                                {history &&
+                                    ` Requests a second in the last minute: ${figure(requestsPerSecond(history))}.`}
+                            </span>
+                        </>
+                    );
+                }}
+            </Asked>
+        </Panel>
+    );
+}
+
+export default function MetricsPage() {
+    return (
+        <Stack>
+            <Typography variant="h1">Metrics</Typography>
+            <Findings />
+            <Queries />
+            <Boundary>
+                <Figures />
+            </Boundary>
+        </Stack>
+    );
+}

@@ -1,0 +1,102 @@
+import { Button, Tab, Tabs } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { POLL_MS } from "@/api/cache";
+import { type Api, call } from "@/api/call";
+import { Asked, Missing } from "@/ui/Asked";
+import { WriteButton } from "@/ui/controls";
+import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { ActionDialog } from "@/ui/dialogs";
+import { Panel } from "@/ui/Panel";
+import { brief, count, duration, moment } from "@/values/words";
+import { openTab } from "@/workspace/tabs";
+
+type Info = Api["QueryInfo"];
+
+// The node cuts longer texts, and half a query may mean something else than the whole.
+const WHOLE_BELOW = 4096;
+
+async function end({ query_id }: Info): Promise<string> {
+    const { stopped } = await call("delete", "/query/running/{query_id}", { path: { query_id } });
+    return stopped ? "The query is ended." : "The query had ended by itself.";
+}
+
+/** The running and the slow queries of all nodes. */
+export function Queries() {
+    const [kind, setKind] = useState<"running" | "slow">("running");
+    const [doomed, doom] = useState<Info>();
+    const running = useQuery({
+        queryKey: ["running"],
+        queryFn: () => call("get", "/query/running", {}),
+        refetchInterval: 2000,
+    });
+    const slow = useQuery({
+        queryKey: ["slow"],
+        queryFn: () => call("get", "/query/slow", {}),
+        refetchInterval: POLL_MS,
+    });
+    const columns: Column<Info>[] = [
+        { name: "Query", wraps: true, cell: ({ query }) => <code>{brief(query, 160)}</code> },
+        { name: "Namespace", value: ({ namespace }) => namespace },
+        { name: "Node", value: ({ node_id }) => node_id },
+        { name: "Started", value: ({ started_at }) => started_at, cell: ({ started_at }) => moment(started_at) },
+        figures("Time", ({ running_s }) => running_s, duration),
+        figures("Rows", ({ rows }) => rows, count),
+        { name: "State", value: ({ state }) => state },
+        {
+            name: "Actions",
+            cell: (info) => (
+                <>
+                    <Button
+                        disabled={info.query.length >= WHOLE_BELOW}
+                        onClick={() => openTab({ namespace: info.namespace, query: info.query })}
+                    >
+                        Open
+                    </Button>
+                    {kind === "running" && (
+                        <WriteButton color="error" onClick={() => doom(info)}>
+                            End
+                        </WriteButton>
+                    )}
+                </>
+            ),
+        },
+    ];
+    const head = (
+        <Tabs value={kind} aria-label="Queries" onChange={(_, chosen: typeof kind) => setKind(chosen)}>
+            <Tab value="running" label={`Running queries (${running.data?.items.length ?? "?"})`} />
+            <Tab value="slow" label={`Slow queries (${slow.data?.items.length ?? "?"})`} />
+        </Tabs>
+    );
+    return (
+        <Panel title="Queries" head={head}>
+            <Asked key={kind} query={kind === "running" ? running : slow}>
+                {({ items, missing }) => (
+                    <>
+                        <Missing nodes={missing} />
+                        <DataTable
+                            label="Queries"
+                            columns={columns}
+                            rows={items}
+                            rowKey={({ query_id, started_at }) => query_id + started_at}
+                            pageSize={10}
+                            empty={`No ${kind} queries.`}
+                        />
+                    </>
+                )}
+            </Asked>
+            {doomed && (
+                <ActionDialog
+                    danger
+                    title="End this query?"
+                    verb="End"
+                    act={() => end(doomed)}
+                    onClose={() => doom(undefined)}
+                >
+                    <pre>{brief(doomed.query, 600)}</pre>
+                    Whoever waits for it gets an error. What it has written stays.
+                </ActionDialog>
+            )}
+        </Panel>
+    );
+}

@@ -1,0 +1,55 @@
+/** What the figures of the last minute say, in words. */
+
+import type { Api } from "@/api/call";
+import { figure } from "@/values/words";
+import { valuesOf } from "./history";
+
+const RULES: { name: string; above: number; says: (value: string) => string }[] = [
+  { name: "errors_per_s", above: 0.1, says: (value) => `fails ${value} requests a second: its log says why` },
+  {
+    name: "fsync_p99_ms",
+    above: 100,
+    says: (value) => `takes up to ${value} ms to sync its disk, and every write waits for that`,
+  },
+  {
+    name: "event_loop_lag_p99_ms",
+    above: 100,
+    says: (value) => `is overloaded: requests wait up to ${value} ms for their turn`,
+  },
+  { name: "lag_entries", above: 1000, says: (value) => `leads a shard whose follower is ${value} entries behind` },
+  {
+    name: "p99_ms",
+    above: 1000,
+    says: (value) => `takes ${value} ms for the slowest of a hundred requests: look at the slow queries`,
+  },
+];
+
+function lastMinute(node: Api["NodeHistory"], name: string): number[] {
+  const begin = (node.timestamps.at(-1) ?? 0) - 60_000;
+  const values = valuesOf(node, name);
+  return node.timestamps.flatMap((at, row) => (at > begin ? (values[row] ?? 0) : []));
+}
+
+/** The median, so that one bad moment is no finding. */
+function typical(values: number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
+}
+
+const answering = ({ nodes, missing }: Api["AdminHistory"]) =>
+  nodes.filter(({ node_id }) => !missing.includes(node_id));
+
+export function findingsOf(history: Api["AdminHistory"]): string[] {
+  return answering(history).flatMap((node) =>
+    RULES.flatMap(({ name, above, says }) => {
+      const value = typical(lastMinute(node, name));
+      return value > above ? `${node.node_id} ${says(figure(value))}` : [];
+    }),
+  );
+}
+
+export function requestsPerSecond(history: Api["AdminHistory"]): number {
+  const shares = answering(history).flatMap((node) =>
+    lastMinute(node, "requests_per_s").map((value, _, all) => value / all.length),
+  );
+  return shares.reduce((sum, share) => sum + share, 0);
+}

@@ -1,0 +1,65 @@
+/** The figures that nodes keep of themselves. */
+
+import { queryOptions } from "@tanstack/react-query";
+import { POLL_MS } from "@/api/cache";
+import { type Api, call } from "@/api/call";
+import type { Point } from "@/ui/Chart";
+
+export const LIVE_MINUTES = 15;
+
+export const historyQuery = (minutes: number) =>
+  queryOptions({
+    queryKey: ["history", minutes],
+    queryFn: async ({ client, queryKey }): Promise<Api["AdminHistory"]> =>
+      withLastKnown(
+        await call("get", "/api/admin/history", { query: { minutes } }),
+        client.getQueryData(queryKey),
+        minutes,
+      ),
+    refetchInterval: minutes > LIVE_MINUTES ? 30_000 : POLL_MS,
+  });
+
+export function valuesOf(node: Api["NodeHistory"], name: string): (number | null)[] {
+  return (node.figures[name] as (number | null)[] | undefined) ?? [];
+}
+
+/** A node that falls silent takes its history along. What it did just before is what one wants to see, so that is kept. */
+export function withLastKnown(
+  now: Api["AdminHistory"],
+  before: Api["AdminHistory"] | undefined,
+  minutes: number,
+): Api["AdminHistory"] {
+  const begin = Math.max(...now.nodes.map(({ timestamps }) => timestamps.at(-1) ?? 0)) - minutes * 60_000;
+  const silent = (before?.nodes ?? [])
+    .filter(({ node_id }) => now.missing.includes(node_id))
+    .map((node) => {
+      const gone = node.timestamps.filter((at) => at <= begin).length;
+      const figures = Object.fromEntries(
+        Object.keys(node.figures).map((name) => [name, valuesOf(node, name).slice(gone)]),
+      );
+      return { ...node, timestamps: node.timestamps.slice(gone), figures };
+    });
+  return { ...now, nodes: [...now.nodes, ...silent].sort((a, b) => a.node_id.localeCompare(b.node_id)) };
+}
+
+/** One figure of all nodes on one axis of time. Where a node has no rows, its line has a gap. */
+export function pointsOf({ nodes, step_ms }: Api["AdminHistory"], name: string): Point[] {
+  const slots = new Map<number, (number | null)[]>();
+  const slot = (at: number) => {
+    const values = slots.get(at) ?? nodes.map(() => null);
+    slots.set(at, values);
+    return values;
+  };
+  nodes.forEach((node, line) => {
+    const values = valuesOf(node, name);
+    node.timestamps.forEach((time, row) => {
+      const at = Math.round(time / step_ms);
+      const before = node.timestamps[row - 1] ?? time;
+      slot(at)[line] = values[row] ?? null;
+      // Each node ticks by itself: a row that is a little late may skip a slot, which is no gap.
+      if (at - Math.round(before / step_ms) > 1)
+        slot(at - 1)[line] = time - before < 1.5 * step_ms ? (values[row] ?? null) : null;
+    });
+  });
+  return [...slots].sort(([a], [b]) => a - b).map(([at, values]) => ({ x: at * step_ms, values }));
+}

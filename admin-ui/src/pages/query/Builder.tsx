@@ -1,0 +1,115 @@
+/** Puts a query together from choices. One way: what is changed in the editor afterwards does not come back here. */
+
+import { Button, Paper } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import type { Api } from "@/api/call";
+import { fieldsQuery, languageQuery } from "@/api/catalogue";
+import { build, type Field, type Recipe } from "@/aql/build";
+import { quoted } from "@/aql/text";
+import { Asked } from "@/ui/Asked";
+import { Check, Choice } from "@/ui/controls";
+import { type Closable, Sheet } from "@/ui/dialogs";
+import { Row } from "@/ui/layout";
+import { Several } from "@/ui/Several";
+import { run } from "@/workspace/runs";
+import { openTab } from "@/workspace/tabs";
+import { Conditions } from "./Conditions";
+
+function blank(collection = ""): Recipe {
+    return {
+        collection,
+        filter: { combinator: "and", rules: [] },
+        columns: [],
+        groupBy: "",
+        measure: "",
+        aggregate: "AVG",
+        sortBy: "",
+        descending: true,
+        limit: 100,
+    };
+}
+
+function fieldsOf(sampled: Api["SampledField"][], keywords: string[] | undefined): Field[] {
+    const found = sampled.flatMap(({ names, path, types }) => {
+        const textual =
+            Object.keys(types)
+                .filter((type) => type !== "null")
+                .join() === "string";
+        return names ? [{ name: names.map((name) => quoted(name, keywords)).join("."), label: path, textual }] : [];
+    });
+    return [...found, { name: "_key", label: "_key", textual: true }];
+}
+
+export default function Builder({
+    namespace,
+    collections,
+    onClose,
+}: Closable & { namespace: string; collections: string[] }) {
+    const [recipe, setRecipe] = useState(blank(collections[0]));
+    const sample = useQuery(fieldsQuery({ namespace, collection: recipe.collection }));
+    const keywords = useQuery(languageQuery).data?.keywords;
+    const fields = fieldsOf(sample.data?.fields ?? [], keywords);
+    const query = build(recipe, fields, keywords);
+    const bound = <K extends keyof Recipe>(key: K) => ({
+        value: recipe[key],
+        onChange: (value: Recipe[K]) => setRecipe((before) => ({ ...before, [key]: value })),
+    });
+    const optional = [["", "(nothing)"] as const, ...fields.map(({ name, label }) => [name, label] as const)];
+    const submit = () => {
+        onClose();
+        void run(openTab({ namespace, query, title: recipe.collection }));
+    };
+    return (
+        <Sheet
+            title="Build a query"
+            width="md"
+            onClose={onClose}
+            action={
+                <Button type="submit" variant="contained" onClick={submit}>
+                    Run in a new tab
+                </Button>
+            }
+        >
+            <Choice
+                autoFocus
+                label="Collection"
+                value={recipe.collection}
+                options={collections}
+                onChange={(name) => setRecipe(blank(name))}
+            />
+            <Asked query={sample}>
+                {() => <Conditions key={recipe.collection} fields={fields} {...bound("filter")} />}
+            </Asked>
+            <Row sx={{ rowGap: 2 }}>
+                <Choice label="Group by" options={optional} {...bound("groupBy")} />
+                {recipe.groupBy ? (
+                    <>
+                        <Choice label="Compute" options={["AVG", "SUM", "MIN", "MAX"]} {...bound("aggregate")} />
+                        <Choice label="Of" options={optional} {...bound("measure")} />
+                    </>
+                ) : (
+                    <Choice label="Sort by" options={optional} {...bound("sortBy")} />
+                )}
+                <Check label="Greatest first" {...bound("descending")} />
+                <Choice
+                    label="Rows at most"
+                    value={String(recipe.limit)}
+                    options={["10", "100", "1000", "10000"]}
+                    onChange={(limit) => setRecipe({ ...recipe, limit: Number(limit) })}
+                />
+            </Row>
+            {!recipe.groupBy && (
+                <Several
+                    label="Columns"
+                    hint="Without any, whole documents."
+                    options={fields.map(({ name }) => name)}
+                    {...bound("columns")}
+                />
+            )}
+            <Paper variant="outlined" sx={{ p: 1.5 }}>
+                <pre>{query}</pre>
+            </Paper>
+        </Sheet>
+    );
+}

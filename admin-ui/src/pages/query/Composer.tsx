@@ -1,0 +1,126 @@
+/** Where a query is written and sent. */
+
+import { mdiClose, mdiPlay, mdiPlus, mdiStop } from "@mdi/js";
+import { Button, Tab as TabButton, Tabs } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { lazy } from "react";
+import { collectionsQuery } from "@/api/catalogue";
+import { problemOf, Unanswered } from "@/api/errors";
+import { Editor } from "@/editor/Editor";
+import { Since } from "@/ui/Asked";
+import { Boundary } from "@/ui/Boundary";
+import { Icon, IconAction } from "@/ui/controls";
+import { Opens } from "@/ui/dialogs";
+import { Failure } from "@/ui/Failure";
+import { Hint, Row } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { brief } from "@/values/words";
+import { NamespaceChoice } from "@/workspace/namespace";
+import { closeTab, explain, run, stop, useRun } from "@/workspace/runs";
+import { activate, changeTab, openTab, type Tab } from "@/workspace/tabs";
+import { Parameters } from "./Parameters";
+import { SaveDialog } from "./SaveDialog";
+
+const Builder = lazy(() => import("./Builder"));
+
+function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
+    return (
+        <Row sx={{ flexWrap: "nowrap", gap: 0, width: "100%" }}>
+            <Tabs
+                value={tab.id}
+                aria-label="Open queries"
+                scrollButtons="auto"
+                onChange={(_, id: string) => activate(id)}
+            >
+                {tabs.map(({ id, title }) => (
+                    <TabButton key={id} value={id} label={brief(title, 30)} />
+                ))}
+            </Tabs>
+            <IconAction icon={mdiPlus} label="New tab" onClick={() => openTab({ namespace: tab.namespace })} />
+            <IconAction icon={mdiClose} label="Close this tab" sx={{ ml: "auto" }} onClick={() => closeTab(tab)} />
+        </Row>
+    );
+}
+
+export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
+    const { work, failure } = useRun(tab.id);
+    const { data: collections = [] } = useQuery(collectionsQuery(tab.namespace));
+    const empty = tab.query.trim() === "";
+    const submit = () => {
+        if (!empty) void run(tab);
+    };
+    return (
+        <Panel title="Editor" head={<TabBar tabs={tabs} tab={tab} />}>
+            <Editor
+                key={tab.id}
+                label="AQL query"
+                height="max(112px, 260px - 20vw)"
+                grows
+                namespace={tab.namespace}
+                value={tab.query}
+                fault={failure?.query === tab.query ? problemOf(failure.error) : undefined}
+                onChange={(query) => changeTab(tab.id, { query })}
+                onSubmit={submit}
+            />
+            <Parameters tab={tab} onSubmit={submit} />
+            <Row>
+                <NamespaceChoice value={tab.namespace} onChange={(namespace) => changeTab(tab.id, { namespace })} />
+                <Button
+                    variant="contained"
+                    size="medium"
+                    disabled={empty}
+                    startIcon={<Icon path={mdiPlay} />}
+                    onClick={submit}
+                >
+                    Run
+                </Button>
+                {/* Not in the place of Run: a click that comes too late would run the query again. */}
+                <Button
+                    color="error"
+                    disabled={!work}
+                    startIcon={<Icon path={mdiStop} />}
+                    onClick={work && (() => void stop(work))}
+                >
+                    Stop
+                </Button>
+                <Button disabled={empty} onClick={() => void explain(tab, false)}>
+                    Explain
+                </Button>
+                <Button disabled={empty} onClick={() => void explain(tab, true)}>
+                    Profile
+                </Button>
+                <Opens disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
+                    Save
+                </Opens>
+                <Opens
+                    reads
+                    disabled={collections.length === 0}
+                    dialog={(close) => (
+                        <Boundary>
+                            <Builder
+                                namespace={tab.namespace}
+                                collections={collections.map(({ name }) => name)}
+                                onClose={close}
+                            />
+                        </Boundary>
+                    )}
+                >
+                    Build
+                </Opens>
+                <Hint sx={{ ml: "auto" }}>
+                    {work ? (
+                        <span role="status">
+                            Running for <Since at={work.since} />
+                        </span>
+                    ) : (
+                        "Ctrl+Enter runs · F6 leaves the editor"
+                    )}
+                </Hint>
+            </Row>
+            <Failure error={failure?.error} />
+            {failure?.error instanceof Unanswered && (
+                <Hint>If the query writes, it may have done so: look before you run it again.</Hint>
+            )}
+        </Panel>
+    );
+}

@@ -1,0 +1,135 @@
+/** Queries to come back to: those saved in the cluster, and those asked in this browser. */
+
+import { mdiDeleteOutline } from "@mdi/js";
+import { Button, List, ListItem, ListItemButton, ListItemText, Tab, Tabs } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { type Api, call } from "@/api/call";
+import { savedQuery } from "@/api/catalogue";
+import { Asked } from "@/ui/Asked";
+import { IconAction, Input } from "@/ui/controls";
+import { ActionDialog } from "@/ui/dialogs";
+import { downloadJson } from "@/ui/download";
+import { Hint, Row } from "@/ui/layout";
+import { usePage } from "@/ui/Pager";
+import { Panel } from "@/ui/Panel";
+import { brief, moment } from "@/values/words";
+import { useHistory } from "@/workspace/history";
+import { openSaved } from "@/workspace/runs";
+import { openTab } from "@/workspace/tabs";
+
+type Matches = (text: string) => boolean;
+
+const PAGE = 20;
+const LIST = { mx: -2, maxHeight: "65vh", overflow: "auto", overflowWrap: "anywhere" };
+
+function Saved({ namespace, matches }: { namespace: string; matches: Matches }) {
+    const query = useQuery(savedQuery(namespace));
+    const [page, pager] = usePage(
+        query.data?.filter((one) => matches(one.title) || matches(one.query)) ?? [],
+        PAGE,
+        "queries",
+    );
+    const [doomed, doom] = useState<Api["SavedQuery"]>();
+    async function drop(name: string) {
+        await call("delete", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, once: true });
+        return "The saved query is deleted.";
+    }
+    return (
+        <>
+            <Asked query={query}>
+                {() =>
+                    page.length === 0 ? (
+                        <Hint>No saved queries.</Hint>
+                    ) : (
+                        <List dense disablePadding sx={LIST}>
+                            {page.map((one) => (
+                                <ListItem key={one.name} disablePadding sx={{ pr: 1 }}>
+                                    <ListItemButton onClick={() => void openSaved(namespace, one)}>
+                                        <ListItemText primary={one.title} />
+                                    </ListItemButton>
+                                    <IconAction
+                                        icon={mdiDeleteOutline}
+                                        label={`Delete ${one.title}`}
+                                        onClick={() => doom(one)}
+                                    />
+                                </ListItem>
+                            ))}
+                        </List>
+                    )
+                }
+            </Asked>
+            {pager}
+            {doomed && (
+                <ActionDialog
+                    danger
+                    title={`Delete "${doomed.title}"?`}
+                    verb="Delete"
+                    act={() => drop(doomed.name)}
+                    onClose={() => doom(undefined)}
+                >
+                    It is gone for everybody who uses {namespace}.
+                </ActionDialog>
+            )}
+        </>
+    );
+}
+
+function History({ matches }: { matches: Matches }) {
+    const { entries } = useHistory();
+    const [page, pager] = usePage(
+        entries.filter(({ query }) => matches(query)),
+        PAGE,
+        "queries",
+    );
+    if (page.length === 0) return <Hint>No queries in the history.</Hint>;
+    return (
+        <>
+            <List dense disablePadding sx={LIST}>
+                {page.map(({ at, outcome, ...question }, place) => (
+                    <ListItem key={place} disablePadding divider>
+                        <ListItemButton onClick={() => openTab(question)}>
+                            <ListItemText
+                                primary={<code>{brief(question.query, 90)}</code>}
+                                secondary={`${outcome} · ${question.namespace} · ${moment(at)}`}
+                            />
+                        </ListItemButton>
+                    </ListItem>
+                ))}
+            </List>
+            {pager}
+            <Row>
+                <Button onClick={() => downloadJson(JSON.stringify(entries, null, 2), "history.json")}>
+                    Export history
+                </Button>
+                <Button
+                    color="error"
+                    onClick={() => {
+                        if (confirm("Forget all queries of this browser's history?"))
+                            useHistory.setState({ entries: [] });
+                    }}
+                >
+                    Clear
+                </Button>
+            </Row>
+        </>
+    );
+}
+
+export function Library({ namespace }: { namespace: string }) {
+    const [shelf, setShelf] = useState(0);
+    const [search, setSearch] = useState("");
+    const matches: Matches = (text) => text.toLowerCase().includes(search.toLowerCase());
+    const head = (
+        <Tabs value={shelf} aria-label="Library" onChange={(_, chosen: number) => setShelf(chosen)}>
+            <Tab label="Saved" />
+            <Tab label="History" />
+        </Tabs>
+    );
+    return (
+        <Panel title="Library" head={head}>
+            <Input label="Search" type="search" value={search} onChange={setSearch} />
+            {shelf === 0 ? <Saved namespace={namespace} matches={matches} /> : <History matches={matches} />}
+        </Panel>
+    );
+}

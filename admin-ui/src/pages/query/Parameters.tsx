@@ -1,0 +1,46 @@
+import { InputAdornment } from "@mui/material";
+import { parameterNames, parameterValues } from "@/aql/text";
+import { Input } from "@/ui/controls";
+import { Row } from "@/ui/layout";
+import { isNumber, member } from "@/values/json";
+import { changeTab, type Tab } from "@/workspace/tabs";
+
+function kindOf(value: unknown): string {
+    if (value === undefined) return "";
+    if (value === null) return "null";
+    if (isNumber(value)) return "number";
+    if (Array.isArray(value)) return "array";
+    return typeof value === "string" ? "text" : typeof value;
+}
+
+/** A field for each bind parameter of the query, which says what its content is taken for. */
+export function Parameters({ tab, onSubmit }: { tab: Tab; onSubmit: () => void }) {
+    const names = parameterNames(tab.query);
+    const values = parameterValues(tab.query, tab.typed);
+    if (names.length === 0) return null;
+    return (
+        <Row role="group" aria-label="Bind parameters">
+            {names.map((name) => (
+                <Input
+                    key={name}
+                    label={`@${name}`}
+                    placeholder={'text, 42, "42", [1, 2]'}
+                    value={(member(tab.typed, name) as string | undefined) ?? ""}
+                    onChange={(text) => changeTab(tab.id, { typed: { ...tab.typed, [name]: text } })}
+                    onKeyDown={(event) => {
+                        if (event.key === "Enter" && !event.repeat) onSubmit();
+                    }}
+                    slotProps={{
+                        input: {
+                            endAdornment: (
+                                <InputAdornment position="end">
+                                    {name.startsWith("@") ? "collection" : kindOf(member(values, name))}
+                                </InputAdornment>
+                            ),
+                        },
+                    }}
+                />
+            ))}
+        </Row>
+    );
+}

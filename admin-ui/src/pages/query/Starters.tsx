@@ -1,0 +1,57 @@
+import { mdiChartLine, mdiCodeJson, mdiGraphOutline, mdiMapOutline, mdiTable } from "@mdi/js";
+import { Button, Link } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { collectionsQuery, savedQuery } from "@/api/catalogue";
+import { Asked } from "@/ui/Asked";
+import { Icon } from "@/ui/controls";
+import { Hint, Row, Tiles } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { href } from "@/ui/route";
+import { browse, openSaved } from "@/workspace/runs";
+
+const ICONS = { table: mdiTable, json: mdiCodeJson, graph: mdiGraphOutline, map: mdiMapOutline, chart: mdiChartLine };
+const SHOWN = 12;
+
+/** What can be asked with one click, until there are results to show. */
+export function Starters({ namespace }: { namespace: string }) {
+    const { data: saved = [] } = useQuery(savedQuery(namespace));
+    const collections = useQuery(collectionsQuery(namespace));
+    return (
+        <Panel title={`Ask ${namespace}`}>
+            <Tiles least={290}>
+                {saved.slice(0, SHOWN).map((one) => (
+                    <Button
+                        key={one.name}
+                        variant="outlined"
+                        size="medium"
+                        startIcon={<Icon path={ICONS[one.view]} />}
+                        sx={{ p: 2, justifyContent: "start", textAlign: "left", overflowWrap: "anywhere" }}
+                        onClick={() => void openSaved(namespace, one)}
+                    >
+                        {one.title}
+                        <Hint sx={{ ml: "auto", pl: 1, flex: "none" }}>{one.view}</Hint>
+                    </Button>
+                ))}
+            </Tiles>
+            <Asked query={collections}>
+                {(all) =>
+                    all.length === 0 ? (
+                        <Hint>
+                            There is no data yet. <Link href={href("data", namespace, "+import")}>Import a file</Link>,
+                            or run <code>{'INSERT {name: "Alice"} INTO users'}</code>.
+                        </Hint>
+                    ) : (
+                        <Row>
+                            <Hint>The first documents of</Hint>
+                            {all.slice(0, SHOWN).map(({ name }) => (
+                                <Button key={name} onClick={() => void browse({ namespace, collection: name })}>
+                                    {name}
+                                </Button>
+                            ))}
+                        </Row>
+                    )
+                }
+            </Asked>
+        </Panel>
+    );
+}

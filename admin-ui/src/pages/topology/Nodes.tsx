@@ -1,0 +1,141 @@
+import { Box, Chip, Paper, Stack, Typography } from "@mui/material";
+import type { UseQueryResult } from "@tanstack/react-query";
+import { useState } from "react";
+import type { Api } from "@/api/call";
+import { Asked } from "@/ui/Asked";
+import { Check } from "@/ui/controls";
+import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { Health } from "@/ui/Health";
+import { Hint, Row, Tiles } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { INK } from "@/ui/theme";
+import { compare } from "@/values/order";
+import { bytes, count, counted, moment } from "@/values/words";
+import { DrainButton } from "./actions";
+
+type Node = Api["ClusterNode"];
+type Shard = Api["ClusterShard"];
+
+const held = ({ replicas }: Node) => replicas.voters + replicas.learners;
+
+function NodeHealth({ node }: { node: Node }) {
+    return node.reachable ? <Health is={node.health} /> : <Health is="down">does not answer</Health>;
+}
+
+const COLUMNS: Column<Node>[] = [
+    { name: "Node", value: (node) => node.node_id },
+    { name: "Health", value: (node) => node.health, cell: (node) => <NodeHealth node={node} /> },
+    { name: "State", value: (node) => node.state },
+    { name: "Data centre", value: (node) => node.datacenter },
+    { name: "Rack", value: (node) => node.rack },
+    figures("Replicas", held, count),
+    figures("Leads", (node) => node.replicas.leaders, count),
+    figures("Lagging", (node) => node.replicas.lagging, count),
+    figures("Disk free", (node) => node.disk?.free_bytes, bytes),
+    { name: "Version", value: (node) => node.version },
+    { name: "Endpoint", value: (node) => node.endpoint },
+    { name: "Actions", cell: (node) => <DrainButton node={node} /> },
+];
+
+/** A square for each replica, filled where the node leads. */
+function Replicas({ node, shards }: { node: Node; shards: Shard[] }) {
+    const own = shards.filter(({ replicas }) => replicas.some(({ node_id }) => node_id === node.node_id));
+    const size = own.length > 40 ? 9 : 20;
+    const border = node.reachable ? `1.5px solid ${INK.accent}` : `1.5px dashed ${INK.faint}`;
+    return (
+        <Row aria-hidden sx={{ gap: "3px", span: { width: size, height: size, border, borderRadius: "3px" } }}>
+            {own.map(({ shard_id, leader }) => (
+                <span
+                    key={shard_id}
+                    title={shard_id}
+                    style={{ background: leader === node.node_id ? INK.accent : undefined }}
+                />
+            ))}
+        </Row>
+    );
+}
+
+function NodeCard({ node, shards }: { node: Node; shards: Shard[] }) {
+    const { node_id, replicas, disk, unreachable_since: since } = node;
+    const led = shards.length ? shards.filter(({ leader }) => leader === node_id).length : replicas.leaders;
+    return (
+        <Paper
+            component="article"
+            aria-label={node_id}
+            variant="outlined"
+            sx={{
+                p: 1.5,
+                display: "grid",
+                gap: 1,
+                overflowWrap: "anywhere",
+                borderColor: node.reachable ? undefined : "error.main",
+            }}
+        >
+            <Row>
+                <b>{node_id}</b>
+                <NodeHealth node={node} />
+                {node.state !== "up" && <Chip label={node.state} />}
+                {node.kind === "read_replica" && <Chip label="read replica" />}
+                <Box sx={{ ml: "auto" }}>
+                    <DrainButton node={node} />
+                </Box>
+            </Row>
+            <Replicas node={node} shards={shards} />
+            <span>
+                Leads {led} of its {counted(held(node), "replica")}
+                {replicas.lagging > 0 && `, lags in ${replicas.lagging}`}
+            </span>
+            {since && <span>Silent since {moment(since)}</span>}
+            {node.reasons.map((reason) => (
+                <span key={reason}>{reason}</span>
+            ))}
+            <Hint>
+                {node.endpoint} · {node.version}
+                {disk && ` · ${bytes(disk.free_bytes)} free`}
+            </Hint>
+        </Paper>
+    );
+}
+
+const grouped = (nodes: Node[], by: "datacenter" | "rack") =>
+    [...Map.groupBy(nodes, (node) => node[by])].sort(([a], [b]) => compare(a, b));
+
+export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards: Shard[] }) {
+    const [asTable, setAsTable] = useState(false);
+    return (
+        <Panel title="Nodes" actions={<Check label="As a table" value={asTable} onChange={setAsTable} />}>
+            <Asked query={query}>
+                {(nodes) =>
+                    asTable ? (
+                        <DataTable label="Nodes" columns={COLUMNS} rows={nodes} rowKey={(node) => node.node_id} />
+                    ) : (
+                        grouped(nodes, "datacenter").map(([datacenter, there]) => (
+                            <Stack key={datacenter} spacing={1}>
+                                <Typography variant="h3">Data centre {datacenter}</Typography>
+                                <Tiles
+                                    least={300}
+                                    sx={{ gridTemplateColumns: "repeat(auto-fit, minmax(min(300px, 100%), 1fr))" }}
+                                >
+                                    {grouped(there, "rack").map(([rack, members]) => (
+                                        <Stack
+                                            key={rack}
+                                            spacing={1}
+                                            sx={{ p: 1, bgcolor: "background.default", borderRadius: 1 }}
+                                        >
+                                            <Hint as="h4" sx={{ m: 0 }}>
+                                                Rack {rack}
+                                            </Hint>
+                                            {members.map((node) => (
+                                                <NodeCard key={node.node_id} node={node} shards={shards} />
+                                            ))}
+                                        </Stack>
+                                    ))}
+                                </Tiles>
+                            </Stack>
+                        ))
+                    )
+                }
+            </Asked>
+        </Panel>
+    );
+}

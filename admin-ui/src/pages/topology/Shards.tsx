@@ -1,0 +1,108 @@
+import { Link } from "@mui/material";
+import type { UseQueryResult } from "@tanstack/react-query";
+import { useState } from "react";
+import type { Api } from "@/api/call";
+import { Asked, Missing } from "@/ui/Asked";
+import { Check, Input, WriteButton } from "@/ui/controls";
+import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { Health } from "@/ui/Health";
+import { Panel } from "@/ui/Panel";
+import { count } from "@/values/words";
+import { ReplaceDialog, TransferDialog } from "./actions";
+import { ShardSheet } from "./ShardSheet";
+
+type Shard = Api["ClusterShard"];
+
+const DIALOGS = { details: ShardSheet, transfer: TransferDialog, replace: ReplaceDialog };
+
+function described({ node_id, state, wanted }: Api["ReplicaStatus"]): string {
+    const remarks = [state !== "leader" && state !== "follower" && state, wanted === "none" && "leaving"].filter(
+        Boolean,
+    );
+    return remarks.length ? `${node_id} (${remarks.join(", ")})` : node_id;
+}
+
+function lagOf({ replicas }: Shard): number | undefined {
+    const known = replicas.flatMap(({ lag_entries }) => lag_entries ?? []);
+    return known.length ? Math.max(...known) : undefined;
+}
+
+export function Shards({
+    query,
+    nodes,
+}: {
+    query: UseQueryResult<Api["ClusterShardList"]>;
+    nodes: Api["ClusterNode"][];
+}) {
+    const [search, setSearch] = useState("");
+    const [troubled, setTroubled] = useState(false);
+    // Not in the rows, which may leave the page while their dialog is open.
+    const [opened, open] = useState<{ dialog: keyof typeof DIALOGS; id: string }>();
+    const shard = query.data?.items.find(({ shard_id }) => shard_id === opened?.id);
+    const Dialog = opened && DIALOGS[opened.dialog];
+
+    const columns: Column<Shard>[] = [
+        {
+            name: "Shard",
+            value: ({ shard_id }) => shard_id,
+            cell: ({ shard_id: id }) => (
+                <Link component="button" onClick={() => open({ dialog: "details", id })}>
+                    {id}
+                </Link>
+            ),
+        },
+        { name: "Health", value: ({ health }) => health, cell: ({ health }) => <Health is={health} /> },
+        { name: "Leader", value: ({ leader }) => leader ?? "none" },
+        { name: "Replicas", cell: ({ replicas }) => replicas.map(described).join(", ") },
+        figures("Lag in entries", lagOf, count),
+        {
+            name: "Actions",
+            cell: ({ shard_id: id, leader, replicas }) => (
+                <>
+                    <WriteButton
+                        aria-label={`Transfer leader of ${id}`}
+                        disabled={!leader || replicas.length < 2}
+                        onClick={() => open({ dialog: "transfer", id })}
+                    >
+                        Transfer leader
+                    </WriteButton>
+                    <WriteButton
+                        aria-label={`Replace replica of ${id}`}
+                        onClick={() => open({ dialog: "replace", id })}
+                    >
+                        Replace replica
+                    </WriteButton>
+                </>
+            ),
+        },
+    ];
+    const matches = ({ shard_id, health, replicas }: Shard) =>
+        !(troubled && health === "healthy") &&
+        [shard_id, ...replicas.map(({ node_id }) => node_id)].some((id) => id.includes(search.trim()));
+    const filters = (
+        <>
+            <Check label="Only those in trouble" value={troubled} onChange={setTroubled} />
+            <Input label="Find a shard or node" type="search" value={search} onChange={setSearch} />
+        </>
+    );
+    return (
+        <Panel title="Shards" actions={filters}>
+            <Asked query={query}>
+                {({ items, unreachable = [] }) => (
+                    <>
+                        <Missing nodes={unreachable.map(({ node_id }) => node_id)} />
+                        <DataTable
+                            label="Shards"
+                            columns={columns}
+                            rows={items.filter(matches)}
+                            rowKey={({ shard_id }) => shard_id}
+                            pageSize={25}
+                            empty="No such shards."
+                        />
+                    </>
+                )}
+            </Asked>
+            {Dialog && shard && <Dialog shard={shard} nodes={nodes} onClose={() => open(undefined)} />}
+        </Panel>
+    );
+}

@@ -1,0 +1,54 @@
+import { Stack, Typography } from "@mui/material";
+import { useQuery } from "@tanstack/react-query";
+import { call } from "@/api/call";
+import { nodesQuery, statusQuery } from "@/api/cluster";
+import { Asked } from "@/ui/Asked";
+import { Hint, Row } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { brief, counted } from "@/values/words";
+import { Nodes } from "./Nodes";
+import { Shards } from "./Shards";
+
+// Leaders and lag change without a new epoch, which is all that the long poll of /topology waits for.
+const refetchInterval = 2000;
+
+export default function TopologyPage() {
+    const status = useQuery({ ...statusQuery, refetchInterval });
+    const nodes = useQuery({ ...nodesQuery, refetchInterval });
+    const shards = useQuery({
+        queryKey: ["shards"],
+        queryFn: () => call("get", "/api/admin/shards", {}),
+        refetchInterval,
+    });
+    const { data } = status;
+    return (
+        <Stack>
+            <Row sx={{ alignItems: "baseline", columnGap: 2 }}>
+                <Typography variant="h1">Topology</Typography>
+                {data && (
+                    <Hint>
+                        {counted(data.nodes.total, "node")} · {counted(data.shards.total, "shard")} ·{" "}
+                        {counted(data.replicas, "replica")} wanted of each · epoch {data.epoch}
+                    </Hint>
+                )}
+            </Row>
+            <Nodes query={nodes} shards={shards.data?.items ?? []} />
+            <Shards query={shards} nodes={nodes.data ?? []} />
+            <Panel title="Rebalancing">
+                <Asked query={status}>
+                    {({ unsettled }) => (
+                        <span>
+                            {unsettled.length
+                                ? `Replicas are not yet where they belong: ${brief(unsettled.join(", "), 300)}`
+                                : "No replica is being moved."}
+                        </span>
+                    )}
+                </Asked>
+                <Hint>
+                    The cluster places replicas and spreads leaders by itself. This release cannot split shards or move
+                    data between them.
+                </Hint>
+            </Panel>
+        </Stack>
+    );
+}

@@ -1,0 +1,67 @@
+import { Button } from "@mui/material";
+import { useMutation } from "@tanstack/react-query";
+import { useState } from "react";
+import { address, call } from "@/api/call";
+import { Choice } from "@/ui/controls";
+import { type Closable, Sheet } from "@/ui/dialogs";
+import { download, downloadJson } from "@/ui/download";
+import { Failure } from "@/ui/Failure";
+import { stringify } from "@/values/json";
+import { requestOf } from "@/workspace/runs";
+import type { Question } from "@/workspace/tabs";
+
+const FORMATS = {
+    CSV: { format: "csv" },
+    "CSV with semicolons and decimal commas": { format: "csv", separator: ";", decimal: "," },
+    JSON: { format: "json" },
+    "JSON Lines": { format: "ndjson" },
+} as const;
+type Format = keyof typeof FORMATS;
+
+interface Props extends Closable {
+    question: Question;
+    name: string;
+    /** What the page has: the only way to the rows of a query that writes. */
+    loaded?: unknown[];
+}
+
+export function ExportDialog({ question, name, loaded, onClose }: Props) {
+    const [format, setFormat] = useState<Format>("CSV");
+    const { mutate, isPending, error } = useMutation({
+        mutationFn: () =>
+            call("post", "/query/exports", {
+                body: { ...requestOf(question), ...FORMATS[format], file_name: `${name}.${FORMATS[format].format}` },
+                deadlineMs: 120_000,
+            }),
+        onSuccess: ({ path }) => {
+            download(address(path).href);
+            onClose();
+        },
+    });
+    return (
+        <Sheet
+            title="Export"
+            onClose={onClose}
+            action={
+                <Button type="submit" variant="contained" loading={isPending} onClick={() => mutate()}>
+                    Download all rows
+                </Button>
+            }
+        >
+            <Choice
+                autoFocus
+                label="Format"
+                value={format}
+                options={Object.keys(FORMATS) as Format[]}
+                onChange={setFormat}
+                helperText="The node reads the rows anew and sends them straight into a file, however many they are."
+            />
+            {loaded && (
+                <Button sx={{ alignSelf: "start" }} onClick={() => downloadJson(stringify(loaded), `${name}.json`)}>
+                    Save only the loaded rows, as JSON
+                </Button>
+            )}
+            <Failure error={error} />
+        </Sheet>
+    );
+}

@@ -1,0 +1,111 @@
+import { geoMercator, geoPath, geoTransform } from "d3-geo";
+import type { Geometry } from "geojson";
+import { useState } from "react";
+import { feature } from "topojson-client";
+import type { GeometryCollection, Topology } from "topojson-specification";
+import outline from "world-atlas/countries-110m.json?raw";
+import { Hint } from "@/ui/layout";
+import { usePage } from "@/ui/Pager";
+import { INK } from "@/ui/theme";
+import { count, counted } from "@/values/words";
+import type { Result } from "@/workspace/runs";
+import { captionOf, placeOf } from "./shapes";
+import { Stage } from "./Stage";
+import { ValueSheet } from "./ValueSheet";
+
+const PLACES_MAX = 5000;
+const LATITUDE_MAX = 85;
+
+const mercator = geoMercator().scale(1000).translate([0, 0]);
+const world = JSON.parse(outline) as Topology<{ countries: GeometryCollection }>;
+const LAND = geoPath(mercator)(feature(world, world.objects.countries)) ?? "";
+
+// Point by point: on the sphere d3 would take a ring that winds as GeoJSON wants it for all the rest of the world.
+const draw = geoPath(
+    geoTransform({
+        point(east, north) {
+            this.stream.point(...(mercator([east, Math.max(-LATITUDE_MAX, Math.min(north, LATITUDE_MAX))]) ?? [0, 0]));
+        },
+    }),
+)
+    .digits(5)
+    .pointRadius(0);
+
+function Place({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
+    // A point is a line of no length with round ends, which keeps its size at every zoom.
+    return (
+        <path
+            d={draw(geometry) ?? ""}
+            strokeWidth={geometry.type.endsWith("Point") ? 7 : 2}
+            fill={geometry.type.endsWith("Polygon") ? INK.accent : "none"}
+            vectorEffect="non-scaling-stroke"
+            onClick={onClick}
+        >
+            <title>{caption}</title>
+        </path>
+    );
+}
+
+export default function MapView({ result }: { result: Result }) {
+    const [rows, pager] = usePage(result.rows, PLACES_MAX, "rows");
+    const [opened, open] = useState<unknown>();
+    const places = rows.flatMap((row) => {
+        const geometry = placeOf(row);
+        return geometry ? [{ row, geometry }] : [];
+    });
+    if (places.length === 0)
+        return (
+            <>
+                <Hint>
+                    A map needs rows with <code>lat</code> and <code>lon</code>, or with GeoJSON.
+                </Hint>
+                {pager}
+            </>
+        );
+
+    const [[left, top], [right, bottom]] = draw.bounds({
+        type: "GeometryCollection",
+        geometries: places.map(({ geometry }) => geometry),
+    });
+    const without = rows.length - places.length;
+    const summary = (
+        <Hint>
+            {counted(places.length, "place")}
+            {without > 0 && `, and ${count(without)} of the rows without one`}. Outline: Natural Earth.
+        </Hint>
+    );
+    return (
+        <>
+            <Stage
+                label={`Map of ${counted(places.length, "place")}`}
+                extent={{ left, top, right, bottom }}
+                scaleMax={left === right && top === bottom ? 1 : 1000}
+                controls={summary}
+            >
+                <path
+                    d={LAND}
+                    fill={INK.paper}
+                    stroke={INK.faint}
+                    strokeWidth={0.5}
+                    vectorEffect="non-scaling-stroke"
+                />
+                <g
+                    stroke={INK.accent}
+                    strokeLinecap="round"
+                    strokeOpacity={0.8}
+                    fillOpacity={0.2}
+                    fillRule="evenodd"
+                    cursor="pointer"
+                >
+                    {places.map(({ row, geometry }, at) => (
+                        <Place key={at} geometry={geometry} caption={captionOf(row)} onClick={() => open(row)} />
+                    ))}
+                </g>
+            </Stage>
+            {pager}
+            {opened !== undefined && (
+                <ValueSheet title={captionOf(opened) || "Place"} value={opened} onClose={() => open(undefined)} />
+            )}
+        </>
+    );
+}

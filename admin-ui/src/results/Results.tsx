@@ -1,0 +1,120 @@
+import { Alert, Button, Tab as TabButton, Tabs } from "@mui/material";
+import { lazy, memo } from "react";
+import { Since } from "@/ui/Asked";
+import { Boundary } from "@/ui/Boundary";
+import { Opens } from "@/ui/dialogs";
+import { Hint } from "@/ui/layout";
+import { Panel } from "@/ui/Panel";
+import { catalogueName, count, counted, duration } from "@/values/words";
+import { BATCH, fetchUpTo, isFull, type Result, ROWS_MAX, type Run } from "@/workspace/runs";
+import { changeTab, type Tab } from "@/workspace/tabs";
+import { ExportDialog } from "./ExportDialog";
+import { JsonView } from "./JsonView";
+import { PlanView } from "./PlanView";
+import { TableView } from "./TableView";
+
+const VIEWS = {
+    table: TableView,
+    json: JsonView,
+    graph: lazy(() => import("./GraphView")),
+    map: lazy(() => import("./MapView")),
+    chart: lazy(() => import("./ChartView")),
+};
+const TITLES = ["Table", "JSON", "Graph", "Map", "Chart", "Plan"];
+
+// Not drawn again for each letter that is typed above it.
+const Rows = memo(function Rows({ view, result }: { view: keyof typeof VIEWS; result: Result }) {
+    const View = VIEWS[view];
+    return result.rows.length === 0 ? (
+        <Hint>The query has given no rows.</Hint>
+    ) : (
+        <Boundary key={`${view} ${result.id}`}>
+            <View result={result} />
+        </Boundary>
+    );
+});
+
+function summary({ rows, cursor, extra: { stats } }: Result): string {
+    const read = stats.documents_scanned + stats.documents_looked_up;
+    return [
+        `${cursor ? "First " : ""}${counted(rows.length, "row")}`,
+        stats.from_cache ? "from the cache" : duration(stats.execution_time_s),
+        read && `${count(read)} read`,
+        stats.writes_executed && `${count(stats.writes_executed)} written`,
+        stats.writes_ignored && `${count(stats.writes_ignored)} not written`,
+    ]
+        .filter(Boolean)
+        .join(" · ");
+}
+
+export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run: Run }) {
+    const view = result ? tab.view : "plan";
+    const warnings = view === "plan" ? plan?.warnings : result?.extra.warnings;
+    const head = (
+        <Tabs value={view} aria-label="View" onChange={(_, chosen: Tab["view"]) => changeTab(tab.id, { view: chosen })}>
+            {TITLES.map((title) => (
+                <TabButton
+                    key={title}
+                    label={title}
+                    value={title.toLowerCase()}
+                    disabled={!result && title !== "Plan"}
+                    sx={{ px: { xs: 1, sm: 1.5 } }}
+                />
+            ))}
+        </Tabs>
+    );
+    const actions = result && view !== "plan" && (
+        <>
+            <Hint role="status">{summary(result)}</Hint>
+            {result.cursor &&
+                (isFull(result) ? (
+                    <Hint>Export has the rest.</Hint>
+                ) : (
+                    <>
+                        <Button
+                            onClick={() => void fetchUpTo(tab, result, Math.min(result.rows.length + BATCH, ROWS_MAX))}
+                        >
+                            Load {count(BATCH)} more
+                        </Button>
+                        <Button onClick={() => void fetchUpTo(tab, result, ROWS_MAX)}>
+                            Load up to {count(ROWS_MAX)}
+                        </Button>
+                    </>
+                ))}
+            <Opens
+                reads
+                dialog={(close) => (
+                    <ExportDialog
+                        question={result.question}
+                        name={catalogueName(tab.title) || "rows"}
+                        loaded={result.rows}
+                        onClose={close}
+                    />
+                )}
+            >
+                Export
+            </Opens>
+        </>
+    );
+    return (
+        <Panel title="Results" head={head} actions={actions}>
+            {failure && result && view !== "plan" && (
+                <Hint>
+                    These are the rows of the last answer, <Since at={result.at} /> ago.
+                </Hint>
+            )}
+            {[...new Set(warnings?.map(({ message }) => message))].map((message) => (
+                <Alert key={message} severity="warning" sx={{ py: 0 }}>
+                    {message}
+                </Alert>
+            ))}
+            {view !== "plan" && result && <Rows view={view} result={result} />}
+            {view === "plan" &&
+                (plan ? (
+                    <PlanView plan={plan} />
+                ) : (
+                    <Hint>Explain shows the plan with estimated rows. Profile adds the real ones.</Hint>
+                ))}
+        </Panel>
+    );
+}

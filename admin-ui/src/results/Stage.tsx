@@ -1,0 +1,111 @@
+/** A picture that can be moved and zoomed: by dragging and the wheel, and by buttons for who cannot. */
+
+import {
+    mdiArrowDown,
+    mdiArrowLeft,
+    mdiArrowRight,
+    mdiArrowUp,
+    mdiFitToScreenOutline,
+    mdiMinus,
+    mdiPlus,
+} from "@mdi/js";
+import { select } from "d3-selection";
+import { type D3ZoomEvent, zoom, zoomIdentity, type ZoomTransform } from "d3-zoom";
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import { IconAction } from "@/ui/controls";
+import { Row } from "@/ui/layout";
+import { INK } from "@/ui/theme";
+
+export interface Extent {
+    left: number;
+    top: number;
+    right: number;
+    bottom: number;
+}
+
+interface Props {
+    label: string;
+    /** What is seen at first. */
+    extent: Extent;
+    scaleMax: number;
+    controls: ReactNode;
+    /** Drawn in the coordinates of the extent. */
+    children: ReactNode;
+}
+
+const MARGIN = 28;
+const STEP = 100;
+const MOVES = [
+    ["left", mdiArrowLeft, 1, 0],
+    ["right", mdiArrowRight, -1, 0],
+    ["up", mdiArrowUp, 0, 1],
+    ["down", mdiArrowDown, 0, -1],
+] as const;
+
+export function Stage({ label, extent: { left, top, right, bottom }, scaleMax, controls, children }: Props) {
+    const svg = useRef<SVGSVGElement>(null);
+    const [view, setView] = useState<ZoomTransform>(zoomIdentity);
+    const [fits, fitAgain] = useState(0);
+    const [behaviour] = useState(() =>
+        zoom<SVGSVGElement, unknown>()
+            .duration(0)
+            .on("zoom", (event: D3ZoomEvent<SVGSVGElement, unknown>) => setView(event.transform)),
+    );
+
+    useEffect(() => {
+        const element = svg.current;
+        if (!element) return;
+        const observer = new ResizeObserver(() => {
+            const { width, height } = element.getBoundingClientRect();
+            if (width <= 2 * MARGIN) return;
+            const scale = Math.min(
+                (width - 2 * MARGIN) / (right - left),
+                (height - 2 * MARGIN) / (bottom - top),
+                scaleMax,
+            );
+            const fitted = zoomIdentity
+                .translate(width / 2, height / 2)
+                .scale(scale)
+                .translate(-(left + right) / 2, -(top + bottom) / 2);
+            behaviour.transform(select(element).call(behaviour), fitted);
+        });
+        observer.observe(element);
+        return () => observer.disconnect();
+    }, [behaviour, left, top, right, bottom, scaleMax, fits]);
+
+    const scaleBy = (factor: number) => {
+        if (svg.current) behaviour.scaleBy(select(svg.current), factor);
+    };
+    const moveBy = (x: number, y: number) => {
+        if (svg.current) behaviour.translateBy(select(svg.current), (x * STEP) / view.k, (y * STEP) / view.k);
+    };
+    return (
+        <>
+            <Row>
+                {controls}
+                <Row sx={{ ml: "auto", gap: 0 }}>
+                    {MOVES.map(([where, icon, x, y]) => (
+                        <IconAction key={where} icon={icon} label={`Look ${where}`} onClick={() => moveBy(x, y)} />
+                    ))}
+                    <IconAction icon={mdiPlus} label="Zoom in" onClick={() => scaleBy(1.5)} />
+                    <IconAction icon={mdiMinus} label="Zoom out" onClick={() => scaleBy(1 / 1.5)} />
+                    <IconAction icon={mdiFitToScreenOutline} label="Show all" onClick={() => fitAgain(fits + 1)} />
+                </Row>
+            </Row>
+            <svg
+                ref={svg}
+                role="img"
+                aria-label={label}
+                style={{
+                    width: "100%",
+                    height: "max(380px, 100vh - 540px)",
+                    background: INK.ground,
+                    borderRadius: 6,
+                    cursor: "grab",
+                }}
+            >
+                <g transform={view.toString()}>{children}</g>
+            </svg>
+        </>
+    );
+}

@@ -1,0 +1,46 @@
+import { Box, Link } from "@mui/material";
+import { useMemo, useState } from "react";
+import { type Column, DataTable } from "@/ui/DataTable";
+import { count } from "@/values/words";
+import type { Result } from "@/workspace/runs";
+import { attributes } from "./shapes";
+import { ValueSheet } from "./ValueSheet";
+
+export function TableView({ result: { rows, cursor } }: { result: Result }) {
+    const [opened, open] = useState<number>();
+    const places = useMemo(() => [...rows.keys()], [rows]);
+    const columns = useMemo(
+        (): Column<number>[] => [
+            {
+                name: "Row",
+                cell: (at) => (
+                    <Link
+                        component="button"
+                        aria-label={`Show row ${count(at + 1)}`}
+                        style={{ minWidth: 24, minHeight: 24 }}
+                        onClick={() => open(at)}
+                    >
+                        {count(at + 1)}
+                    </Link>
+                ),
+            },
+            ...attributes(rows).map(({ name, value }) => ({ name, value: (at: number) => value(rows[at]) })),
+        ],
+        [rows],
+    );
+    return (
+        <Box sx={{ display: "contents", "th:first-of-type": { width: 64 } }}>
+            {/* The greatest of the first thousand rows would pass for the greatest of all. */}
+            <DataTable
+                label="Rows"
+                columns={columns}
+                rows={places}
+                sortable={!cursor}
+                height="max(320px, 100vh - 470px)"
+            />
+            {opened !== undefined && (
+                <ValueSheet title={`Row ${count(opened + 1)}`} value={rows[opened]} onClose={() => open(undefined)} />
+            )}
+        </Box>
+    );
+}

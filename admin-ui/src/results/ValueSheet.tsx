@@ -1,0 +1,12 @@
+import { Editor } from "@/editor/Editor";
+import { type Closable, Sheet } from "@/ui/dialogs";
+import { indented, stringify } from "@/values/json";
+
+/** One value, whole, however long it is. */
+export function ValueSheet({ title, value, onClose }: Closable & { title: string; value: unknown }) {
+    return (
+        <Sheet title={title} width="md" onClose={onClose}>
+            <Editor label={title} value={indented(stringify(value))} height="55vh" />
+        </Sheet>
+    );
+}

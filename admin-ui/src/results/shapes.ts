@@ -1,0 +1,119 @@
+/** What there is to draw in the rows of a query, which may be any values. */
+
+import type { Geometry } from "geojson";
+import { isNumber, isObject, member } from "@/values/json";
+import { brief } from "@/values/words";
+
+export interface Attribute {
+  name: string;
+  value: (row: unknown) => unknown;
+}
+
+/** The members of all rows, the database's own last. Rows that are no objects stand in a column of their own. */
+export function attributes(rows: readonly unknown[]): Attribute[] {
+  const names = new Set<string>();
+  for (const row of rows) if (isObject(row)) for (const name of Object.keys(row)) names.add(name);
+  const found = [...names]
+    .sort((a, b) => Number(a.startsWith("_")) - Number(b.startsWith("_")))
+    .map((name): Attribute => ({ name, value: (row) => member(row, name) }));
+  return rows.every(isObject)
+    ? found
+    : [{ name: "(value)", value: (row) => (isObject(row) ? undefined : row) }, ...found];
+}
+
+const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d/;
+
+/** How an attribute is laid out along an axis. */
+export function scaleOf({ value }: Attribute, rows: readonly unknown[]): "number" | "time" | "category" {
+  const values = rows.map(value).filter((one) => one !== null && one !== undefined);
+  if (values.length === 0) return "category";
+  if (values.every(isNumber)) return "number";
+  return values.every((one) => typeof one === "string" && ISO_TIME.test(one) && !isNaN(Date.parse(one)))
+    ? "time"
+    : "category";
+}
+
+export interface Edge {
+  from: string;
+  to: string;
+  /** How many edges lead this way. */
+  count: number;
+}
+
+/** The edges anywhere in the rows, as in the paths of a traversal; each once, and parallel ones together. */
+export function edgesOf(rows: readonly unknown[]): Edge[] {
+  const seen = new Set<unknown>();
+  const edges: Edge[] = [];
+  function visit(value: unknown): void {
+    if (typeof value !== "object" || value === null) return;
+    const [from, to, id = value] = ["_from", "_to", "_id"].map((name) => member(value, name));
+    if (typeof from !== "string" || typeof to !== "string") {
+      Object.values(value).forEach(visit);
+    } else if (!seen.has(id)) {
+      seen.add(id);
+      edges.push({ from, to, count: 1 });
+    }
+  }
+  rows.forEach(visit);
+  return bundled(edges);
+}
+
+export function bundled(edges: readonly Edge[]): Edge[] {
+  const ways = new Map<string, Edge>();
+  for (const edge of edges) {
+    const way = `${edge.from}\n${edge.to}`;
+    ways.set(way, { ...edge, count: edge.count + (ways.get(way)?.count ?? 0) });
+  }
+  return [...ways.values()];
+}
+
+/** The first edges that join no more than so many vertices, and those vertices. */
+export function within(edges: readonly Edge[], verticesMax: number): { edges: Edge[]; vertices: string[] } {
+  const vertices = new Set<string>();
+  const fitting = edges.filter(({ from, to }) => {
+    const fresh = new Set([from, to].filter((end) => !vertices.has(end)));
+    if (vertices.size + fresh.size > verticesMax) return false;
+    vertices.add(from).add(to);
+    return true;
+  });
+  return { edges: fitting.slice(0, 5 * verticesMax), vertices: [...vertices] };
+}
+
+const NESTING = { Point: 0, MultiPoint: 1, LineString: 1, MultiLineString: 2, Polygon: 2, MultiPolygon: 3 };
+
+function areCoordinates(value: unknown, nesting: number): boolean {
+  if (!Array.isArray(value) || value.length === 0) return false;
+  if (nesting > 0) return value.every((inner) => areCoordinates(inner, nesting - 1));
+  const [east, north] = value as unknown[];
+  return typeof east === "number" && typeof north === "number" && Math.abs(east) <= 180 && Math.abs(north) <= 90;
+}
+
+function isGeometry(value: unknown): value is Geometry {
+  const type = member(value, "type");
+  const nesting = typeof type === "string" && member(NESTING, type);
+  return typeof nesting === "number" && areCoordinates(member(value, "coordinates"), nesting);
+}
+
+/** Where a row is: by its latitude and longitude, or by GeoJSON, in itself or in a member. */
+export function placeOf(row: unknown): Geometry | undefined {
+  if (!isObject(row)) return undefined;
+  return [row, ...Object.values(row).filter(isObject)]
+    .flatMap((object): unknown[] => {
+      const named = (pattern: RegExp) => Object.entries(object).find(([name]) => pattern.test(name))?.[1];
+      const pairs = [
+        [named(/^(lo?ng?|longitude)$/i), named(/^lat(itude)?$/i)],
+        named(/^(location|position|coordinates)$/i),
+      ];
+      if (typeof object.type === "string" && Object.hasOwn(NESTING, object.type)) return [object];
+      return pairs.map((coordinates) => ({ type: "Point", coordinates }));
+    })
+    .find(isGeometry);
+}
+
+/** What to call a row: its first text. */
+export function captionOf(row: unknown): string {
+  const texts = isObject(row)
+    ? Object.entries(row).filter(([name, value]) => !name.startsWith("_") && typeof value === "string")
+    : [];
+  return brief(texts[0]?.[1] ?? member(row, "_key"), 60);
+}

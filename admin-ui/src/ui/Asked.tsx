@@ -1,0 +1,44 @@
+import { Alert, LinearProgress } from "@mui/material";
+import type { UseQueryResult } from "@tanstack/react-query";
+import { type ReactNode, useEffect, useState } from "react";
+import { useOutage } from "@/api/cluster";
+import { duration } from "@/values/words";
+import { Failure } from "./Failure";
+
+/** How long ago something was, counting on. */
+export function Since({ at }: { at: number }) {
+    const [now, setNow] = useState(Date.now);
+    useEffect(() => {
+        const timer = setInterval(() => setNow(Date.now()), 1000);
+        return () => clearInterval(timer);
+    }, []);
+    return <span aria-live="off">{duration(Math.max(0, Math.round((now - at) / 1000)))}</span>;
+}
+
+/** Shows what the node was asked. If it stops answering, the last answer stays, with its age. */
+export function Asked<T>({ query, children }: { query: UseQueryResult<T>; children: (data: T) => ReactNode }) {
+    const outage = useOutage();
+    if (query.data === undefined)
+        return query.error ? <Failure error={query.error} /> : <LinearProgress aria-label="Loading" />;
+    return (
+        <>
+            {(query.error ?? outage) && (
+                <Alert severity="warning" role="note" sx={{ py: 0 }}>
+                    As of <Since at={query.dataUpdatedAt} /> ago. {query.error?.message}
+                </Alert>
+            )}
+            {children(query.data)}
+        </>
+    );
+}
+
+/** Names the nodes that have no part in an answer. */
+export function Missing({ nodes }: { nodes: readonly string[] }) {
+    return (
+        nodes.length > 0 && (
+            <Alert severity="warning" role="note" sx={{ py: 0 }}>
+                No answer from {nodes.join(", ")}.
+            </Alert>
+        )
+    );
+}

@@ -1,0 +1,23 @@
+import { mdiAlert, mdiCheckCircle, mdiCloseOctagon } from "@mdi/js";
+import { Box } from "@mui/material";
+import { Icon } from "./controls";
+
+const LOOKS = {
+    healthy: ["success.main", mdiCheckCircle],
+    degraded: ["warning.main", mdiAlert],
+    down: ["error.main", mdiCloseOctagon],
+} as const;
+
+/** A state in shape, colour and words: none of them has to be seen to know it. */
+export function Health({ is, children = is }: { is: keyof typeof LOOKS; children?: string }) {
+    const [color, icon] = LOOKS[is];
+    return (
+        <Box
+            component="span"
+            sx={{ color, display: "inline-flex", alignItems: "center", gap: 0.5, verticalAlign: "middle" }}
+        >
+            <Icon path={icon} />
+            {children}
+        </Box>
+    );
+}

@@ -1,0 +1,36 @@
+import { Paper, Stack, Typography } from "@mui/material";
+import type { ReactNode } from "react";
+import { Row } from "./layout";
+
+interface Props {
+    title: string;
+    /** Shown in the place of the title, which screen readers still get. */
+    head?: ReactNode;
+    actions?: ReactNode;
+    children: ReactNode;
+}
+
+/** A part of a page. F6 goes from one to the next. */
+export function Panel({ title, head, actions, children }: Props) {
+    return (
+        <Paper
+            component="section"
+            variant="outlined"
+            aria-label={title}
+            data-pane
+            tabIndex={-1}
+            sx={{ p: 2, pt: head ? 0.5 : 2, minWidth: 0 }}
+        >
+            <Stack spacing={1.5}>
+                <Row sx={{ justifyContent: "space-between" }}>
+                    <Typography variant="h2" sx={{ flex: "1 1 120px" }} className={head ? "unseen" : undefined}>
+                        {title}
+                    </Typography>
+                    {head}
+                    {actions && <Row>{actions}</Row>}
+                </Row>
+                {children}
+            </Stack>
+        </Paper>
+    );
+}

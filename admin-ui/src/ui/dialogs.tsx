@@ -1,0 +1,95 @@
+import { Button, type ButtonProps, Dialog, DialogActions, DialogContent, DialogTitle, Stack } from "@mui/material";
+import { useMutation } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import { WriteButton } from "./controls";
+import { Failure } from "./Failure";
+import { notify } from "./notices";
+
+export interface Closable {
+    onClose: () => void;
+}
+
+interface SheetProps extends Closable {
+    title: string;
+    width?: "sm" | "md" | "lg";
+    children: ReactNode;
+}
+
+/** A dialog that shows something. */
+export function Sheet({ title, width = "sm", action, onClose, children }: SheetProps & { action?: ReactNode }) {
+    return (
+        <Dialog
+            open
+            maxWidth={width}
+            onClose={(_, why) => {
+                if (why !== "backdropClick" || !action) onClose();
+            }}
+        >
+            <form style={{ display: "contents" }} onSubmit={(event) => event.preventDefault()}>
+                <DialogTitle sx={{ overflowWrap: "anywhere" }}>{title}</DialogTitle>
+                <DialogContent dividers>
+                    <Stack>{children}</Stack>
+                </DialogContent>
+                <DialogActions>
+                    <Button onClick={onClose}>{action ? "Cancel" : "Close"}</Button>
+                    {action}
+                </DialogActions>
+            </form>
+        </Dialog>
+    );
+}
+
+interface ActionProps extends SheetProps {
+    verb: string;
+    danger?: boolean;
+    ready?: boolean;
+    /** Does it, and returns the words that say so. */
+    act: () => Promise<string>;
+}
+
+/** A dialog that changes something. If that fails it stays open, with what was typed. */
+export function ActionDialog({ verb, danger, ready = true, act, children, ...sheet }: ActionProps) {
+    const { mutate, isPending, error } = useMutation({
+        mutationFn: act,
+        onSuccess: (words) => {
+            notify(words);
+            sheet.onClose();
+        },
+    });
+    return (
+        <Sheet
+            {...sheet}
+            action={
+                <WriteButton
+                    type="submit"
+                    variant="contained"
+                    color={danger ? "error" : "primary"}
+                    disabled={!ready}
+                    loading={isPending}
+                    onClick={() => mutate()}
+                >
+                    {verb}
+                </WriteButton>
+            }
+        >
+            {children}
+            <Failure error={error} />
+        </Sheet>
+    );
+}
+
+/** A button and its dialog, which begins afresh each time. Unless it only `reads`, it is off while nothing can be written. */
+export function Opens({
+    dialog,
+    reads,
+    ...button
+}: ButtonProps & { reads?: boolean; dialog: (close: () => void) => ReactNode }) {
+    const [open, setOpen] = useState(false);
+    const Opener = reads ? Button : WriteButton;
+    return (
+        <>
+            <Opener aria-haspopup="dialog" onClick={() => setOpen(true)} {...button} />
+            {open && dialog(() => setOpen(false))}
+        </>
+    );
+}

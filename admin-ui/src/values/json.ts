@@ -1,0 +1,68 @@
+/** JSON in which integers beyond 2^53 stay exact. */
+
+import { decodeJson, encodeDocument } from "themis-js/json";
+
+export type JsonObject = Record<string, unknown>;
+
+export function parse(text: string): unknown {
+  return decodeJson(text, "bigint");
+}
+
+export function stringify(value: unknown): string {
+  return encodeDocument({ v: value }).slice('{"v":'.length, -1);
+}
+
+export function isObject(value: unknown): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function isNumber(value: unknown): value is number | bigint {
+  return typeof value === "number" || typeof value === "bigint";
+}
+
+/** A member that the value has itself: a column may well be called `constructor`. */
+export function member(value: unknown, name: string): unknown {
+  return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+}
+
+/** What somebody means who types into a field: JSON if it is JSON, else the text. */
+export function fromTyped(text: string): unknown {
+  try {
+    const value = parse(text);
+    stringify(value); // 1e999 can be read, but not sent
+    return value;
+  } catch {
+    return text;
+  }
+}
+
+/** What has to be typed to mean this value. */
+export function toTyped(value: unknown): string {
+  const bare = typeof value === "string" && /^.+$/.test(value) && fromTyped(value) === value;
+  return bare ? value : stringify(value);
+}
+
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+
+/** Valid JSON without its white space. Numbers and the order of members stay as they are written. */
+export function compact(text: string): string {
+  return text.match(TOKEN)?.join("") ?? "";
+}
+
+/** Valid JSON, a member a line. Numbers and the order of members stay as they are written. */
+export function indented(text: string): string {
+  let depth = 0;
+  const line = (change: number) => "\n" + "  ".repeat((depth += change));
+  return Array.from(text.matchAll(TOKEN), ([token]) => {
+    if (token === "{" || token === "[") return token + line(1);
+    if (token === "}" || token === "]") return line(-1) + token;
+    if (token === ",") return token + line(0);
+    return token === ":" ? ": " : token;
+  }).join("");
+}
+
+/** An object that somebody has typed, ready to be sent. Throws with the place of a mistake in it. */
+export function checked(text: string): string {
+  if (!isObject(JSON.parse(text))) throw new Error("This has to be a JSON object, in braces.");
+  return compact(text);
+}

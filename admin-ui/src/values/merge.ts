@@ -1,0 +1,57 @@
+/** Two changes of one document made one. It works on texts, so `1.0` and the order of members survive. */
+
+import { parseTree } from "jsonc-parser";
+import { compact } from "./json";
+
+/** A value as JSON; undefined where the member is not there. */
+type Text = string | undefined;
+export type Side = "theirs" | "mine";
+
+export interface Change {
+  /** Where, as a JSON pointer. */
+  pointer: string;
+  base: Text;
+  theirs: Text;
+  mine: Text;
+  /** Both have changed it, and not alike. */
+  clashes: boolean;
+  /** Whose value the result has; undefined while a clash is undecided. */
+  taken: Side | undefined;
+}
+
+function members(text: Text): Map<string, string> | undefined {
+  if (!text?.startsWith("{")) return undefined;
+  const found = new Map<string, string>();
+  for (const { children: [name, value] = [] } of parseTree(text)?.children ?? []) {
+    if (name && value) found.set(String(name.value), text.slice(value.offset, value.offset + value.length));
+  }
+  return found;
+}
+
+/** Objects are merged member by member; arrays count as one value. `chosen` decides clashes, by their pointers. */
+export function merge(
+  documents: Record<"base" | Side, string>,
+  chosen: Readonly<Record<string, Side>>,
+): { text: string; changes: Change[] } {
+  const changes: Change[] = [];
+
+  function at(pointer: string, base: Text, theirs: Text, mine: Text): Text {
+    if (base === theirs && base === mine) return base;
+    const [old, their, my] = [base, theirs, mine].map(members);
+    if (old && their && my) {
+      const parts = [...new Set([...their.keys(), ...my.keys()])].flatMap((name) => {
+        const below = `${pointer}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
+        const value = at(below, old.get(name), their.get(name), my.get(name));
+        return value === undefined ? [] : `${JSON.stringify(name)}:${value}`;
+      });
+      return `{${parts.join(",")}}`;
+    }
+    const clashes = theirs !== base && mine !== base && mine !== theirs;
+    const changer = mine === base ? "theirs" : "mine";
+    const taken = clashes ? chosen[pointer] : changer;
+    changes.push({ pointer, base, theirs, mine, clashes, taken });
+    return taken === "theirs" ? theirs : mine;
+  }
+
+  return { text: at("", compact(documents.base), compact(documents.theirs), compact(documents.mine)) ?? "{}", changes };
+}

@@ -1,0 +1,17 @@
+import { isNumber, stringify } from "./json";
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+function rank(value: unknown): number {
+  if (value === undefined || value === null) return 0;
+  if (typeof value === "boolean") return 1;
+  if (isNumber(value)) return 2;
+  return typeof value === "string" ? 3 : 4;
+}
+
+/** Orders any values: nothing, booleans, numbers, texts, then arrays and objects. */
+export function compare(a: unknown, b: unknown): number {
+  if (isNumber(a) && isNumber(b)) return Number(a > b) - Number(a < b);
+  if (typeof a === "string" && typeof b === "string") return collator.compare(a, b);
+  return rank(a) - rank(b) || collator.compare(stringify(a ?? null), stringify(b ?? null));
+}

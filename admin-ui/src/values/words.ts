@@ -1,0 +1,50 @@
+/** Figures as people read them. */
+
+import { stringify } from "./json";
+
+const whole = new Intl.NumberFormat("en-US");
+const rough = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
+const dated = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+
+export const count = (value: number): string => whole.format(value);
+export const figure = (value: number): string => rough.format(value);
+export const percent = (share: number): string => `${Math.floor(share * 100 + 1e-9)} %`;
+export const moment = (at: number | string): string => dated.format(new Date(at));
+
+export function counted(value: number, one: string, many = `${one}s`): string {
+  return `${count(value)} ${value === 1 ? one : many}`;
+}
+
+export function bytes(value: number): string {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), units.length - 1);
+  return `${figure(value / 1024 ** power)} ${units[power] ?? ""}`;
+}
+
+export function duration(seconds: number): string {
+  if (seconds > 0 && seconds < 1) return `${figure(seconds * 1000)} ms`;
+  if (seconds < 120) return `${figure(seconds)} s`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
+}
+
+/** Any value in a few characters: texts bare, all else as JSON. */
+export function brief(value: unknown, length = 120): string {
+  if (value === undefined) return "";
+  const text = typeof value === "string" ? value : stringify(value);
+  return text.length > length ? `${text.slice(0, length).toWellFormed()}…` : text;
+}
+
+/** A name that the catalogue takes, as near to the text as can be; empty if nothing of it is left. */
+export function catalogueName(text: string): string {
+  const plain = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+  return (plain.match(/[a-z0-9]+/g) ?? []).join("_").slice(0, 63);
+}
+
+/** What somebody has typed with commas between. */
+export function listed(text: string): string[] {
+  return text
+    .split(",")
+    .map((part) => part.trim())
+    .filter(Boolean);
+}

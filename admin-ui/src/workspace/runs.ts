@@ -1,0 +1,178 @@
+/** What each tab has asked, and got. A query goes on while the user looks at another tab or page. */
+
+import { create } from "zustand";
+import { cache, refresh } from "@/api/cache";
+import { type Api, call, send } from "@/api/call";
+import { languageQuery, type Place } from "@/api/catalogue";
+import { problemOf } from "@/api/errors";
+import { parameterValues, quoted } from "@/aql/text";
+import { parse, toTyped } from "@/values/json";
+import { counted, duration } from "@/values/words";
+import { isRemembered, remember } from "./history";
+import { changeTab, openTab, type Question, removeTab, type Tab } from "./tabs";
+
+export interface Result {
+  id: string;
+  question: Question;
+  rows: unknown[];
+  characters: number;
+  cursor?: string;
+  extra: Api["QueryExtra"];
+  at: number;
+}
+
+interface Work {
+  queryId: string;
+  since: number;
+  abort: AbortController;
+}
+
+export interface Run {
+  work?: Work;
+  failure?: { error: Error; query: string };
+  result?: Result;
+  plan?: Api["QueryPlan"];
+}
+
+export const BATCH = 1000;
+export const ROWS_MAX = 100_000;
+const CHARACTERS_MAX = 100_000_000;
+const CURSOR_IDLE_S = 300;
+const NOTHING: Run = {};
+
+const useRuns = create<Record<string, Run | undefined>>(() => ({}));
+const runOf = (id: string): Run => useRuns.getState()[id] ?? NOTHING;
+const change = (id: string, part: Run) => useRuns.setState({ [id]: { ...runOf(id), ...part } });
+
+export const useRun = (id: string): Run => useRuns((runs) => runs[id] ?? NOTHING);
+
+/** Whether the page holds as much of a result as it should. */
+export const isFull = ({ rows, characters }: Result): boolean =>
+  rows.length >= ROWS_MAX || characters >= CHARACTERS_MAX;
+
+export function requestOf({ namespace, query, typed }: Question) {
+  return { namespace, query, params: parameterValues(query, typed) };
+}
+
+type Job = (queryId: string, manner: { signal: AbortSignal; deadlineMs: null }) => Promise<void>;
+
+/** A tab does one thing at a time: a second Ctrl+Enter must not write twice. */
+async function occupy(tab: Tab, job: Job, queryId = `console-${crypto.randomUUID()}`): Promise<void> {
+  if (runOf(tab.id).work) return;
+  const abort = new AbortController();
+  change(tab.id, { work: { queryId, since: Date.now(), abort }, failure: undefined });
+  try {
+    await job(queryId, { signal: abort.signal, deadlineMs: null });
+  } catch (error) {
+    change(tab.id, { failure: { error: error as Error, query: tab.query } });
+  } finally {
+    change(tab.id, { work: undefined });
+  }
+}
+
+function extended(before: Pick<Result, "question" | "rows" | "characters">, answer: string): Result {
+  const { query_id: id, results, cursor, extra } = parse(answer) as Api["QueryResult"];
+  return {
+    ...before,
+    id,
+    rows: before.rows.concat(results),
+    characters: before.characters + answer.length,
+    cursor,
+    extra,
+    at: Date.now(),
+  };
+}
+
+export function run(tab: Tab): Promise<void> {
+  return occupy(tab, async (query_id, manner) => {
+    if (tab.view === "plan") changeTab(tab.id, { view: "table" });
+    try {
+      const body = { ...requestOf(tab), query_id, batch_size: BATCH, options: { idle_ttl_s: CURSOR_IDLE_S } };
+      const { text } = await send("post", "/query/aql", { body, ...manner });
+      const result = extended({ question: tab, rows: [], characters: 0 }, text);
+      closeCursor(tab.id);
+      change(tab.id, { result, plan: undefined });
+      const { execution_time_s, writes_executed } = result.extra.stats;
+      remember(
+        tab,
+        `${result.cursor ? "first " : ""}${counted(result.rows.length, "row")} in ${duration(execution_time_s)}`,
+      );
+      if (writes_executed) refresh();
+    } catch (error) {
+      remember(tab, problemOf(error)?.title ?? "No answer");
+      throw error;
+    }
+  });
+}
+
+/** Fetches further rows, until there are `wanted` of them. */
+export function fetchUpTo(tab: Tab, first: Result, wanted: number): Promise<void> {
+  const job: Job = async (_, manner) => {
+    let result = first;
+    while (result.cursor && result.rows.length < wanted && !isFull(result)) {
+      const body = { after: result.rows.length, batch_size: Math.min(wanted - result.rows.length, 10 * BATCH) };
+      const { text } = await send("post", "/query/cursor/{cursor}", {
+        path: { cursor: result.cursor },
+        body,
+        ...manner,
+      });
+      result = extended(result, text);
+      change(tab.id, { result });
+    }
+  };
+  return occupy(tab, job, first.id);
+}
+
+/** With `profile` the query is run for its real rows; the node refuses that for one that writes. */
+export function explain(tab: Tab, profile: boolean): Promise<void> {
+  return occupy(tab, async (query_id, manner) => {
+    changeTab(tab.id, { view: "plan" });
+    const body = { ...requestOf(tab), query_id, options: { profile } };
+    change(tab.id, { plan: await call("post", "/query/explain", { body, ...manner }) });
+  });
+}
+
+export async function stop({ queryId, abort }: Work): Promise<void> {
+  // Asked to stop, the node answers the query with what it had written. To hang up ends it too, without that.
+  const asked = call("delete", "/query/running/{query_id}", { path: { query_id: queryId }, deadlineMs: 3000 });
+  const stopped = await asked.then(
+    (answer) => answer.stopped,
+    () => false,
+  );
+  if (!stopped) abort.abort(new Error("Stopped. What the query had written by then stays."));
+}
+
+/** Opens a saved query, and runs it unless it writes. */
+export async function openSaved(namespace: string, { title, query, params, view }: Api["SavedQuery"]): Promise<void> {
+  const typed = Object.fromEntries(
+    Object.entries(params).map(([name, value]) => [name, name.startsWith("@") ? String(value) : toTyped(value)]),
+  );
+  const tab = openTab({ namespace, title, query, typed, view });
+  await occupy(tab, async (_, manner) => {
+    change(tab.id, { plan: undefined });
+    change(tab.id, { plan: await call("post", "/query/explain", { body: requestOf(tab), ...manner }) });
+  });
+  if (runOf(tab.id).plan?.collections.every(({ access }) => access === "read")) await run(tab);
+}
+
+/** Shows the first documents of a collection, as a query to go on from. */
+export function browse({ namespace, collection }: Place): Promise<void> {
+  const name = quoted(collection, cache.getQueryData(languageQuery.queryKey)?.keywords);
+  return run(openTab({ namespace, title: collection, query: `FOR d IN ${name}\n  LIMIT 100\n  RETURN d` }));
+}
+
+export function closeTab(tab: Tab): void {
+  if (tab.query.trim() && !isRemembered(tab)) remember(tab, "Not run");
+  runOf(tab.id).work?.abort.abort();
+  closeCursor(tab.id);
+  useRuns.setState({ [tab.id]: undefined });
+  removeTab(tab.id);
+}
+
+function closeCursor(id: string): void {
+  const cursor = runOf(id).result?.cursor;
+  // Nothing for the user to act on: a cursor that cannot be closed ends by itself.
+  if (cursor) call("delete", "/query/cursor/{cursor}", { path: { cursor }, keepalive: true }).catch(console.warn);
+}
+
+addEventListener("pagehide", () => Object.keys(useRuns.getState()).forEach(closeCursor));

@@ -1,0 +1,63 @@
+/** The queries that are open. Whatever is opened gets a tab of its own: nothing typed is ever replaced. */
+
+import type { Api } from "@/api/call";
+import { go } from "@/ui/route";
+import { kept } from "./kept";
+
+export interface Question {
+  namespace: string;
+  query: string;
+  /** What was typed for each bind parameter. */
+  typed: Record<string, string>;
+}
+
+export interface Tab extends Question {
+  id: string;
+  title: string;
+  view: Api["QueryView"] | "plan";
+}
+
+const useOpen = kept<{ tabs: Tab[] }>("tabs", "browser", { tabs: [] });
+const useActive = kept("place", "window", { id: "" });
+
+export function useTabs(): { tabs: Tab[]; active: Tab | undefined } {
+  const { tabs } = useOpen();
+  const { id } = useActive();
+  return { tabs, active: tabs.find((tab) => tab.id === id) ?? tabs.at(-1) };
+}
+
+export function activate(id: string): void {
+  useActive.setState({ id });
+}
+
+/** Shows a query in a new tab, or in the one that has just this query already. Empty tabs make way. */
+export function openTab(wanted: Partial<Omit<Tab, "id">> & { namespace: string }): Tab {
+  const tabs = useOpen.getState().tabs.filter(({ query }) => query !== "");
+  let number = 1;
+  while (tabs.some(({ title }) => title === `Query ${number}`)) number++;
+  const fresh: Tab = {
+    title: `Query ${number}`,
+    query: "",
+    typed: {},
+    view: "table",
+    ...wanted,
+    id: crypto.randomUUID(),
+  };
+  const tab = tabs.find((open) => isSame(open, fresh)) ?? fresh;
+  useOpen.setState({ tabs: tab === fresh ? [...tabs, tab] : tabs });
+  activate(tab.id);
+  go("query");
+  return tab;
+}
+
+export function changeTab(id: string, change: Partial<Tab>): void {
+  useOpen.setState(({ tabs }) => ({ tabs: tabs.map((tab) => (tab.id === id ? { ...tab, ...change } : tab)) }));
+}
+
+export function removeTab(id: string): void {
+  useOpen.setState(({ tabs }) => ({ tabs: tabs.filter((tab) => tab.id !== id) }));
+}
+
+export function isSame(a: Question, b: Question): boolean {
+  return a.namespace === b.namespace && a.query === b.query && JSON.stringify(a.typed) === JSON.stringify(b.typed);
+}

@@ -1,0 +1,29 @@
+import { resolve } from "node:path";
+import { defineConfig } from "vite";
+
+const here = (path: string) => resolve(import.meta.dirname, path);
+
+export default defineConfig({
+  // Relative, so that the page also works below the path of a proxy.
+  base: "./",
+  resolve: {
+    alias: [
+      { find: "@", replacement: here("src") },
+      { find: "themis-js/json", replacement: here("../clients/javascript/src/json.ts") },
+      { find: /.*\/(diff|multiDiff)EditorWidget\.js$/, replacement: here("src/editor/noDiffEditor.ts") },
+    ],
+  },
+  server: { proxy: { "^/(?!console/)": process.env.THEMIS_URL ?? "http://127.0.0.1:8080" } },
+  worker: { format: "es" },
+  build: {
+    assetsDir: "",
+    assetsInlineLimit: 0,
+    license: { fileName: "licenses.txt" },
+    modulePreload: { polyfill: false },
+    // "use client" speaks to servers that render React, and there is none.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
+    // tools/console/budget.py judges the sizes.
+    reportCompressedSize: false,
+    chunkSizeWarningLimit: Infinity,
+  },
+});
