@@ -54,6 +54,20 @@ def test_an_import_is_reached_through_any_node_and_comes_back_as_an_export(clust
     assert sorted(cluster.ask(second, "GET", path).json()) == list(range(6000))
 
 
+def test_a_profile_has_the_rows_of_all_parts(cluster: Cluster) -> None:
+    fill(cluster, "profiled", 100)
+    cluster.balanced()
+    query = "FOR p IN profiled FILTER p.n >= 90 SORT p.n LIMIT 20 RETURN p.n"
+    request = {"namespace": "app", "query": query, "options": {"profile": True}}
+    for node in cluster.nodes:
+        beside_rows = cluster.ask(node, "POST", "/query/aql", json=request).json()["extra"]["plan"]
+        alone = cluster.ask(node, "POST", "/query/explain", json=request).json()
+        for plan in (beside_rows, alone):
+            scan, *others = plan["steps"]
+            assert (scan["rows"], scan["full_scan"]) == (100, True)
+            assert {step["rows"] for step in others} == {10}, plan["text"]
+
+
 def test_a_graph_is_searched_from_any_node(cluster: Cluster) -> None:
     definitions = [{"collection": "links", "from": ["stops"], "to": ["stops"]}]
     fill(cluster, "stops", 1)

@@ -102,8 +102,9 @@ def explain(question: Question, store: Store, *, now_ms: int, random: Random) ->
         raise QueryError(
             Number.BAD_PARAMETER, "a query that changes data is not run to explain it: ask without profile"
         )
-    measures = Measures(numbered(plan.block))
-    for _ in plan.measured(measures)(run, question.params):
+    measures = None if question.prepares else Measures(numbered(plan.block))
+    program = plan.program if measures is None else plan.measured(measures)
+    for _ in program(run, question.params):
         pass
     return _explanation(plan, run, measures)
 

@@ -137,8 +137,8 @@ class _Explainer:
         for number, step in enumerate(found, 1):
             step.id = number
             if self._measures is not None:
-                step.rows = self._measures.rows.get(number, 0)
-                step.time_s = self._measures.time_s.get(number)
+                done = self._measures.of(number)
+                step.rows, step.time_s = done.rows, done.time_s
         return found
 
     def _explain(self, block: Block, depth: int, rows: float, found: list[Explained]) -> float:

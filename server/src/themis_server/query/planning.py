@@ -45,6 +45,8 @@ class Question(msgspec.Struct, frozen=True, array_like=True):
     rules: tuple[str, ...] = ()
     is_part: bool = False
     """Whether only that part of the query is wanted which works next to the data: another place does the rest."""
+    prepares: bool = False
+    """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
 
 
 class Plan(NamedTuple):

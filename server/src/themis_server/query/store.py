@@ -74,12 +74,22 @@ class Ended(msgspec.Struct, frozen=True, array_like=True):
     """What was written, if more than was given: collections may fill in what is missing."""
 
 
+class Measured(msgspec.Struct, frozen=True):
+    """How many rows a step gave, and in how many seconds; None: that is not known."""
+
+    rows: int | None = None
+    time_s: float | None = None
+
+
 class Gathering(msgspec.Struct, frozen=True, array_like=True):
     """Rows from one place: a JSON array of them. With the last ones comes what that place has to say."""
 
     rows: bytes
     warnings: tuple[tuple[int, str], ...] = ()
     documents_scanned: int = 0
+    place: str = ""
+    steps: tuple[Measured, ...] = ()
+    """What each step has done in that place so far, if it measures them."""
 
 
 ReadStored: TypeAlias = Callable[[Iterable[bytes]], Iterable[tuple[Any, ...]]]

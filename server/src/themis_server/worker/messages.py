@@ -44,6 +44,8 @@ class Begin(msgspec.Struct, array_like=True, frozen=True, tag=1):
     places: int = 1
     has_all: bool = False
     """Whether this node has a replica of every shard."""
+    prepares: bool = False
+    """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
 
 
 class More(msgspec.Struct, array_like=True, frozen=True, tag=2):

@@ -203,4 +203,5 @@ def _question(begin: Begin) -> Question:
         max_warning_count=begin.max_warning_count,
         rules=begin.rules,
         is_part=begin.is_part,
+        prepares=begin.prepares,
     )

@@ -11,7 +11,7 @@ import msgspec
 
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.answer import Answer, Question, answer
-from themis_server.query.store import Gathering
+from themis_server.query.store import Gathering, Measured
 
 sys.setrecursionlimit(10_000)  # as in the processes that run queries
 
@@ -54,7 +54,9 @@ class SpreadStore(MemoryStore):
             answered = answer(question, store, now_ms=NOW_MS, random=Random(7))
             rows = msgspec.json.encode(list(answered.rows))
             warnings = tuple([(int(number), detail) for number, detail in answered.run.warnings])
-            yield Gathering(rows, warnings, answered.stats.documents_scanned)
+            steps = [] if answered.explain is None else answered.explain().steps
+            done = tuple([Measured(step.rows, step.time_s) for step in steps])
+            yield Gathering(rows, warnings, answered.stats.documents_scanned, str(place), done)
 
 
 def people(places: int = 1, *, has_columns: bool = False, has_indexes: bool = False) -> MemoryStore:

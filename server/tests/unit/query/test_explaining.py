@@ -9,6 +9,8 @@ import pytest
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.models import QueryPlan
+from themis_server.query.execution.measuring import Measures
+from themis_server.query.store import Measured
 from themis_server.worker.saying import plan
 
 
@@ -40,3 +42,37 @@ def test_steps_that_read_a_whole_collection_are_marked(text: str, marked: list[s
 
 def test_one_row_is_no_rows() -> None:
     assert profile("RETURN 1", people()).text.startswith("RETURN 1  1 row (about 1 row) in ")
+
+
+@pytest.mark.parametrize("has_columns", [False, True])
+@pytest.mark.parametrize(
+    ("filters", "rows"),
+    [
+        ("FILTER p.age > 20 FILTER p.age < 40", [4, 3, 2]),
+        ("FILTER p.age > 99", [4, 0]),
+        ("FILTER p.city == 'Bonn'", [2, 2]),
+    ],
+)
+def test_steps_give_the_same_rows_in_one_place_and_in_three(filters: str, rows: list[int], has_columns: bool) -> None:
+    for places, following in ((1, 1), (3, 3)):
+        store = people(places, has_columns=has_columns, has_indexes=True)
+        steps = profile(f"FOR p IN people {filters} RETURN p.name", store).steps
+        assert [step.rows for step in steps] == rows + rows[-1:] * following
+
+
+@pytest.mark.parametrize(
+    ("limit", "full_count", "rows"),
+    [("2", False, [2, 2, 2]), ("2", True, [4, 2, 2]), ("1, null", False, [4, 3, 3]), ("0", True, [4, 0, 0])],
+)
+def test_every_kind_of_limit_is_counted(limit: str, full_count: bool, rows: list[int]) -> None:
+    steps = profile(f"FOR p IN people LIMIT {limit} RETURN p", people(), full_count=full_count).steps
+    assert [step.rows for step in steps] == rows
+
+
+def test_a_step_that_some_place_has_not_measured_has_no_rows() -> None:
+    measures = Measures({})
+    assert measures.of(1) == Measured(None, None)
+    measures.parts = {"a": [Measured(2, 0.5)], "b": [Measured(3, 0.25)]}
+    assert measures.of(1) == Measured(5, 0.5)
+    measures.parts["older"] = []
+    assert measures.of(1) == Measured(None, None)

@@ -101,6 +101,7 @@ class PartAsked(msgspec.Struct, frozen=True):
     remembers: bool = False
     release: str = ""
     """That of the node that asks. Each plans the part anew, and another release may do that in another way."""
+    profile: bool = False
 
 
 class PartBegun(msgspec.Struct, frozen=True):
@@ -280,6 +281,7 @@ def _told(asked: Asked) -> PartAsked:
         dict(seen),
         asked.remembers,
         __version__,
+        asked.profile,
     )
 
 
@@ -300,6 +302,7 @@ def _asked(part: PartAsked) -> Asked:
         consistency=Consistency(Level(part.level), part.max_lag_ms, part.session),
         remembers=part.remembers,
         part_of=part.shards,
+        profile=part.profile,
     )
 
 

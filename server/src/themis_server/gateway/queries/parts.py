@@ -20,7 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.routing import Routing
 from themis_server.gateway.served import Served, Sources
-from themis_server.query.store import Gathering
+from themis_server.query.store import Gathering, Measured
 
 _ROWS: Final = 20_000
 """So many rows a part sends at once, if they are no more bytes than an answer may have."""
@@ -69,9 +69,14 @@ class _Stats(msgspec.Struct):
     documents_scanned: int
 
 
+class _Plan(msgspec.Struct):
+    steps: tuple[Measured, ...]
+
+
 class _Extra(msgspec.Struct):
     warnings: list[_Warning]
     stats: _Stats
+    plan: _Plan | None = None
 
 
 class _Result(msgspec.Struct):
@@ -102,7 +107,8 @@ class Parts:
     ) -> None:
         """Prepare; nothing runs before the first rows are wanted."""
         self._me = me
-        self._asked = asked
+        # A part answers rows, also where only the plan of the whole is wanted.
+        self._asked = msgspec.structs.replace(asked, explains=False, profile=asked.profile and not asked.prepares)
         self._places = places
         self._runner = runner
         self._sources = sources
@@ -145,7 +151,8 @@ class Parts:
                 warnings = tuple([(warning.code, warning.message) for warning in extra.warnings[told:]])
                 count, told, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
-                await self._ready.put(Gathering(bytes(result.results), warnings, count))
+                steps = () if extra.plan is None else extra.plan.steps
+                await self._ready.put(Gathering(bytes(result.results), warnings, count, node_id, steps))
                 if cursor is not None:
                     body = await self._runner.next(cursor, None, None)
             await self._ready.put(None)

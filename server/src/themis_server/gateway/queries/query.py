@@ -186,6 +186,7 @@ class Query:
             explains=asked.explains,
             full_count=asked.full_count,
             profile=asked.profile,
+            prepares=asked.prepares,
             fail_on_warning=asked.fail_on_warning,
             max_warning_count=asked.max_warning_count,
             rules=asked.rules,

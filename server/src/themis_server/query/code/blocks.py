@@ -95,7 +95,7 @@ class BlockWriter:
         for at, step in enumerate(self.steps):
             self._at = at
             self._step(step)
-            if measures is not None and not isinstance(step, Limit | Result):
+            if measures is not None and not isinstance(step, Result) and not _stops_early(step):
                 self._cut()
         if not isinstance(self.steps[-1], Result):
             write.function.line("if False: yield")
@@ -234,7 +234,9 @@ class BlockWriter:
         """Have rows counted and timed, if the plan is being measured; return where they come from."""
         if self._measures is None:
             return rows
-        return f"measured(measures, {self._measures.numbers[id(self.steps[self._at])]}, {rows})"
+        number = self._measures.numbers[id(self.steps[self._at])]
+        self._measures.rows[number] = 0
+        return f"measured(measures, {number}, {rows})"
 
     def _room(self) -> None:
         """See to it that one more loop can be opened."""
@@ -259,7 +261,9 @@ class BlockWriter:
         elif write.function.repeats:
             source = write.once(f"Repeated(run, {collection}, {read})")
         else:
-            source = f"scanned(run, {collection}, {read}{self.tests(step)}{matches(self, step)})"
+            # Rows that are dropped while they are read would be missed by the scan and by the filters that they pass.
+            tests = self.tests(step) if self._measures is None else ""
+            source = f"scanned(run, {collection}, {read}{tests}{matches(self, step)})"
         if step.nearest is not None:
             source = f"({self._nearest(step, collection, read)} or {source})"
         if step.worded is not None:
@@ -381,7 +385,7 @@ class BlockWriter:
 
     def _gathered(self, step: Gathered) -> None:
         decode = self.write.constant(row_decoder(step.kinds))
-        self.through([self.local(variable) for variable in step.variables], f"gathered(run, {decode})")
+        self.through([self.local(variable) for variable in step.variables], f"gathered(run, {decode}, measures)")
 
     def _test(self, alone: Entity, variable: int, name: str, condition: Node) -> str:
         """Write a function from the one attribute that decides over a condition to whether it is met."""
@@ -438,7 +442,7 @@ class BlockWriter:
         if step.count is None:
             return
         end = step.offset + step.count
-        if step.counts_all or not step.count:
+        if not _stops_early(step):
             function.line(f"if {counter} > {end}: continue")
             return
         self._cut(f"if {counter} == {end}: return")
@@ -509,3 +513,8 @@ class BlockWriter:
         function.line(f"if ({key} := key_of({seen}v := {write.value(step.value)})) in {seen}: continue")
         function.line(f"{seen}.add({key})")
         function.line(f"yield {seen}v")
+
+
+def _stops_early(step: Step) -> bool:
+    """Whether it is a LIMIT that takes no more rows than it needs, and so ends in a generator of its own."""
+    return isinstance(step, Limit) and bool(step.count) and not step.counts_all

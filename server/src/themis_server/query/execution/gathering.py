@@ -9,6 +9,7 @@ from typing import Any
 import msgspec
 
 from themis_server.query.errors import Number
+from themis_server.query.execution.measuring import Measures
 from themis_server.query.run import Run
 
 Rows = Callable[[bytes], Iterable[tuple[Any, ...]]]
@@ -23,13 +24,15 @@ def row_decoder(kinds: Sequence[str]) -> Rows:
     return msgspec.json.Decoder(list[tuple[columns]]).decode  # type: ignore[valid-type]
 
 
-def gathered(run: Run, decode: Rows) -> Iterable[tuple[Any, ...]]:
+def gathered(run: Run, decode: Rows, measures: Measures | None) -> Iterable[tuple[Any, ...]]:
     """Return the rows of all places as they come."""
-    return chain.from_iterable(_parts(run, decode))
+    return chain.from_iterable(_parts(run, decode, measures))
 
 
-def _parts(run: Run, decode: Rows) -> Iterator[Iterable[tuple[Any, ...]]]:
+def _parts(run: Run, decode: Rows, measures: Measures | None) -> Iterator[Iterable[tuple[Any, ...]]]:
     for part in run.store.gather():
+        if measures is not None:
+            measures.parts[part.place] = part.steps
         run.stats.documents_scanned += part.documents_scanned
         for number, detail in part.warnings:
             run.warn(Number(number), detail)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from time import perf_counter
 from typing import TypeVar
+
+from themis_server.query.store import Measured
 
 RowT = TypeVar("RowT")
 
@@ -16,12 +18,24 @@ class Measures:
         self.numbers = numbers
         """From the identity of a step to its number."""
         self.rows: dict[int, int] = {}
+        """Has the steps that are counted here, and no others."""
         self.time_s: dict[int, float] = {}
+        self.parts: dict[str, Sequence[Measured]] = {}
+        """What each place has last said of the steps that run next to the data. These are the first of a plan."""
+
+    def of(self, number: int) -> Measured:
+        """Return what a step did. Places work at the same time: their rows add up, and the slowest gives the time."""
+        if number in self.rows:
+            return Measured(self.rows[number], self.time_s.get(number))
+        told = [steps[number - 1] for steps in self.parts.values() if number <= len(steps)]
+        rows = [step.rows for step in told if step.rows is not None]
+        if not rows or len(rows) < len(self.parts):
+            return Measured()
+        return Measured(sum(rows), max([step.time_s for step in told if step.time_s is not None], default=None))
 
 
 def measured(measures: Measures, number: int, rows: Iterable[RowT]) -> Iterator[RowT]:
     """Pass on rows of a step; its time is that of all steps before it, too."""
-    count = measures.rows.get(number, 0)
     taken = iter(rows)
     while True:
         began = perf_counter()
@@ -29,6 +43,5 @@ def measured(measures: Measures, number: int, rows: Iterable[RowT]) -> Iterator[
         measures.time_s[number] = measures.time_s.get(number, 0.0) + perf_counter() - began
         if row is measures:
             return
-        count += 1
-        measures.rows[number] = count
+        measures.rows[number] += 1
         yield row  # type: ignore[misc]
