@@ -2806,6 +2806,18 @@ paths:
           required: false
           schema: {$ref: '#/components/schemas/NodeId'}
           example: node-2
+        - name: span
+          in: query
+          description: Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No more than seven days are kept.
+          required: false
+          schema: {type: string, pattern: '^[1-9][0-9]{0,4}[mhd]$'}
+          example: 6h
+        - name: nodes
+          in: query
+          description: With `all`, `history` is that of all nodes; of 15 minutes, unless `span` says otherwise.
+          required: false
+          schema: {type: string, pattern: '^all$'}
+          example: all
       responses:
         '200':
           description: The figures.
@@ -5219,7 +5231,8 @@ components:
           description: |
             For each figure an array with its value in each row, null where it is not known: `requests_per_s`, `errors_per_s`, `p50_ms`, `p95_ms`,
             `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`, `rss_bytes`, `disk_free_bytes`,
-            `event_loop_lag_p99_ms`.
+            `event_loop_lag_p99_ms`, and `lag_entries`: the most entries by which a reachable follower of a shard that the node leads is behind
+            (null if there is no such follower).
           additionalProperties: {}
     AdminHistory:
       type: object
@@ -5258,6 +5271,7 @@ components:
         storage: {description: Of the storage engine., $ref: '#/components/schemas/Figures'}
         raft: {description: Of the Raft groups on this node., $ref: '#/components/schemas/Figures'}
         process: {description: Of the process., $ref: '#/components/schemas/Figures'}
+        history: {description: What `span` or `nodes` have asked for., $ref: '#/components/schemas/AdminHistory'}
     Point:
       type: object
       description: A point of a series.

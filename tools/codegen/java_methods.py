@@ -51,7 +51,7 @@ _GROUPS: Final = (
 
 # As 0.1 had them, and programs rely on it: what may be given one after the other instead of as options.
 _OVERLOADS: Final[dict[str, tuple[tuple[str, ...], ...]]] = {
-    "adminMetrics": ((), ("node_id",)),
+    "adminMetrics": ((), ("node_id",), ("node_id", "span", "nodes")),
     "adminRemoveNode": ((), ("force",)),
     "adminTransferLeader": ((), ("target",)),
     "adminReplaceReplica": ((), ("target",), ("target", "force")),

@@ -43,6 +43,10 @@ _IMPORTS: Final = {
 }
 # Members that records had when they were released, where there are more by now: programs make them of those.
 _RELEASED: Final = {
+    "AdminMetrics": (
+        *("node_id", "timestamp_ms", "interval_ms", "query_latency_p95", "throughput"),
+        *("operations", "storage", "raft", "process"),
+    ),
     "BatchItem": ("urn", "version", "doc", "error"),
     "CollectionOptions": ("description", "cache_max_age_s", "change_feed"),
     "CollectionOptionsChange": ("description", "cache_max_age_s", "change_feed"),

@@ -16,6 +16,7 @@ test("the released client is one that today's can stand for", () => {
 
 // Options that came later: a program without them is as right as it was.
 const ADDED = /; readonly (pointsRetentionDays|points_retention_days)\?: number\b/g;
+const HISTORY = /; readonly (nodes|span)\?: string\b|readonly history\?: .*?step_ms: number \}; /g;
 
 test("released methods that are generated have exactly the types that they had", () => {
   const today = surface(program, index, "ThemisClient");
@@ -23,6 +24,6 @@ test("released methods that are generated have exactly the types that they had",
   const members = [...surface(program, released, "Released")].filter(([name]) => generated.has(name));
   assert.ok(members.length > 20);
   for (const [name, type] of members) {
-    assert.equal(today.get(name)?.replace(ADDED, ""), type, name);
+    assert.equal(today.get(name)?.replace(ADDED, "").replace(HISTORY, ""), type, name);
   }
 });

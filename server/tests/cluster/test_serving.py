@@ -100,3 +100,11 @@ def test_a_leader_moves_when_it_is_asked_to(cluster: Cluster) -> None:
     moved = cluster.admin("transfer-leader", "shard_003", target)
     assert moved.returncode == 0, moved.stderr
     assert target in moved.stdout
+
+
+def test_the_history_of_every_node_has_the_lag_of_its_followers(cluster: Cluster) -> None:
+    def without_lag() -> list[str]:
+        history = cluster.ask(cluster.nodes[0], "GET", "/api/admin/metrics?span=15m&nodes=all").json()["history"]
+        return [node["node_id"] for node in history["nodes"] if 0 in node["figures"]["lag_entries"]]
+
+    until(lambda: without_lag() == [node.id for node in cluster.nodes], "all to lead followers that lack nothing", 60)

@@ -349,6 +349,7 @@ _SYSTEM = [
     Case("adminTopology", 200, lambda stage: call()),
     Case("adminMetrics", 200, lambda stage: call()),
     Case("adminMetrics", 200, lambda stage: call(query=f"node_id={stage.node_id()}")),
+    Case("adminMetrics", 200, lambda _: call(query="span=6h&nodes=all")),
     Case("adminHistory", 200, lambda _: call(query="minutes=360")),
     Case("adminMetrics", "node_not_found", lambda stage: call(query="node_id=nobody")),
 ]

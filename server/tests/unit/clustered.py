@@ -188,8 +188,10 @@ class Clustered:
         async def metrics() -> bytes:
             return f'{{"node_id":"{to.node_id}"}}'.encode()
 
+        if method == "node.named_history":  # the others are older, and have one row of 13 figures
+            raise PeerRefused("unknown_method", f"this node has no method {method}", {})
         if method == "node.history":
-            return b"\x90"  # no row yet
+            return msgspec.msgpack.encode([[5000, list(range(13))]])
         caller = Identity("themis", "node-1", RAFT["node-1"], f"{1:032x}", 42, "0.2.0")
         try:
             return await self.machines[to.node_id].service.handlers(metrics)[method](caller, payload)

@@ -662,6 +662,18 @@ export interface StartImportOptions extends CallOptions, NamespaceOption {
 export interface AdminMetricsOptions extends CallOptions {
   /** The node whose figures are wanted. Without it, the one that answers. */
   readonly nodeId?: string;
+
+  /**
+   * Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No
+   * more than seven days are kept.
+   */
+  readonly span?: string;
+
+  /**
+   * With `all`, `history` is that of all nodes; of 15 minutes, unless `span`
+   * says otherwise.
+   */
+  readonly nodes?: string;
 }
 
 /** Options of `adminHistory`. */
@@ -1716,7 +1728,11 @@ export abstract class OperationMethods {
    */
   async adminMetrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
     return ask(this.#core, "adminMetrics", isAdminMetrics, options, {
-      query: { node_id: ifGiven(checkName, options.nodeId, "node id") },
+      query: {
+        node_id: ifGiven(checkName, options.nodeId, "node id"),
+        span: ifGiven(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/),
+        nodes: ifGiven(checkText, options.nodes, "nodes", /^all$/),
+      },
     });
   }
 

@@ -2010,7 +2010,9 @@ export interface NodeHistory {
    * For each figure an array with its value in each row, null where it is not
    * known: `requests_per_s`, `errors_per_s`, `p50_ms`, `p95_ms`, `p99_ms`,
    * `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`, `cpu_cores`,
-   * `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`.
+   * `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`:
+   * the most entries by which a reachable follower of a shard that the node
+   * leads is behind (null if there is no such follower).
    */
   readonly figures: Record<string, unknown>;
 }
@@ -2088,6 +2090,9 @@ export interface AdminMetrics {
 
   /** Of the process. */
   readonly process: Figures;
+
+  /** What `span` or `nodes` have asked for. */
+  readonly history?: AdminHistory;
 }
 
 /** How many there are, by their health. */

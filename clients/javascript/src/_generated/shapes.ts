@@ -607,18 +607,6 @@ export const isOperationFigures: Shape<OperationFigures> = record<OperationFigur
   p99_ms: number,
 });
 
-export const isAdminMetrics: Shape<AdminMetrics> = record<AdminMetrics>({
-  node_id: optional(text),
-  timestamp_ms: integer,
-  interval_ms: integer,
-  query_latency_p95: list(isPoint),
-  throughput: list(isPoint),
-  operations: list(isOperationFigures),
-  storage: isObject,
-  raft: isObject,
-  process: isObject,
-});
-
 export const isNodeHistory: Shape<NodeHistory> = record<NodeHistory>({
   node_id: text,
   timestamps: list(integer),
@@ -629,6 +617,19 @@ export const isAdminHistory: Shape<AdminHistory> = record<AdminHistory>({
   step_ms: integer,
   nodes: list(isNodeHistory),
   missing: list(text),
+});
+
+export const isAdminMetrics: Shape<AdminMetrics> = record<AdminMetrics>({
+  node_id: optional(text),
+  timestamp_ms: integer,
+  interval_ms: integer,
+  query_latency_p95: list(isPoint),
+  throughput: list(isPoint),
+  operations: list(isOperationFigures),
+  storage: isObject,
+  raft: isObject,
+  process: isObject,
+  history: optional(isAdminHistory),
 });
 
 export const isHealthCounts: Shape<HealthCounts> = record<HealthCounts>({

@@ -1975,7 +1975,8 @@ class NodeHistory(msgspec.Struct, kw_only=True, frozen=True):
     figures: msgspec.Raw
     """For each figure an array with its value in each row, null where it is not known: `requests_per_s`,
     `errors_per_s`, `p50_ms`, `p95_ms`, `p99_ms`, `fsync_p99_ms`, `writes_waiting`, `queries`, `connections`,
-    `cpu_cores`, `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`.
+    `cpu_cores`, `rss_bytes`, `disk_free_bytes`, `event_loop_lag_p99_ms`, and `lag_entries`: the most entries by
+    which a reachable follower of a shard that the node leads is behind (null if there is no such follower).
     """
 
 
@@ -2053,6 +2054,9 @@ class AdminMetrics(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     process: Figures
     """Of the process."""
+
+    history: AdminHistory | None = None
+    """What `span` or `nodes` have asked for."""
 
 
 class HealthCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -4291,6 +4291,8 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         path_params=(),
         query_params=(
             Param("node_id", "string", min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z"),
+            Param("span", "string", pattern=r"^[1-9][0-9]{0,4}[mhd]\Z"),
+            Param("nodes", "string", pattern=r"^all\Z"),
         ),
         header_params=(Param("X-Request-Id", "string"),),
         request_media_types=(),

@@ -103,31 +103,47 @@ class NodeCalls:
         self.heard(node.node_id)
         return answer
 
-    async def ask(self, node: Node, method: str, payload: bytes) -> bytes:
+    async def ask(self, node: Node, method: str, payload: bytes, *, timeout_s: float = ASK_TIMEOUT_S) -> bytes:
         """Ask a node something that changes nothing, and return its answer.
 
         Raises:
             ThemisServerError: node_unreachable, or what the node answered.
         """
         try:
-            return await self.call(node, method, payload, timeout_s=ASK_TIMEOUT_S)
+            return await self.call(node, method, payload, timeout_s=timeout_s)
         except ThemisServerError as error:
             if error.code == ErrorCode.OUTCOME_UNKNOWN:  # there is no outcome that anybody could miss
                 raise _unreachable(node, error.detail) from None
             raise
 
     async def ask_each(
-        self, nodes: Iterable[Node], method: str, payload: bytes, decode: Callable[[bytes], T]
+        self,
+        nodes: Iterable[Node],
+        method: str,
+        payload: bytes,
+        decode: Callable[[bytes], T],
+        *,
+        timeout_s: float = ASK_TIMEOUT_S,
+        formerly: str | None = None,
     ) -> dict[str, T | None]:
         """Ask several nodes at once; None stands for one that did not answer, refused, or made no sense.
 
-        Only for questions: whether a node that did not answer has heard of it is not told.
+        Only for questions: whether a node that did not answer has heard of it is not told. One that refuses is asked
+        `formerly`, the method that older releases have instead.
         """
         asked = list(nodes)
 
+        async def answer(node: Node) -> bytes:
+            try:
+                return await self.ask(node, method, payload, timeout_s=timeout_s)
+            except ThemisServerError as error:
+                if formerly is None or error.code == ErrorCode.NODE_UNREACHABLE:
+                    raise
+            return await self.ask(node, formerly, payload, timeout_s=timeout_s)
+
         async def ask(node: Node) -> T | None:
             try:
-                return decode(await self.ask(node, method, payload))
+                return decode(await answer(node))
             except (ThemisServerError, msgspec.MsgspecError):
                 self.lost(node.node_id)
                 return None

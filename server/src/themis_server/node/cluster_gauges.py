@@ -198,6 +198,9 @@ class ClusterGauges:
         shown.coordinator.set(int(sources.coordinates()))
         shown.metadata_refused.set(int(bool(sources.refused())))
         down = frozenset(node_id for node_id, found in health.items() if found == "down") | self._unheard(topology)
+        reachable = {node.raft_id for node in topology.nodes if node.node_id not in down}
+        lags = [lacks for peer, lacks in sources.survey().known_behind.items() if peer in reachable]
+        shown.reachable_lag_entries = max(lags, default=None)
         if self._risk_of != (topology, down):
             self._risk_of = topology, down
             at_risk, lost = endangered(topology, down)

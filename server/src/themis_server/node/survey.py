@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from themis_server.replication.driver import Driver
+from themis_server.statemachine import meta
 
 _LAG_ENTRIES: Final = 1000
 """A voter that lacks more than so many entries which are not new could not take over the lead."""
@@ -24,6 +25,7 @@ class Survey:
         log_bytes: Size of all logs.
         log_entries: Entries in all logs.
         committed: By group, the last entry that is committed.
+        known_behind: As `behind`, but only of shards, and where the member has told this leader how far it is.
     """
 
     lagging: tuple[int, ...] = ()
@@ -32,6 +34,7 @@ class Survey:
     log_bytes: int = 0
     log_entries: int = 0
     committed: Mapping[int, int] = field(default_factory=dict)
+    known_behind: Mapping[int, int] = field(default_factory=dict)
 
 
 def survey(driver: Driver, last: Survey) -> Survey:
@@ -45,6 +48,7 @@ def survey(driver: Driver, last: Survey) -> Survey:
     """
     lagging: list[int] = []
     behind: dict[int, int] = {}
+    known_behind: dict[int, int] = {}
     unapplied: dict[int, int] = {}
     committed: dict[int, int] = {}
     log_bytes = log_entries = 0
@@ -58,12 +62,17 @@ def survey(driver: Driver, last: Survey) -> Survey:
         if group.view.quiesced:
             for member in group.others:
                 behind.setdefault(member, 0)
+                if group.id != meta.GROUP:
+                    known_behind.setdefault(member, 0)
             continue
         status = group.status()
         for member in group.others:
             lacks = max(status.commit - status.match.get(member, 0), 0)
             behind[member] = max(behind.get(member, 0), lacks)
+            # To a new leader everybody seems to lack the whole log, until they have answered.
+            if group.id != meta.GROUP and status.match.get(member):
+                known_behind[member] = max(known_behind.get(member, 0), lacks)
         due = last.committed.get(group.id, status.commit)
         if any(due - status.match.get(voter, 0) > _LAG_ENTRIES for voter in status.voters):
             lagging.append(group.id)
-    return Survey(tuple(lagging), behind, unapplied, log_bytes, log_entries, committed)
+    return Survey(tuple(lagging), behind, unapplied, log_bytes, log_entries, committed, known_behind)

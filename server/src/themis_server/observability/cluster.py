@@ -25,6 +25,8 @@ class ClusterInstruments:
         self.leader_changes: Final = counter(catalogue.LEADER_CHANGES).labels()
         self.elections: Final = counter(catalogue.ELECTIONS).labels()
         self.replication_lag_entries: Final = gauge(catalogue.REPLICATION_LAG)
+        self.reachable_lag_entries: int | None = None
+        """For the history alone: the most that a reachable follower lacks; None if there is none."""
         self.proven_age_seconds: Final = gauge(catalogue.PROVEN_AGE)
         self.log_retained_bytes: Final = gauge(catalogue.LOG_RETAINED_BYTES).labels()
         self.log_retained_entries: Final = gauge(catalogue.LOG_RETAINED_ENTRIES).labels()

@@ -24,6 +24,7 @@ Row = tuple[int, tuple[float | None, ...]]
 SPANS: Final[dict[int, int]] = {INTERVAL_MS: 180, 60_000: 360, 600_000: 1008}
 """How many rows there are of each length of time, in milliseconds."""
 _MINUTE_MS: Final = 60_000
+MINUTES_MAX: Final = max([step_ms * count for step_ms, count in SPANS.items()]) // _MINUTE_MS
 
 
 def _mean(values: Sequence[float]) -> float:
@@ -44,8 +45,9 @@ FIGURES: Final[dict[str, Callable[[Sequence[float]], float]]] = {
     "rss_bytes": max,
     "disk_free_bytes": min,
     "event_loop_lag_p99_ms": max,
+    "lag_entries": max,
 }
-"""The names, and what stands for several rows in a coarser one."""
+"""The names, and what stands for several rows in a coarser one. New ones come last."""
 
 
 class _Stored(msgspec.Struct, array_like=True):
@@ -84,10 +86,14 @@ class History:
     def load(self, path: Path) -> None:
         """Go on with what an earlier run has stored; raises `OSError` and `msgspec.MsgspecError`."""
         stored = msgspec.msgpack.decode(path.read_bytes(), type=_Stored)
-        places = [stored.names.index(name) if name in stored.names else None for name in FIGURES]
         for step_ms, rows in self._rows.items():
-            for end_ms, values in stored.rows.get(step_ms, []):
-                rows.append((end_ms, tuple([None if at is None else values[at] for at in places])))
+            rows.extend(rearranged(stored.rows.get(step_ms, []), stored.names, list(FIGURES)))
+
+
+def rearranged(rows: Sequence[Row], names: Sequence[str], wanted: Sequence[str]) -> tuple[Row, ...]:
+    """Return rows of the figures `names` as rows of those `wanted`: another release may have others."""
+    places = [names.index(name) if name in names else None for name in wanted]
+    return tuple([(end_ms, tuple([None if at is None else values[at] for at in places])) for end_ms, values in rows])
 
 
 def step_of(minutes: int) -> int:

@@ -59,6 +59,7 @@ class Sampler:
             "rss_bytes": process.rss_bytes,
             "disk_free_bytes": instruments.disk_free_bytes.current() or None,
             "event_loop_lag_p99_ms": _quantile_ms(lags, 0.99),
+            "lag_entries": instruments.cluster.reachable_lag_entries,
         }
         self._history.add((self._clock.unix_ms(), tuple([found[name] for name in FIGURES])))
         self._before, self._before_s, self._before_cpu_s = now, now_s, process.cpu_s

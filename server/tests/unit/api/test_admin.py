@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
 from server.tests.conformance import operations, violations
@@ -16,6 +17,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.monitors import Monitors
 from themis_server.peer.errors import PeerLost, PeerUnreachable
+from themis_server.peer.identity import Identity
 from themis_server.replication.views import GroupStatus
 
 
@@ -43,6 +45,7 @@ class Console:
         async def groups() -> list[GroupStatus]:
             return list(self.cluster.machines["node-1"].groups.values())
 
+        self.monitors = Monitors(instruments, self.cluster.clock, Path("never made"))
         self.handlers = AdminHandlers(
             "node-1",
             self.cluster.view,
@@ -52,7 +55,7 @@ class Console:
             self.cluster.standing,
             self.cluster.calls,
             instruments,
-            Monitors(instruments, self.cluster.clock, Path("never made")),
+            self.monitors,
             self.cluster.clock,
         )
 
@@ -128,6 +131,44 @@ async def test_the_history_of_all_nodes_and_who_does_not_tell(console: Console) 
     check("adminHistory", body)
     assert (body["step_ms"], body["missing"]) == (60_000, ["node-3"])
     assert [node["node_id"] for node in body["nodes"]] == ["node-1", "node-2", "reader-1"]
+
+
+async def test_the_history_is_exchanged_with_nodes_that_have_fewer_figures(console: Console) -> None:
+    now_ms = console.cluster.clock.unix_ms()
+    console.monitors.history.add((now_ms, tuple(range(14))))
+    mine, older, *_ = [node["figures"] for node in (await console.ask("adminHistory"))["nodes"]]
+    assert (mine["lag_entries"], older["lag_entries"], older["event_loop_lag_p99_ms"]) == ([13], [None], [12])
+
+    caller = Identity("themis", "node-2", 2, f"{2:032x}", 42, "0.3.0")
+    told = await console.handlers.methods()["node.history"](caller, msgspec.msgpack.encode(15))
+    assert msgspec.msgpack.decode(told) == [[now_ms, list(range(13))]]
+
+
+@pytest.mark.parametrize(
+    ("query", "step_ms", "nodes", "missing"),
+    [
+        ("span=6h&nodes=all", 60_000, ["node-1", "node-2", "reader-1"], ["node-3"]),
+        ("nodes=all", 5000, ["node-1", "node-2", "reader-1"], ["node-3"]),
+        ("span=15m", 5000, ["node-1"], []),
+        ("span=30d&node_id=node-2", 600_000, ["node-2"], []),
+    ],
+)
+async def test_figures_come_with_the_history_that_is_asked_for(
+    console: Console, query: str, step_ms: int, nodes: list[str], missing: list[str]
+) -> None:
+    console.cluster.broken["node-3"] = PeerUnreachable("connection refused")
+    body = await console.ask("adminMetrics", query)
+    history = body["history"]
+    assert (body["node_id"], history["step_ms"], history["missing"]) == (nodes[0], step_ms, missing)
+    assert [node["node_id"] for node in history["nodes"]] == nodes
+    assert "history" not in await console.ask("adminMetrics")
+
+
+@pytest.mark.parametrize("query", ["span=6", "span=0h", "span=", "span=6h%0A", "nodes=some"])
+async def test_what_is_no_span_and_not_all_nodes_is_refused(console: Console, query: str) -> None:
+    with pytest.raises(ThemisServerError) as raised:
+        await console.ask("adminMetrics", query)
+    assert raised.value.code == ErrorCode.INVALID_PARAMETER
 
 
 async def test_figures_of_nobody(console: Console) -> None:

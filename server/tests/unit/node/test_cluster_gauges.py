@@ -287,6 +287,19 @@ def test_flags_are_numbers(world: World) -> None:
     assert b"True" not in world.instruments.render()
 
 
+def test_the_lag_for_the_history_is_that_of_reachable_followers(world: World) -> None:
+    def lag() -> int | None:
+        world.look()
+        return world.instruments.cluster.reachable_lag_entries
+
+    world.survey = Survey(known_behind={2: 7, 3: 900})
+    assert lag() == 900
+    world.port.connected = {2}
+    assert lag() == 7
+    world.health["node-2"] = "down"
+    assert lag() is None
+
+
 def test_a_survey_finds_who_lacks_what_and_how_much_log_is_kept() -> None:
     network = Network((1, 2, 3), dict.fromkeys(range(1, 5), (1, 2, 3)), DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)
@@ -300,6 +313,7 @@ def test_a_survey_finds_who_lacks_what_and_how_much_log_is_kept() -> None:
 
     assert found.behind[lost] >= 1001
     assert found.behind[other] == 0
+    assert found.known_behind == found.behind
     assert found.lagging == (1,)
     assert found.unapplied[1] == 0
     assert found.log_entries >= 1001

@@ -85,3 +85,14 @@ def test_a_row_tells_what_happened_since_the_one_before() -> None:
 
 def test_there_are_not_more_rows_than_a_chart_can_show() -> None:
     assert sum(SPANS.values()) < 2000
+
+
+def test_the_lag_of_a_minute_is_its_greatest() -> None:
+    clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
+    sampler = Sampler(instruments, clock, history)
+    for lag in (3, 40, None, 0):
+        instruments.cluster.reachable_lag_entries = lag
+        clock.advance(20)
+        sampler.sample()
+    assert figure(history.rows(15, clock.unix_ms()), "lag_entries") == [3, 40, None, 0]
+    assert figure(history.rows(360, clock.unix_ms()), "lag_entries") == [40]

@@ -1627,7 +1627,14 @@ class AsyncOperationMethods(AsyncMethods):
         """
         return await self._run(ask(self._core, "adminTopology", AdminTopology, timeout))
 
-    async def admin_metrics(self, *, node_id: str | None = None, timeout: float | None = None) -> AdminMetrics:
+    async def admin_metrics(
+        self,
+        *,
+        node_id: str | None = None,
+        span: str | None = None,
+        nodes: str | None = None,
+        timeout: float | None = None,
+    ) -> AdminMetrics:
         """Read the figures of this node for a dashboard.
 
         The last minutes as short series, and totals since the start, of one node: the one that answers, or the one that
@@ -1635,6 +1642,9 @@ class AsyncOperationMethods(AsyncMethods):
 
         Args:
             node_id: The node whose figures are wanted. Without it, the one that answers.
+            span: Adds `history`, of so many minutes, hours or days (`15m`, `6h`, `7d`). No more than seven days are
+                kept.
+            nodes: With `all`, `history` is that of all nodes; of 15 minutes, unless `span` says otherwise.
 
         Raises:
             NotFound: The cluster has no node of this id.
@@ -1645,7 +1655,11 @@ class AsyncOperationMethods(AsyncMethods):
                 "adminMetrics",
                 AdminMetrics,
                 timeout,
-                query={"node_id": None if node_id is None else check_name(node_id, "node_id")},
+                query={
+                    "node_id": None if node_id is None else check_name(node_id, "node_id"),
+                    "span": None if span is None else check_text(span, "span", r"^[1-9][0-9]{0,4}[mhd]\Z"),
+                    "nodes": None if nodes is None else check_text(nodes, "nodes", r"^all\Z"),
+                },
             )
         )
 

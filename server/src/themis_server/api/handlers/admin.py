@@ -18,9 +18,9 @@ from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.standing import Standing
 from themis_server.gateway.status import METRICS
 from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import Shard, TopologyView
+from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found
-from themis_server.observability.history import FIGURES, INTERVAL_MS, Row, step_of
+from themis_server.observability.history import FIGURES, INTERVAL_MS, MINUTES_MAX, Row, rearranged, step_of
 from themis_server.observability.instruments import Instruments, OperationMetrics
 from themis_server.observability.monitors import Monitors
 from themis_server.observability.process import read_process
@@ -30,11 +30,23 @@ from themis_server.replication.views import GroupStatus
 _encode = msgspec.json.Encoder().encode
 _DATABASES = ("raft", "data")
 HISTORY: Final = "node.history"
+NAMED_HISTORY: Final = "node.named_history"
+_UNNAMED: Final = list(FIGURES)[:13]
+"""The figures of `node.history`: who asks that way can read no others."""
+_MINUTES_OF: Final = {"m": 1, "h": 60, "d": 1440}
 _DIGITS: Final = 3
 _MINUTES: Final = 15
 _encode_pack: Final = msgspec.msgpack.Encoder().encode
-_rows: Final = msgspec.msgpack.Decoder(tuple[Row, ...]).decode
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _minutes: Final = msgspec.msgpack.Decoder(int).decode
+
+
+class _Named(msgspec.Struct):
+    names: list[str]
+    rows: tuple[Row, ...]
+
+
+_told: Final = msgspec.msgpack.Decoder(_Named | tuple[Row, ...]).decode
 
 
 class AdminHandlers:
@@ -84,12 +96,15 @@ class AdminHandlers:
         return {"adminTopology": self.topology, "adminMetrics": self.metrics, "adminHistory": self.history}
 
     def methods(self) -> Mapping[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
-        """Return the methods for other nodes: `node.history` answers the rows of so many minutes."""
+        """Return the methods for other nodes: the rows of so many minutes, without and with the names of figures."""
 
         async def history(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(self._rows(_minutes(payload)))
+            return _encode_pack(rearranged(self._rows(_minutes(payload)), list(FIGURES), _UNNAMED))
 
-        return {HISTORY: history}
+        async def named(_: Identity, payload: bytes) -> bytes:
+            return _encode_pack(_Named(list(FIGURES), self._rows(_minutes(payload))))
+
+        return {HISTORY: history, NAMED_HISTORY: named}
 
     async def topology(self, call: Call) -> Answer:
         """Answer the shards with their places, ranges and counts."""
@@ -127,13 +142,23 @@ class AdminHandlers:
 
     async def metrics(self, call: Call) -> Answer:
         """Answer the last minutes as series, and totals since the start, of this node or of the one that is named."""
-        node_id = call.query().get("node_id", self._node_id)
+        query = call.query()
+        node_id = str(query.get("node_id", self._node_id))
+        figures = await self._figures_from(node_id)
+        if "span" not in query and "nodes" not in query:
+            return Answer(200, figures)
+        span = str(query.get("span", f"{_MINUTES}m"))
+        minutes = min(int(span[:-1]) * _MINUTES_OF[span[-1]], MINUTES_MAX)
+        history = await self._history(minutes, only=None if "nodes" in query else node_id)
+        return Answer(200, _encode({**_members(figures), "history": history}))
+
+    async def _figures_from(self, node_id: str) -> bytes:
         if node_id == self._node_id:
-            return Answer(200, await self.figures())
-        node = self._topology.current.node(str(node_id))
+            return await self.figures()
+        node = self._topology.current.node(node_id)
         if node is None:
-            raise node_not_found(str(node_id))
-        return Answer(200, await self._calls.ask(node, METRICS, b""))
+            raise node_not_found(node_id)
+        return await self._calls.ask(node, METRICS, b"")
 
     async def figures(self) -> bytes:
         """Return the figures of this node as JSON."""
@@ -157,15 +182,21 @@ class AdminHandlers:
         """Answer what all nodes have done in a span of time; who does not answer is named."""
         minutes = call.query()["minutes"]
         assert isinstance(minutes, int)
-        others = [node for node in self._topology.current.nodes if node.node_id != self._node_id]
-        found = await self._calls.ask_each(others, HISTORY, _encode_pack(minutes), _rows)
-        known = {self._node_id: self._rows(minutes), **found}
-        body = models.AdminHistory(
+        return Answer(200, _encode(await self._history(minutes)))
+
+    async def _history(self, minutes: int, *, only: str | None = None) -> models.AdminHistory:
+        others = [node for node in self._others() if only in (None, node.node_id)]
+        known = await self._calls.ask_each(others, NAMED_HISTORY, _encode_pack(minutes), _rows, formerly=HISTORY)
+        if only in (None, self._node_id):
+            known[self._node_id] = self._rows(minutes)
+        return models.AdminHistory(
             step_ms=step_of(minutes),
             nodes=[_history_of(node_id, rows) for node_id, rows in sorted(known.items()) if rows is not None],
             missing=sorted([node_id for node_id, rows in known.items() if rows is None]),
         )
-        return Answer(200, _encode(body))
+
+    def _others(self) -> list[Node]:
+        return [node for node in self._topology.current.nodes if node.node_id != self._node_id]
 
     def _rows(self, minutes: int) -> tuple[Row, ...]:
         return self._monitors.history.rows(minutes, self._clock.unix_ms())
@@ -198,6 +229,12 @@ class AdminHandlers:
             "open_fds": figures.open_fds,
             "uptime_s": round(self._clock.monotonic_s() - self._started_s, 1),
         }
+
+
+def _rows(answer: bytes) -> tuple[Row, ...]:
+    told = _told(answer)
+    named = told if isinstance(told, _Named) else _Named(_UNNAMED, told)
+    return rearranged(named.rows, named.names, list(FIGURES))
 
 
 def _points(rows: Sequence[Row], at: int) -> list[models.Point]:

@@ -68,7 +68,7 @@ abstract class AdminCalls extends NodeCalls {
    * @return figures for a dashboard
    */
   public AdminMetrics adminMetrics(CallOptions options) {
-    return adminMetrics(null, options);
+    return adminMetrics(null, null, null, options);
   }
 
   /**
@@ -84,6 +84,32 @@ abstract class AdminCalls extends NodeCalls {
   /**
    * Reads the figures of this node for a dashboard.
    *
+   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
+   * @param options the options of this call
+   * @return figures for a dashboard
+   */
+  public AdminMetrics adminMetrics(@Nullable String nodeId, CallOptions options) {
+    return adminMetrics(nodeId, null, null, options);
+  }
+
+  /**
+   * Reads the figures of this node for a dashboard.
+   *
+   * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
+   * @param span adds {@code history}, of so many minutes, hours or days ({@code 15m}, {@code 6h},
+   *     {@code 7d}). No more than seven days are kept; may be null
+   * @param nodes with {@code all}, {@code history} is that of all nodes; of 15 minutes, unless
+   *     {@code span} says otherwise; may be null
+   * @return figures for a dashboard
+   */
+  public AdminMetrics adminMetrics(
+      @Nullable String nodeId, @Nullable String span, @Nullable String nodes) {
+    return adminMetrics(nodeId, span, nodes, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Reads the figures of this node for a dashboard.
+   *
    * <p>The last minutes as short series, and totals since the start, of one node: the one that
    * answers, or the one that {@code node_id} names, which is then asked. For monitoring use
    * /metrics.
@@ -91,12 +117,19 @@ abstract class AdminCalls extends NodeCalls {
    * <p>Fails with {@link ErrorCode#NODE_NOT_FOUND}, or what any call fails with.
    *
    * @param nodeId the node whose figures are wanted. Without it, the one that answers; may be null
+   * @param span adds {@code history}, of so many minutes, hours or days ({@code 15m}, {@code 6h},
+   *     {@code 7d}). No more than seven days are kept; may be null
+   * @param nodes with {@code all}, {@code history} is that of all nodes; of 15 minutes, unless
+   *     {@code span} says otherwise; may be null
    * @param options the options of this call
    * @return figures for a dashboard
    */
-  public AdminMetrics adminMetrics(@Nullable String nodeId, CallOptions options) {
+  public AdminMetrics adminMetrics(
+      @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_METRICS, options);
     ask.query("node_id", nodeId, Ask.NAME);
+    ask.query("span", span, "[1-9][0-9]{0,4}[mhd]");
+    ask.query("nodes", nodes, "all");
     return run(() -> ask.answer(core(), AdminMetrics.class));
   }
 

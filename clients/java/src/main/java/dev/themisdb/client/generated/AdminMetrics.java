@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage of the storage engine
  * @param raft of the Raft groups on this node
  * @param process of the process
+ * @param history what {@code span} or {@code nodes} have asked for; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -35,7 +36,8 @@ public record AdminMetrics(
     @JsonProperty(value = "operations", required = true) List<OperationFigures> operations,
     @JsonProperty(value = "storage", required = true) ObjectNode storage,
     @JsonProperty(value = "raft", required = true) ObjectNode raft,
-    @JsonProperty(value = "process", required = true) ObjectNode process) {
+    @JsonProperty(value = "process", required = true) ObjectNode process,
+    @Nullable AdminHistory history) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -49,6 +51,7 @@ public record AdminMetrics(
    * @param storage of the storage engine
    * @param raft of the Raft groups on this node
    * @param process of the process
+   * @param history what {@code span} or {@code nodes} have asked for; null if absent
    */
   public AdminMetrics {
     queryLatencyP95 = List.copyOf(queryLatencyP95);
@@ -57,5 +60,42 @@ public record AdminMetrics(
     Objects.requireNonNull(storage, "storage");
     Objects.requireNonNull(raft, "raft");
     Objects.requireNonNull(process, "process");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param nodeId the node whose figures they are; null if absent
+   * @param timestampMs when they were taken, in milliseconds since 1970
+   * @param intervalMs the distance of the points of a series in milliseconds
+   * @param queryLatencyP95 the 95th percentile of request latency in milliseconds, the oldest point
+   *     first
+   * @param throughput requests per second, the oldest point first
+   * @param operations totals since the start, by operation, in the order of their names
+   * @param storage of the storage engine
+   * @param raft of the Raft groups on this node
+   * @param process of the process
+   */
+  public AdminMetrics(
+      @Nullable String nodeId,
+      long timestampMs,
+      long intervalMs,
+      List<Point> queryLatencyP95,
+      List<Point> throughput,
+      List<OperationFigures> operations,
+      ObjectNode storage,
+      ObjectNode raft,
+      ObjectNode process) {
+    this(
+        nodeId,
+        timestampMs,
+        intervalMs,
+        queryLatencyP95,
+        throughput,
+        operations,
+        storage,
+        raft,
+        process,
+        null);
   }
 }

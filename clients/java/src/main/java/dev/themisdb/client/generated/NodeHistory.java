@@ -16,7 +16,9 @@ import java.util.Objects;
  * @param figures for each figure an array with its value in each row, null where it is not known:
  *     {@code requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code p99_ms},
  *     {@code fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code connections}, {@code
- *     cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code event_loop_lag_p99_ms}
+ *     cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code event_loop_lag_p99_ms}, and
+ *     {@code lag_entries}: the most entries by which a reachable follower of a shard that the node
+ *     leads is behind (null if there is no such follower)
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record NodeHistory(
@@ -32,7 +34,8 @@ public record NodeHistory(
    *     {@code requests_per_s}, {@code errors_per_s}, {@code p50_ms}, {@code p95_ms}, {@code
    *     p99_ms}, {@code fsync_p99_ms}, {@code writes_waiting}, {@code queries}, {@code
    *     connections}, {@code cpu_cores}, {@code rss_bytes}, {@code disk_free_bytes}, {@code
-   *     event_loop_lag_p99_ms}
+   *     event_loop_lag_p99_ms}, and {@code lag_entries}: the most entries by which a reachable
+   *     follower of a shard that the node leads is behind (null if there is no such follower)
    */
   public NodeHistory {
     Objects.requireNonNull(nodeId, "node_id");

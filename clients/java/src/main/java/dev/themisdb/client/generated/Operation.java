@@ -1078,7 +1078,7 @@ public enum Operation {
       "GET",
       "/api/admin/metrics",
       List.of(),
-      List.of("node_id"),
+      List.of("node_id", "span", "nodes"),
       List.of(),
       List.of(),
       "application/json",
