@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -32,3 +34,12 @@ def test_shares_are_even_enough() -> None:
 def test_tokens_beyond_64_bits_are_refused() -> None:
     with pytest.raises(ValueError, match="64-bit"):
         TokenTable([(HASH_MAX + 1, "a")])
+
+
+def test_the_ranges_of_many_shards_take_about_as_long_as_to_make_their_table() -> None:
+    shards = [f"shard_{number:03}" for number in range(1000)]
+    began_s = time.thread_time()
+    table = TokenTable(build_token_table(shards, 30))
+    made_s = time.thread_time()
+    assert sum(end - start + 1 for shard in shards for start, end in table.ranges(shard)) == HASH_MAX + 1
+    assert time.thread_time() - made_s < 1 + 10 * (made_s - began_s)

@@ -119,6 +119,8 @@ class Clustered:
         self.leaders: dict[int, tuple[int, int]] = {}
         self.broken: dict[str, Exception] = {}
         """Which nodes cannot be called, and what is raised then."""
+        self.waited_s = 0.0
+        """How long the calls that failed would have waited for a node that is stuck."""
         self.called: list[tuple[str, str]] = []
         self.refuse_changes: ThemisServerError | None = None
         self.metadata = MetadataState("embedded")
@@ -183,6 +185,7 @@ class Clustered:
         """Be the peers: carry a call to a node, or fail as the test wants it."""
         self.called.append((to.node_id, method))
         if to.node_id in self.broken:
+            self.waited_s += timeout_s
             raise self.broken[to.node_id]
 
         async def metrics() -> bytes:

@@ -53,7 +53,7 @@ class TokenTable:
     Where a token is given twice, the smaller shard id keeps it.
     """
 
-    __slots__ = ("_owners", "_tokens")
+    __slots__ = ("_owners", "_ranges", "_tokens")
 
     def __init__(self, tokens: Iterable[tuple[int, str]]) -> None:
         # Of equal tokens the first in this order stays: the smaller shard id's.
@@ -66,6 +66,7 @@ class TokenTable:
         # One owner more than tokens: a hash past the last token bisects to that place and finds the first owner.
         self._owners: list[str] = [owner for _, owner in entries]
         self._owners.append(self._owners[0])
+        self._ranges: dict[str, list[tuple[int, int]]] | None = None
 
     @classmethod
     def from_wire(cls, tokens: Sequence[Sequence[str]]) -> TokenTable:
@@ -102,21 +103,24 @@ class TokenTable:
 
         The range that wraps past 2^64 - 1 is reported as its two halves.
         """
-        found: list[tuple[int, int]] = []
+        if self._ranges is None:
+            self._ranges = self._all_ranges()
+        return list(self._ranges.get(shard_id, ()))
+
+    def _all_ranges(self) -> dict[str, list[tuple[int, int]]]:
+        """The ranges of all shards in one pass: one for each would take seconds where they are hundreds."""
+        owned: dict[str, list[tuple[int, int]]] = {}
         start = 0
-        for token, owner in self.items():
-            if owner == shard_id:
-                if found and found[-1][1] + 1 == start:
-                    found[-1] = (found[-1][0], token)
-                else:
-                    found.append((start, token))
-            start = token + 1
-        if self._owners[0] == shard_id and start <= HASH_MAX:
+        for end, owner in zip([*self._tokens, HASH_MAX], self._owners, strict=True):
+            if start > HASH_MAX:
+                break
+            found = owned.setdefault(owner, [])
             if found and found[-1][1] + 1 == start:
-                found[-1] = (found[-1][0], HASH_MAX)
+                found[-1] = (found[-1][0], end)
             else:
-                found.append((start, HASH_MAX))
-        return found
+                found.append((start, end))
+            start = end + 1
+        return owned
 
     def __len__(self) -> int:
         return len(self._tokens)

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
-from themis_server.gateway.node_calls import NodeCalls, Unreachable
+from themis_server.gateway.node_calls import ASK_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing import METADATA
 from themis_server.gateway.shard_state import ShardState, assemble
 from themis_server.gateway.standing import Health, Leader, NodeHealth, Standing
@@ -40,6 +40,8 @@ _HOPS_MAX: Final = 3
 _CALL_GRACE_S: Final = 1.0
 _LEADER_WAIT_S: Final = 3.0
 _ASK_AGAIN_S: Final = 0.25
+_SECOND_CHANCE_S: Final = 0.5
+"""So long a node has that was silent once: the status is wanted most while one is stuck."""
 
 
 class TopologyChanges(Protocol):
@@ -143,7 +145,7 @@ class ClusterOperations:
         doubtful = [
             node for node in topology.nodes if statuses[node.node_id] is None and nodes[node.node_id].health != "down"
         ]
-        statuses |= await self._ask(doubtful, ())
+        statuses |= await self._ask(doubtful, (), _SECOND_CHANCE_S)
         silent = [node.node_id for node in doubtful if statuses[node.node_id] is None]
         metadata = self._metadata()
         return ClusterState(
@@ -364,11 +366,15 @@ class ClusterOperations:
                 ErrorCode.OUTCOME_UNKNOWN, f"{leader} answered what cannot be read: {error}"
             ) from None
 
-    async def _ask(self, nodes: Iterable[Node], groups: tuple[int, ...] | None) -> dict[str, NodeStatus | None]:
+    async def _ask(
+        self, nodes: Iterable[Node], groups: tuple[int, ...] | None, timeout_s: float = ASK_TIMEOUT_S
+    ) -> dict[str, NodeStatus | None]:
         """Ask nodes what they say of themselves and of `groups` (None: of all); this one is asked without a call."""
         asked = list(nodes)
         others = [node for node in asked if node.node_id != self._me]
-        answers = await self._calls.ask_each(others, STATUS, encode_status_request(groups), decode_status)
+        answers = await self._calls.ask_each(
+            others, STATUS, encode_status_request(groups), decode_status, timeout_s=timeout_s
+        )
         if len(others) < len(asked):
             answers[self._me] = await self._status.status(groups)
         return answers

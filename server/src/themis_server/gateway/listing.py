@@ -6,6 +6,7 @@ import heapq
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from themis_server.gateway.node_calls import ASK_TIMEOUT_S
 from themis_server.gateway.routing import Place
 from themis_server.gateway.served import Served, Sources
 from themis_server.gateway.shards import PageWanted, Shards
@@ -72,8 +73,8 @@ class Listing:
         return counts, sources
 
     async def counts_known(self, collections: Iterable[Collection]) -> dict[str, int | None]:
-        """Return how many entities each shard has of all the collections together; None where nobody can be asked."""
-        jobs = await self._shards.count([collection.id for collection in collections], STRONG)
+        """Return how many entities each shard has of all the collections together; None where nobody says it soon."""
+        jobs = await self._shards.count([collection.id for collection in collections], STRONG, timeout_s=ASK_TIMEOUT_S)
         return {
             job.place.shard_id: None if job.error is not None or job.answer is None else sum(job.answer.counts)
             for job in jobs

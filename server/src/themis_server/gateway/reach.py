@@ -18,6 +18,7 @@ request is forwarded at most once at a time. What may be tried again:
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Awaitable, Callable, Coroutine, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, Generic, TypeVar
@@ -114,6 +115,8 @@ class Errand(Generic[P, R]):
     """Reads change nothing, so they may be sent again, and twice."""
     repeatable: bool = True
     """Whether it may be sent again after silence."""
+    timeout_s: float = math.inf
+    """How long it may take, if that is less than any request may."""
 
 
 class Reach:
@@ -135,7 +138,7 @@ class Reach:
 
     async def settle(self, jobs: Sequence[Job[P, R]], errand: Errand[P, R]) -> None:
         """Bring every job to its end; nothing is raised for what a job ends in."""
-        deadline_s = self._now_s() + self._limits.request_timeout_s
+        deadline_s = self._now_s() + min(self._limits.request_timeout_s, errand.timeout_s)
         by_node, stuck = self._assign(jobs, errand)
         strands = [
             self._strand({target: some}, [], errand, deadline_s)

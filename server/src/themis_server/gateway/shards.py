@@ -5,6 +5,7 @@ What this node can answer by itself takes the short way: no message, no task. Ev
 
 from __future__ import annotations
 
+import math
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple, Protocol, TypeVar
@@ -238,6 +239,7 @@ class Shards:
         *,
         with_indexes: bool = False,
         with_schemas: bool = False,
+        timeout_s: float = math.inf,
     ) -> list[Job[CountPart, Counted]]:
         """Count entities of collections in every shard; each job has its answer or its error."""
         seen, wanted = consistency.session, tuple(collections)
@@ -246,7 +248,7 @@ class Shards:
             for place in self.routing.places()
         ]
         level = need_of("", consistency)
-        await self._settle_together(jobs, Errand(_count, level.level, level.max_lag_ms))
+        await self._settle_together(jobs, Errand(_count, level.level, level.max_lag_ms, timeout_s=timeout_s))
         return jobs
 
     @staticmethod

@@ -99,7 +99,17 @@ async def test_what_is_not_known_is_said(console: Console) -> None:
     assert (first["health"], second["health"]) == ("degraded", "down")
     assert (second["key_count"], second["key_count_known"]) == (0, False)
     assert second["primary_endpoint"] is None
-    assert body["unreachable"] == [{"node_id": "node-2"}], "nobody called it, so since when is not known"
+    assert body["unreachable"] == [{"node_id": "node-2"}], "no call has failed, so since when is not known"
+
+
+async def test_a_silent_node_is_named_soon_and_before_it_is_down(console: Console) -> None:
+    console.cluster.broken["node-3"] = PeerLost("no answer")
+
+    state = await console.cluster.operations.state()
+
+    assert [node.node_id for node in state.unreachable] == ["node-3"]
+    assert console.cluster.waited_s == 2.5
+    assert [node["node_id"] for node in (await console.ask("adminTopology"))["unreachable"]] == ["node-3"]
 
 
 async def test_figures_of_this_node(console: Console) -> None:

@@ -268,6 +268,15 @@ async def test_a_listing_is_put_together_from_all_nodes_in_key_order(cluster: In
         assert sum(counts.values()) == len(NUMBERS)
 
 
+async def test_counts_for_an_overview_do_not_wait_long_for_a_leader() -> None:
+    async with InProcessCluster(leader_wait_s=60) as cluster:
+        origin, *_ = cluster.others(await leads_all(cluster))
+        cluster.cut.add(origin.me.node_id)
+
+        async with asyncio.timeout(8):  # less than a request may take
+            assert list((await origin.listing.counts_known([])).values()) == [None] * 4
+
+
 async def test_a_listing_that_cannot_be_complete_names_the_shards_that_are_missing() -> None:
     async with InProcessCluster(
         hosted=lambda node_id, group: group != 4 or node_id == "node-3", leader_wait_s=0.2

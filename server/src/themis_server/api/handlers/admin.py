@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Final
 
@@ -16,7 +17,7 @@ from themis_server.clock import Clock
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.standing import Standing
-from themis_server.gateway.status import METRICS
+from themis_server.gateway.status import METRICS, STATUS, decode_status, encode_status_request
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found
@@ -111,12 +112,17 @@ class AdminHandlers:
         call.query()
         topology = self._topology.current
         collections = [each for named in self._catalog.collections.values() for each in named.values()]
-        counts = await self._listing.counts_known(collections)
-        down = sorted(node.node_id for node in topology.nodes if self._standing.health(node.node_id).health == "down")
+        # Nodes are asked, too: without its majority the metadata calls nobody down any more.
+        counts, statuses = await asyncio.gather(
+            self._listing.counts_known(collections),
+            self._calls.ask_each(self._others(), STATUS, encode_status_request(()), decode_status),
+        )
+        down = {node.node_id for node in topology.nodes if self._standing.health(node.node_id).health == "down"}
+        silent = {node_id for node_id, status in statuses.items() if status is None}
         body = models.AdminTopology(
             epoch=topology.epoch,
             shards=[self._shard(shard, counts.get(shard.shard_id)) for shard in topology.shards],
-            unreachable=unreachable_nodes(self._calls.unreachable(node_id) for node_id in down),
+            unreachable=unreachable_nodes(self._calls.unreachable(node_id) for node_id in sorted(down | silent)),
         )
         return Answer(200, _encode(body))
 
