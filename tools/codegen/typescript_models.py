@@ -14,6 +14,7 @@ from tools.codegen.typescript_text import check_names, doc, header, member_name,
 
 __all__ = ["emit_typescript_models", "enumeration", "type_text"]
 
+_NARROWEST = 80
 _SCALARS = {"string": "string", "integer": "number", "number": "number", "boolean": "boolean", "datetime": "string"}
 
 
@@ -39,7 +40,10 @@ def enumeration(name: str, about: str, members: list[tuple[str, str, str]]) -> s
     lines = [doc(about), f"export const {name} = {{"]
     for member, value, comment in members:
         lines += [comment, f"  {member}: {text_literal(value)},"]
-    lines += ["} as const;", "", doc(about), f"export type {name} = (typeof {name})[keyof typeof {name}];"]
+    union = f"export type {name} = (typeof {name})[keyof typeof {name}];"
+    # Where a longer line is broken depends on the width that Prettier is given.
+    kept = ["// prettier-ignore"] if len(union) > _NARROWEST else []
+    lines += ["} as const;", "", *kept, doc(about), union]
     return "\n".join(lines)
 
 

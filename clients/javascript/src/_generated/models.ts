@@ -120,6 +120,7 @@ export const ImportDuplicates = {
   MERGE: "merge",
 } as const;
 
+// prettier-ignore
 /**
  * What becomes of a row whose key another document has. It is rejected, left
  * out, takes its place, or is added to it.
