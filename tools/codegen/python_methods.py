@@ -30,6 +30,8 @@ _POSITIONAL: Final = frozenset(
         ("vectorSearch", "filter"),
     }
 )
+# The namespace may stand before the collection, as in `append_points`.
+_NAMESPACE_FIRST: Final = frozenset({"queryPoints"})
 # Classes of a program say it as well.
 _SHAPES: Final = frozenset({("setSchema", "schema")})
 # As 0.1 had it: false instead of None.
@@ -80,7 +82,10 @@ class _Emitter:
     def _method(self, method: Method) -> str:
         returned = type_text(self.api, method.result_type, is_request=False)
         about = textwrap.indent(self._about(method), "    ")
-        return f"def {method.name}({self._signature(method)}) -> {returned}:\n{about}\n{self._body(method)}"
+        body = self._body(method)
+        if method.operation.operation_id in _NAMESPACE_FIRST:
+            body = f"    namespace, collection = collection_named(names, namespace, collection)\n{body}"
+        return f"def {method.name}({self._signature(method)}) -> {returned}:\n{about}\n{body}"
 
     # The signature
 
@@ -106,7 +111,10 @@ class _Emitter:
             by_name += ["consistency: Consistency | None = None", "max_lag_ms: int | None = None"]
         if method.is_keyed:
             by_name.append("idempotency_key: IdempotencyKey = None")
-        return ", ".join(["self", *by_position, "*", *by_name, "timeout: float | None = None"])
+        first = [*by_position, "*"]
+        if operation_id in _NAMESPACE_FIRST:
+            first = ["*names: str", "collection: str | None = None", *by_position[1:]]
+        return ", ".join(["self", *first, *by_name, "timeout: float | None = None"])
 
     # What it does
 
@@ -189,6 +197,8 @@ class _Emitter:
         for paragraph in self._in_python(operation.description).split("\n\n"):
             parts += ["", *_filled(paragraph)]
         arguments = [(_name(method, each), each.description) for each in method.arguments]
+        if operation.operation_id in _NAMESPACE_FIRST:
+            arguments.insert(0, ("*names", "The collection, or its namespace and the collection."))
         if arguments:
             parts += ["", "Args:", *_listed(arguments)]
         if errors := list(self._errors(operation)):
@@ -223,6 +233,7 @@ _IMPORTS: Final = {
     "themis.keys": ("as_urn",),
     "themis.methods": ("Methods",),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
+    "themis.points": ("collection_named",),
     "themis.shapes": ("Shape", "shape_of"),
     "themis.surface": ("namespace_of", "read_options"),
     "themis.urn": ("Urn",),

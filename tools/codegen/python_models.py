@@ -19,6 +19,16 @@ __all__ = ["Side", "attribute_name", "emit_models", "type_text"]
 
 Side = Literal["server", "client"]
 
+# Users of other stores of vectors expect dicts: `match["score"]`, `dict(match)`.
+_LIKE_DICTS = frozenset({"VectorMatch"})
+_BY_NAME = '''def keys(self) -> tuple[str, ...]:
+    """Return the names of its members."""
+    return self.__struct_fields__
+
+def __getitem__(self, name: str) -> Any:
+    """Return a member by its name, as a dict would."""
+    return msgspec.structs.asdict(self)[name]'''
+
 
 def emit_models(api: Api, side: Side) -> str:
     """Return the text of `models.py` for one side."""
@@ -88,6 +98,8 @@ class _Emitter:
             about = indented(docstring("Describe it without its secret."))
             method = f'def __repr__(self) -> str:\n{about}\n    return f"{struct.name}({shown})"'
             lines += ["", indented(method)]
+        if struct.name in _LIKE_DICTS and self.side != "server":
+            lines += ["", indented(_BY_NAME)]
         return "\n".join(lines)
 
     def _field(self, field: Field, struct: Struct) -> str:

@@ -68,6 +68,9 @@ export async function appendPoints(
 }
 
 function rowsOf(points: Iterable<SeriesPoint> | PointColumns): Rows {
+  if (Object(points) !== points) {
+    throw new ConfigurationError("points are rows or columns");
+  }
   if (Symbol.iterator in points) {
     const rows = [...points];
     if (rows.some((row) => !("time" in row))) {

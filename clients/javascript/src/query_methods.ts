@@ -2,13 +2,13 @@
 
 import type { QueryPlan } from "./_generated/models.js";
 import type { Core } from "./core.js";
-import { PointsMethods } from "./points_methods.js";
+import { VectorMethods } from "./vector_methods.js";
 import * as queries from "./queries.js";
 import type { PageOptions, QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { RowIterator } from "./rows.js";
 
 /** Asking over collections, and changing what is found. */
-export abstract class QueryMethods extends PointsMethods {
+export abstract class QueryMethods extends VectorMethods {
   readonly #core: Core;
 
   /** @internal */

@@ -56,6 +56,27 @@ live("graphs", async ({ client }) => {
   assert.equal(await client.dropGraph("map"), "map");
 });
 
+live("the namespace of points may stand before their collection", async ({ client, namespace }) => {
+  const other = `${namespace}-metrics`;
+  await client.appendPoints(other, "cpu", [{ time: 1, usage: 1 }], { tags: { host: "a" } });
+  await client.appendPoints("cpu", [{ time: 2, usage: 3 }], { tags: { host: "a" }, namespace: other });
+  const found = await client.queryPoints(other, "cpu", { every: "5m", aggregates: ["avg"] });
+  assert.deepEqual(found, [{ tags: { host: "a" }, time: [0], values: { usage_avg: [2] } }]);
+  assert.deepEqual(await client.queryPoints(other, "cpu"), await client.queryPoints("cpu", { namespace: other }));
+  await assert.rejects(client.appendPoints(other, "cpu"), /rows or columns/);
+});
+
+live("a search for vectors takes its count and filter by position or by name", async ({ client }) => {
+  for (const [n, lang] of ["en", "de", "de"].entries()) {
+    await client.put("vector", "texts", `t${n}`, { n, lang, embedding: [1, n] });
+  }
+  const found = async (...more) => (await client.vectorSearch([1, 0], ...more)).map((match) => match.doc.n);
+  assert.deepEqual(await found(), [0, 1, 2]);
+  assert.deepEqual(await found(1, { lang: "de" }), [1]);
+  assert.deepEqual(await found(undefined, { lang: "de" }), [1, 2]);
+  assert.deepEqual(await found({ k: 1, filter: { lang: "de" } }), [1]);
+});
+
 live("entities", async ({ client }) => {
   const uuid = newUuid();
   assert.equal(await client.get("relational", "users", uuid), null);

@@ -18,6 +18,7 @@ from themis import (
     AlreadyExists,
     ApiError,
     CollectionNotFound,
+    ConfigurationError,
     EdgeDefinition,
     EncodingError,
     EntityNotFound,
@@ -203,6 +204,31 @@ def test_graphs(endpoint: str, connect: Connect, namespace: str) -> None:
     assert client.drop_graph("map") == "map"
     with pytest.raises(NotFound):
         client.get_graph("map")
+
+
+def test_the_namespace_of_points_may_stand_first(endpoint: str, connect: Connect, namespace: str) -> None:
+    client, tags = connect([endpoint]), {"host": "a"}
+    client.append_points(namespace, "cpu", tags=tags, points=[{"time": 1, "usage": 1}])
+    client.append_points(namespace, "cpu", [{"time": 2, "usage": 3}], tags=tags)
+    client.append_points("cpu", [{"time": 3, "usage": 4}], tags=tags, namespace=namespace)
+    client.append_points(collection="cpu", points=[{"time": 4, "usage": 4}], tags=tags, namespace=namespace)
+    (found,) = client.query_points(namespace, "cpu", every="5m", aggregates=["avg", "p99"])
+    assert (found.tags, found.values) == (tags, {"usage_avg": [3], "usage_p99": [4]})
+    assert client.query_points(collection="cpu", namespace=namespace) == client.query_points(namespace, "cpu")
+    with pytest.raises(ConfigurationError, match="no points"):
+        client.append_points(namespace, "cpu")
+    for names in ((), ("a", "cpu"), ("a", "b", "cpu")):
+        with pytest.raises(ConfigurationError, match="each once"):
+            client.query_points(*names, namespace=namespace)
+
+
+def test_what_is_near_can_be_read_like_a_dict(endpoint: str, connect: Connect, namespace: str) -> None:
+    client = connect([endpoint], namespace=namespace)
+    for lang in ("de", "en"):
+        client.put("vector", "texts", lang, {"lang": lang, "embedding": [0.1, 0.2, 0.3]})
+    (found,) = client.vector_search([0.1, 0.2, 0.3], top_k=5, metadata_filter={"lang": "de"})
+    assert (found["score"], found["doc"]["lang"]) == (pytest.approx(1), "de")
+    assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc}
 
 
 def test_the_catalogue(endpoint: str, connect: Connect, namespace: str) -> None:

@@ -14,7 +14,7 @@ from themis.flow import Flow
 from themis.options import check_name
 from themis.surface import namespace_of
 
-__all__ = ["Points", "Tags", "append"]
+__all__ = ["Points", "Tags", "append", "collection_named", "parted"]
 
 Points: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]]
 """Columns (`{"time": [...], "usage": [...]}`), or rows (`[{"time": ..., "usage": ...}]`)."""
@@ -30,6 +30,26 @@ _VALUES_MAX: Final = 250_000
 _POINTS_MAX: Final = 50_000
 
 _Columns: TypeAlias = dict[str, list[Any]]
+
+
+def collection_named(names: Sequence[Any], namespace: str | None, collection: str | None) -> tuple[str | None, str]:
+    """The namespace and the collection of a call, which gives each by position or by name, and only once."""
+    match (*names, namespace, collection):
+        case (_, str(name)) | (str(name), _, None):
+            return namespace, name
+        case (str(space), str(name), None, None):
+            return space, name
+        case _:
+            raise ConfigurationError("name a collection, or a namespace and a collection, each once")
+
+
+def parted(given: Sequence[Any], points: Points | None) -> tuple[Sequence[Any], Points]:
+    """The names among what was given by position, and the points: they stand last, unless they were given by name."""
+    if points is not None:
+        return given, points
+    if not given or given[-1] is None or isinstance(given[-1], str):
+        raise ConfigurationError("there are no points: give them behind the collection, or as points=")
+    return given[:-1], given[-1]
 
 
 def append(

@@ -15,9 +15,9 @@ class PointsMethods(Methods):
 
     def append_points(
         self,
-        collection: str,
-        points: Points,
-        *,
+        *given: str | Points,
+        collection: str | None = None,
+        points: Points | None = None,
         tags: Tags = None,
         unit: TimeUnit | None = None,
         namespace: str | None = None,
@@ -27,12 +27,14 @@ class PointsMethods(Methods):
 
             client.append_points("cpu", [{"time": datetime.now(UTC), "usage": 12.5}], tags={"host": "a"})
             client.append_points("cpu", {"time": times, "host": hosts, "usage": values}, tags=["host"])
+            client.append_points("metrics", "cpu", tags={"host": "a"}, points=points)  # in the namespace metrics
 
         A series is made with its first points, and so is the collection. Points may come late, and in any order. Of the
         same series and time the last value of each field counts, so appending them again changes nothing. Many points
         go in several requests; when one fails, those before it are written.
 
         Args:
+            *given: The collection, or its namespace and the collection; then the points.
             collection: A collection of model timeseries.
             points: Rows, `[{"time": ..., "usage": ...}]`, or columns, `{"time": [...], "usage": [...]}`. A time is a
                 datetime (in UTC, if it has no zone), a number of milliseconds since 1970, or a text as ISO 8601 has it.
@@ -45,4 +47,6 @@ class PointsMethods(Methods):
         Raises:
             ConfigurationError: These are no points.
         """
+        names, points = flows.parted(given, points)
+        namespace, collection = flows.collection_named(names, namespace, collection)
         return self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))

@@ -92,6 +92,7 @@ from typing import Any
 from themis.calls import ask, ask_all
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
+from themis.points import collection_named
 from themis.shapes import Shape, shape_of
 from themis.surface import namespace_of, read_options
 
@@ -1122,8 +1123,8 @@ class OperationMethods(Methods):
 
     def query_points(
         self,
-        collection: str,
-        *,
+        *names: str,
+        collection: str | None = None,
         tags: dict[str, Any] | None = None,
         start: Any | None = None,
         end: Any | None = None,
@@ -1143,6 +1144,7 @@ class OperationMethods(Methods):
         of `every`. What was written before is found.
 
         Args:
+            *names: The collection, or its namespace and the collection.
             collection: A collection of model timeseries.
             tags: What the series must have: by the name of each tag a text, or an array of texts of which it is one.
                 Without it, all.
@@ -1168,6 +1170,7 @@ class OperationMethods(Methods):
             ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
                 is the model it has.
         """
+        namespace, collection = collection_named(names, namespace, collection)
         answer = self._run(
             ask(
                 self._core,

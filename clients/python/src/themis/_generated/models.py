@@ -1218,6 +1218,14 @@ class VectorMatch(msgspec.Struct, kw_only=True, frozen=True):
     doc: dict[str, Any]
     """The document as AQL has it, without the vector."""
 
+    def keys(self) -> tuple[str, ...]:
+        """Return the names of its members."""
+        return self.__struct_fields__
+
+    def __getitem__(self, name: str) -> Any:
+        """Return a member by its name, as a dict would."""
+        return msgspec.structs.asdict(self)[name]
+
 
 class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
     """What a search has found."""

@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.PointsFlows;
+import dev.themisdb.client.generated.SeriesFound;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -77,5 +78,63 @@ abstract class AsyncPointsCalls extends AsyncOperationCalls {
       List<? extends Map<String, ?>> points,
       CallOptions options) {
     return run(() -> PointsFlows.append(core(), collection, tags, points, options));
+  }
+
+  /**
+   * Appends points to a time series in another namespace than the client's.
+   *
+   * @param namespace where the collection is
+   * @param collection a collection of model timeseries
+   * @param tags what tells the series from others
+   * @param points the points, each with its {@code time} and its fields
+   * @return how many points
+   */
+  public CompletableFuture<Long> appendPoints(
+      String namespace,
+      String collection,
+      Map<String, String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Appends points to the time series whose tags they have, in another namespace than the client's.
+   *
+   * @param namespace where the collection is
+   * @param collection a collection of model timeseries
+   * @param tags the names of those members of each point that are its tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @return how many points
+   */
+  public CompletableFuture<Long> appendPoints(
+      String namespace,
+      String collection,
+      List<String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads all points of a collection in another namespace than the client's.
+   *
+   * @param namespace where the collection is
+   * @param collection a collection of model timeseries
+   * @return the series that have points, each once
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints(String namespace, String collection) {
+    return queryPoints(collection, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads points, or what they come to by windows of time, in another namespace than the client's.
+   *
+   * @param namespace where the collection is
+   * @param collection a collection of model timeseries
+   * @param more which points, and which windows
+   * @return the series that have points, each once
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints(
+      String namespace, String collection, QueryPointsOptions more) {
+    return queryPoints(collection, more, CallOptions.DEFAULT.within(namespace));
   }
 }

@@ -138,6 +138,19 @@ class LiveTest {
   }
 
   @Test
+  void theNamespaceOfPointsMayStandBeforeTheirCollection() {
+    String other = namespace + "-metrics";
+    client.appendPoints(other, "cpu", Map.of("host", "a"), List.of(Map.of("time", 1, "n", 1)));
+    var tagged = List.of(Map.of("time", 2, "host", "a", "n", 3));
+    client.appendPoints(other, "cpu", List.of("host"), tagged);
+    var found = client.queryPoints("cpu", CallOptions.builder().namespace(other).build());
+    assertEquals(2, found.get(0).time().size());
+    assertEquals(found, client.queryPoints(other, "cpu"));
+    var windows = QueryPointsOptions.builder().every("5m").aggregates(List.of("avg")).build();
+    assertEquals(1, client.queryPoints(other, "cpu", windows).get(0).time().size());
+  }
+
+  @Test
   void readsMayLag() {
     String uuid = newUuid();
     client.put("document", "users", uuid, Map.of("a", 1));

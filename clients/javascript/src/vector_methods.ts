@@ -1,0 +1,22 @@
+/** The short form of a search for vectors. */
+
+import type { VectorSearchOptions } from "./_generated/methods.js";
+import type { VectorMatch } from "./_generated/models.js";
+import { PointsMethods } from "./points_methods.js";
+
+/** Searching vectors. */
+export abstract class VectorMethods extends PointsMethods {
+  /**
+   * Find the entities whose vectors are nearest to one, and that meet `filter`: as many as there are up to `k`. What was
+   * written before is found. Among very many vectors a few of the nearest may be missed: see `recall`.
+   *
+   * @param embedding The vector.
+   * @throws NamespaceNotFoundError or CollectionNotFoundError if there is nowhere to look.
+   */
+  override vectorSearch(embedding: readonly number[], options?: VectorSearchOptions): Promise<VectorMatch[]>;
+  /** The same with `k` and `filter` by position: `vectorSearch(embedding, 5, { lang: "de" })`. */
+  override vectorSearch(embedding: readonly number[], topK?: number, filter?: Record<string, unknown>, options?: Omit<VectorSearchOptions, "k" | "filter">): Promise<VectorMatch[]>;
+  override async vectorSearch(embedding: readonly number[], second?: number | VectorSearchOptions, filter?: Record<string, unknown>, options?: VectorSearchOptions): Promise<VectorMatch[]> {
+    return super.vectorSearch(embedding, typeof second === "object" ? second : { ...options, k: second, filter });
+  }
+}
