@@ -1739,6 +1739,40 @@ paths:
               examples:
                 two:
                   value: {points: 2}
+  /timeseries/downsample:
+    post:
+      operationId: downsamplePoints
+      tags: [Series]
+      summary: Keep what points come to by windows of time, in another collection.
+      description: |
+        Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are taken, so
+        repeating it changes nothing but the windows that have got more points since. If it fails, some of the points may be written.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-sdk: {name: downsample_points, result: points}
+      x-themis-errors: [$every, $path, $body, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      requestBody:
+        description: Which points, which windows, and where they go.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PointsDownsampling'}
+            examples:
+              hours:
+                summary: The average and the greatest of each hour.
+                value: {namespace: metrics, collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max]}
+      responses:
+        '200':
+          description: All of them are written.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PointsAppended'}
+              examples:
+                hours:
+                  summary: One series had points in one hour.
+                  value: {points: 1}
   /timeseries/query:
     post:
       operationId: queryPoints
@@ -4659,6 +4693,14 @@ components:
           description: |
             Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to some ten thousand vectors all
             are found in any case.
+        text:
+          type: string
+          maxLength: 10000
+          description: |
+            Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score is the sum of
+            1 / (60 + rank) over both lists.
+        text_attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute that has the texts. Without it, `text`.'}
+        analyzer: {type: string, maxLength: 100, description: 'What makes words of texts, such as `text_de`. Without it, `text_en`.'}
         namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
     VectorMetric:
       type: string
@@ -4772,6 +4814,32 @@ components:
         zone: {type: string, maxLength: 100, description: 'The time zone in which windows of days begin, such as `Europe/Berlin`. Without it, UTC.'}
         unit: {description: 'What a number stands for that is a time, here and in the answer. Without it, ms.', $ref: '#/components/schemas/TimeUnit'}
         namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
+    PointsDownsampling:
+      type: object
+      description: Which points, which windows, and where they go.
+      additionalProperties: false
+      required: [collection, into, every, aggregates]
+      properties:
+        collection: {description: A collection of model timeseries., $ref: '#/components/schemas/Name'}
+        into: {description: 'Another one, in the same namespace.', $ref: '#/components/schemas/Name'}
+        every: {type: string, maxLength: 100, description: 'How long windows are: `5m`, `1h`, `1d`.'}
+        aggregates:
+          type: array
+          description: |
+            What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or a percentile like
+            `p99`. `usage` becomes `usage_avg`.
+          minItems: 1
+          maxItems: 20
+          items: {type: string, description: One of them.}
+        from: {description: 'A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it, from the first point on.'}
+        to: {description: 'A time in the window behind the last, likewise. Without it, up to the last point.'}
+        by:
+          type: array
+          description: The tags by which series are taken together. Without it, each stays alone.
+          maxItems: 64
+          items: {type: string, description: The name of a tag.}
+        zone: {type: string, maxLength: 100, description: 'The time zone in which windows of days begin. Without it, UTC.'}
+        namespace: {description: 'Where the collections are. Without it, `default`.', $ref: '#/components/schemas/Name'}
     SeriesFound:
       type: object
       description: Points of one series, in columns.

@@ -69,6 +69,8 @@ _OPTIONS: Final = {
 _MODEL: Final = Named("Model")
 # Of a type that says more to a caller than what is sent.
 _KINDS: Final = {
+    ("downsamplePoints", "from"): "Object",
+    ("downsamplePoints", "to"): "Object",
     ("queryPoints", "tags"): "Map<String, ?>",
     ("queryPoints", "from"): "Object",
     ("queryPoints", "to"): "Object",

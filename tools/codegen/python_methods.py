@@ -40,6 +40,8 @@ _FALSE: Final = frozenset({("adminReplaceReplica", "force")})
 _NAMED: Final = frozenset({("countCollection", "collection")})
 _CALLED: Final = {
     ("graphTraverse", "start"): "start_node",
+    ("downsamplePoints", "from"): "start",
+    ("downsamplePoints", "to"): "end",
     ("queryPoints", "from"): "start",
     ("queryPoints", "to"): "end",
     ("vectorSearch", "k"): "top_k",

@@ -37,6 +37,8 @@ _ARGUMENTS: Final = frozenset(
         ("graphTraverse", "edge_type"),
         ("graphPaths", "start"),
         ("graphPaths", "target"),
+        ("downsamplePoints", "collection"),
+        ("downsamplePoints", "into"),
         ("queryPoints", "collection"),
         ("vectorSearch", "embedding"),
     }

@@ -35,10 +35,24 @@ export abstract class PointsMethods extends CatalogueMethods {
    * @param given Rows, or columns of one length. Values are numbers, texts or booleans; null where a point has none.
    * @throws ConfigurationError for what are no points.
    */
-  appendPoints(collection: string, given: Iterable<SeriesPoint> | PointColumns, options?: AppendPointsOptions): Promise<number>;
+  appendPoints(
+    collection: string,
+    given: Iterable<SeriesPoint> | PointColumns,
+    options?: AppendPointsOptions,
+  ): Promise<number>;
   /** The same in another namespace than the client's: `appendPoints("metrics", "cpu", points, { tags })`. */
-  appendPoints(namespace: string, collection: string, given: Iterable<SeriesPoint> | PointColumns, options?: Omit<AppendPointsOptions, "namespace">): Promise<number>;
-  async appendPoints(first: string, second: string | Given, third?: Given | AppendPointsOptions, options?: AppendPointsOptions): Promise<number> {
+  appendPoints(
+    namespace: string,
+    collection: string,
+    given: Iterable<SeriesPoint> | PointColumns,
+    options?: Omit<AppendPointsOptions, "namespace">,
+  ): Promise<number>;
+  async appendPoints(
+    first: string,
+    second: string | Given,
+    third?: Given | AppendPointsOptions,
+    options?: AppendPointsOptions,
+  ): Promise<number> {
     return typeof second === "string"
       ? points.appendPoints(this.#core, second, third as Given, { ...options, namespace: first })
       : points.appendPoints(this.#core, first, second, (third ?? {}) as AppendPointsOptions);
@@ -53,8 +67,18 @@ export abstract class PointsMethods extends CatalogueMethods {
    */
   override queryPoints(collection: string, options?: QueryPointsOptions): Promise<SeriesFound[]>;
   /** The same in another namespace than the client's: `queryPoints("metrics", "cpu", { every, aggregates })`. */
-  override queryPoints(namespace: string, collection: string, options?: Omit<QueryPointsOptions, "namespace">): Promise<SeriesFound[]>;
-  override async queryPoints(first: string, second?: string | QueryPointsOptions, options?: QueryPointsOptions): Promise<SeriesFound[]> {
-    return typeof second === "string" ? super.queryPoints(second, { ...options, namespace: first }) : super.queryPoints(first, second);
+  override queryPoints(
+    namespace: string,
+    collection: string,
+    options?: Omit<QueryPointsOptions, "namespace">,
+  ): Promise<SeriesFound[]>;
+  override async queryPoints(
+    first: string,
+    second?: string | QueryPointsOptions,
+    options?: QueryPointsOptions,
+  ): Promise<SeriesFound[]> {
+    return typeof second === "string"
+      ? super.queryPoints(second, { ...options, namespace: first })
+      : super.queryPoints(first, second);
   }
 }

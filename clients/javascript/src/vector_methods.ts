@@ -15,8 +15,25 @@ export abstract class VectorMethods extends PointsMethods {
    */
   override vectorSearch(embedding: readonly number[], options?: VectorSearchOptions): Promise<VectorMatch[]>;
   /** The same with `k` and `filter` by position: `vectorSearch(embedding, 5, { lang: "de" })`. */
-  override vectorSearch(embedding: readonly number[], topK?: number, filter?: Record<string, unknown>, options?: Omit<VectorSearchOptions, "k" | "filter">): Promise<VectorMatch[]>;
-  override async vectorSearch(embedding: readonly number[], second?: number | VectorSearchOptions, filter?: Record<string, unknown>, options?: VectorSearchOptions): Promise<VectorMatch[]> {
-    return super.vectorSearch(embedding, typeof second === "object" ? second : { ...options, k: second, filter });
+  override vectorSearch(
+    embedding: readonly number[],
+    topK?: number,
+    filter?: Record<string, unknown>,
+    options?: Omit<VectorSearchOptions, "k" | "filter">,
+  ): Promise<VectorMatch[]>;
+  override async vectorSearch(
+    embedding: readonly number[],
+    second?: number | VectorSearchOptions,
+    filter?: Record<string, unknown>,
+    options?: VectorSearchOptions,
+  ): Promise<VectorMatch[]> {
+    if (typeof second === "object") {
+      return super.vectorSearch(embedding, second);
+    }
+    return super.vectorSearch(embedding, {
+      ...options,
+      ...(second !== undefined && { k: second }),
+      ...(filter && { filter }),
+    });
   }
 }

@@ -63,6 +63,11 @@ live("the namespace of points may stand before their collection", async ({ clien
   const found = await client.queryPoints(other, "cpu", { every: "5m", aggregates: ["avg"] });
   assert.deepEqual(found, [{ tags: { host: "a" }, time: [0], values: { usage_avg: [2] } }]);
   assert.deepEqual(await client.queryPoints(other, "cpu"), await client.queryPoints("cpu", { namespace: other }));
+  assert.equal(
+    await client.downsamplePoints("cpu", "coarse", { every: "5m", aggregates: ["avg"], namespace: other }),
+    1,
+  );
+  assert.deepEqual(await client.queryPoints(other, "coarse"), found);
   await assert.rejects(client.appendPoints(other, "cpu"), /rows or columns/);
 });
 

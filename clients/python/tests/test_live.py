@@ -6,6 +6,7 @@ import importlib.util
 import os
 import subprocess
 import sys
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from uuid import uuid4
 
@@ -229,6 +230,39 @@ def test_what_is_near_can_be_read_like_a_dict(endpoint: str, connect: Connect, n
     (found,) = client.vector_search([0.1, 0.2, 0.3], top_k=5, metadata_filter={"lang": "de"})
     assert (found["score"], found["doc"]["lang"]) == (pytest.approx(1), "de")
     assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc}
+
+
+def test_points_are_asked_for_by_how_long_ago_they_were(endpoint: str, connect: Connect, namespace: str) -> None:
+    client, now = connect([endpoint], namespace=namespace), datetime.now(UTC)
+    client.append_points("cpu", [{"time": now - timedelta(hours=n), "ago": n} for n in (0, 2, 30)])
+    assert client.query_points("cpu", start="-1d", end="-1h")[0].values == {"ago": [2]}
+    assert client.query("FOR p IN POINTS(cpu, '-3h') RETURN p.ago") == [2, 0]
+
+
+def test_downsampling_keeps_whole_windows_and_late_points(endpoint: str, connect: Connect, namespace: str) -> None:
+    client, tags = connect([endpoint], namespace=namespace), {"host": "a"}
+    client.append_points("cpu", {"time": [0, 30_000, 60_000, 90_000], "n": [1, 3, 5, 7]}, tags=tags)
+    client.patch("timeseries", "cpu", "host=a", {"cores": 8})
+    assert client.downsample_points("cpu", "minutes", "1m", ["avg", "max"]) == 2
+    client.append_points("cpu", [{"time": 45_000, "n": 8}], tags=tags)
+    assert client.downsample_points("cpu", "minutes", "1m", ["avg", "max"], start=40_000, end=70_000) == 1
+    (kept,) = client.query_points("minutes")
+    assert (kept.tags, kept.time, kept.values) == (tags, [0, 60_000], {"n_avg": [4, 6], "n_max": [8, 7]})
+    assert client.downsample_points("cpu", "days", "1d", ["sum"], start=80_000, by=[], zone="Europe/Berlin") == 1
+    (kept,) = client.query_points("days")
+    assert (kept.tags, kept.time, kept.values) == ({}, [-3_600_000], {"n_sum": [24]})
+
+
+def test_vectors_and_words_are_merged_by_their_ranks(endpoint: str, connect: Connect, namespace: str) -> None:
+    client = connect([endpoint], namespace=namespace)
+    for n, body in enumerate(["bread", "a dog and many cats", "taxes", "dogs that run", "a dog runs"]):
+        client.put("vector", "texts", f"t{n}", {"n": n, "body": body, "embedding": [1, n]})
+    found = client.vector_search([1, 0], 3, {"n": {"$lt": 4}}, text="running dogs", text_attribute="body")
+    assert [one.doc["n"] for one in found] == [1, 3, 0]
+    assert [one.score for one in found] == pytest.approx([1 / 62 + 1 / 62, 1 / 64 + 1 / 61, 1 / 61])
+    assert [one.doc["n"] for one in client.vector_search([1, 0], 2, text="")] == [0, 1]
+    with pytest.raises(ApiError, match="no analyzer"):
+        client.vector_search([1, 0], text="dogs", analyzer="text_xx")
 
 
 def test_the_catalogue(endpoint: str, connect: Connect, namespace: str) -> None:

@@ -415,6 +415,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
     "vectorSearch": ({"embedding": [1.0]}, {}),
     "appendPoints": ({"collection": "cpu", "series": [{"time": [1], "values": {"usage": [1.5]}}]}, {}),
+    "downsamplePoints": ({"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["avg"]}, {}),
     "queryPoints": ({"collection": "cpu"}, {}),
     "createGraph": ({"name": "x", "edge_definitions": []}, {"namespace": "spec"}),
     "saveQuery": ({"query": "RETURN 1"}, {"namespace": "spec", "name": "x"}),

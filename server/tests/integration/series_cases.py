@@ -67,6 +67,8 @@ _WRONG: list[dict[str, object]] = [
     {"from": "yesterday"},
     {"from": 2, "to": 1},
     {"every": "5m"},
+    {"from": "-999999w"},
+    {"aggregates": ["avg"], "every": "8200y"},
     {"aggregates": []},
     {"aggregates": ["best"]},
     {"aggregates": ["avg"], "every": "5 minutes"},
@@ -93,4 +95,22 @@ _QUERIES = [
     Case("queryPoints", "collection_model_mismatch", lambda _: call(_QUERY | {"collection": "docs"})),
 ]
 
-SERIES_CASES = [*_APPENDS, *_QUERIES]
+_HOURS: dict[str, object] = {"into": "hours", "every": "1h", "aggregates": ["avg"]}
+_NOT_KEPT: list[tuple[str, dict[str, object]]] = [
+    ("invalid_body", {"into": "cpu"}),
+    ("invalid_body", {"aggregates": ["rate"]}),
+    ("invalid_body", {"every": "0s", "from": 1}),
+    ("invalid_body", {"from": "-1h", "to": "-1d"}),
+    ("namespace_not_found", {"namespace": "nowhere"}),
+    ("collection_not_found", {"collection": "nothing"}),
+    ("collection_model_mismatch", {"into": "docs"}),
+]
+_DOWNSAMPLINGS = [
+    Case("downsamplePoints", 200, lambda stage: _asked(stage, **_HOURS)),
+    *[
+        Case("downsamplePoints", code, lambda stage, wrong=wrong: _asked(stage, **_HOURS | wrong))  # type: ignore[misc]
+        for code, wrong in _NOT_KEPT
+    ],
+]
+
+SERIES_CASES = [*_APPENDS, *_QUERIES, *_DOWNSAMPLINGS]

@@ -103,6 +103,7 @@ ELSEWHERE = {
     "sendImportPart": {"import_limit"},
     "createCollection": {"namespace_not_found"},
     "vectorSearch": {"query_limit", "query_stopped"},
+    "downsamplePoints": {"query_limit"},
     "queryPoints": {"query_limit"},
     "appendPoints": {"namespace_not_found"},
     "writeLines": {"namespace_not_found"},
@@ -226,6 +227,7 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     namespace = collection = "dropped"
     there = {**docs, "key": "there"}
     stage.client.call("putByKey", {}, at=there, expect=201)
+    stage.client.call("appendPoints", BODIES["appendPoints"][0], expect=200)
     numbers = itertools.cycle((5, 7))  # the number that is set already would change nothing
     return {
         "putEntity": lambda client: client.call("putEntity", {}, urn=stage.entity),
@@ -237,6 +239,7 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "insertEntity": lambda client: client.call("insertEntity", {}, namespace="spec", collection="docs"),
         "queryAql": lambda client: client.call("queryAql", {"namespace": "spec", "query": "INSERT {} INTO docs"}),
         "appendPoints": lambda client: client.call("appendPoints", BODIES["appendPoints"][0]),
+        "downsamplePoints": lambda client: client.call("downsamplePoints", BODIES["downsamplePoints"][0]),
         "writeLines": lambda client: client.call("writeLines", LINE, headers=TEXT),
         "writeLinesV1": lambda client: client.call("writeLinesV1", LINE, headers=TEXT),
         "prometheusWrite": lambda client: client.call("prometheusWrite", SAMPLE, headers=MESSAGE),

@@ -91,6 +91,7 @@ import {
   isNamespaceList,
   isNodeChanged,
   isNodeRemoved,
+  isPointsAppended,
   isPointsFound,
   isQueryLanguage,
   isQueryList,
@@ -388,6 +389,51 @@ export interface VectorSearchOptions extends CallOptions, NamespaceOption {
    * case.
    */
   readonly recall?: number;
+
+  /**
+   * Words to look for as well. The nearest and the best by BM25 are then merged
+   * by their ranks: the score is the sum of 1 / (60 + rank) over both lists.
+   */
+  readonly text?: string;
+
+  /** The attribute that has the texts. Without it, `text`. */
+  readonly textAttribute?: string;
+
+  /** What makes words of texts, such as `text_de`. Without it, `text_en`. */
+  readonly analyzer?: string;
+}
+
+/** Options of `downsamplePoints`. */
+export interface DownsamplePointsOptions extends CallOptions, NamespaceOption {
+  /** How long windows are: `5m`, `1h`, `1d`. */
+  readonly every: string;
+
+  /**
+   * What is kept of each field in each window: `avg`, `min`, `max`, `sum`,
+   * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
+   * becomes `usage_avg`.
+   */
+  readonly aggregates: readonly string[];
+
+  /**
+   * A time in the first window: milliseconds, a text as ISO 8601 has it, or one
+   * like `-1h`. Without it, from the first point on.
+   */
+  readonly from?: unknown;
+
+  /**
+   * A time in the window behind the last, likewise. Without it, up to the last
+   * point.
+   */
+  readonly to?: unknown;
+
+  /**
+   * The tags by which series are taken together. Without it, each stays alone.
+   */
+  readonly by?: readonly string[];
+
+  /** The time zone in which windows of days begin. Without it, UTC. */
+  readonly zone?: string;
 }
 
 /** Options of `queryPoints`. */
@@ -1405,10 +1451,46 @@ export abstract class OperationMethods {
         attribute: options.attribute,
         metric: ifGiven(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
         recall: options.recall,
+        text: options.text,
+        text_attribute: options.textAttribute,
+        analyzer: options.analyzer,
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });
     return [...answer.results];
+  }
+
+  /**
+   * Keep what points come to by windows of time, in another collection.
+   *
+   * Appends one point for each series and window to `into`, which is made where
+   * it may be. Only whole windows are taken, so repeating it changes nothing
+   * but the windows that have got more points since. If it fails, some of the
+   * points may be written.
+   *
+   * @param collection A collection of model timeseries.
+   * @param into Another one, in the same namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ModelMismatchError: The collection exists with another model than
+   * the one in the URN or the request; `expected` is the model it has.
+   */
+  async downsamplePoints(collection: string, into: string, options: DownsamplePointsOptions): Promise<number> {
+    const answer = await ask(this.#core, "downsamplePoints", isPointsAppended, options, {
+      body: {
+        collection: checkName(collection, "collection"),
+        into: checkName(into, "into"),
+        every: options.every,
+        aggregates: options.aggregates,
+        from: options.from,
+        to: options.to,
+        by: options.by,
+        zone: options.zone,
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return answer.points;
   }
 
   /**

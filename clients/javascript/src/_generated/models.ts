@@ -1235,6 +1235,18 @@ export interface VectorSearch {
    */
   readonly recall?: number;
 
+  /**
+   * Words to look for as well. The nearest and the best by BM25 are then merged
+   * by their ranks: the score is the sum of 1 / (60 + rank) over both lists.
+   */
+  readonly text?: string;
+
+  /** The attribute that has the texts. Without it, `text`. */
+  readonly text_attribute?: string;
+
+  /** What makes words of texts, such as `text_de`. Without it, `text_en`. */
+  readonly analyzer?: string;
+
   /** Where the collection is. Without it, `default`. */
   readonly namespace?: string;
 }
@@ -1361,6 +1373,48 @@ export interface PointsQuery {
   readonly unit?: TimeUnit;
 
   /** Where the collection is. Without it, `default`. */
+  readonly namespace?: string;
+}
+
+/** Which points, which windows, and where they go. */
+export interface PointsDownsampling {
+  /** A collection of model timeseries. */
+  readonly collection: string;
+
+  /** Another one, in the same namespace. */
+  readonly into: string;
+
+  /** How long windows are: `5m`, `1h`, `1d`. */
+  readonly every: string;
+
+  /**
+   * What is kept of each field in each window: `avg`, `min`, `max`, `sum`,
+   * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
+   * becomes `usage_avg`.
+   */
+  readonly aggregates: readonly string[];
+
+  /**
+   * A time in the first window: milliseconds, a text as ISO 8601 has it, or one
+   * like `-1h`. Without it, from the first point on.
+   */
+  readonly from?: unknown;
+
+  /**
+   * A time in the window behind the last, likewise. Without it, up to the last
+   * point.
+   */
+  readonly to?: unknown;
+
+  /**
+   * The tags by which series are taken together. Without it, each stays alone.
+   */
+  readonly by?: readonly string[];
+
+  /** The time zone in which windows of days begin. Without it, UTC. */
+  readonly zone?: string;
+
+  /** Where the collections are. Without it, `default`. */
   readonly namespace?: string;
 }
 

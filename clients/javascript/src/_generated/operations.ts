@@ -45,6 +45,7 @@ export type OperationId =
   | "graphPaths"
   | "vectorSearch"
   | "appendPoints"
+  | "downsamplePoints"
   | "queryPoints"
   | "queryAql"
   | "queryNext"
@@ -424,6 +425,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "appendPoints",
     method: "POST",
     path: "/timeseries/append",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  downsamplePoints: {
+    operationId: "downsamplePoints",
+    method: "POST",
+    path: "/timeseries/downsample",
     idempotent: true,
     isKeyed: false,
     isRead: false,

@@ -53,6 +53,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "graphPaths": ("POST", "/graph/paths"),
     "vectorSearch": ("POST", "/vector/search"),
     "appendPoints": ("POST", "/timeseries/append"),
+    "downsamplePoints": ("POST", "/timeseries/downsample"),
     "queryPoints": ("POST", "/timeseries/query"),
     "writeLines": ("POST", "/api/v2/write"),
     "writeLinesV1": ("POST", "/write"),

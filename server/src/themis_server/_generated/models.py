@@ -109,6 +109,7 @@ __all__ = [
     "OperationFigures",
     "Point",
     "PointsAppended",
+    "PointsDownsampling",
     "PointsFound",
     "PointsQuery",
     "PointsToAppend",
@@ -1228,6 +1229,17 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     thousand vectors all are found in any case.
     """
 
+    text: Annotated[str, msgspec.Meta(max_length=10000)] | msgspec.UnsetType = msgspec.UNSET
+    """Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score is the
+    sum of 1 / (60 + rank) over both lists.
+    """
+
+    text_attribute: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)] | msgspec.UnsetType = msgspec.UNSET
+    """The attribute that has the texts. Without it, `text`."""
+
+    analyzer: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
+    """What makes words of texts, such as `text_de`. Without it, `text_en`."""
+
     namespace: (
         Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
         | msgspec.UnsetType
@@ -1353,6 +1365,46 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
         | msgspec.UnsetType
     ) = msgspec.UNSET
     """Where the collection is. Without it, `default`."""
+
+
+class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """Which points, which windows, and where they go."""
+
+    collection: Annotated[
+        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+    ]
+    """A collection of model timeseries."""
+
+    into: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+    """Another one, in the same namespace."""
+
+    every: Annotated[str, msgspec.Meta(max_length=100)]
+    """How long windows are: `5m`, `1h`, `1d`."""
+
+    aggregates: list[str]
+    """What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or
+    a percentile like `p99`. `usage` becomes `usage_avg`.
+    """
+
+    from_: msgspec.Raw | msgspec.UnsetType = msgspec.field(name="from", default=msgspec.UNSET)
+    """A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it, from the
+    first point on.
+    """
+
+    to: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """A time in the window behind the last, likewise. Without it, up to the last point."""
+
+    by: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The tags by which series are taken together. Without it, each stays alone."""
+
+    zone: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
+    """The time zone in which windows of days begin. Without it, UTC."""
+
+    namespace: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Where the collections are. Without it, `default`."""
 
 
 class SeriesFound(msgspec.Struct, kw_only=True, frozen=True):

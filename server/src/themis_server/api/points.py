@@ -47,3 +47,17 @@ class ToFind(msgspec.Struct, forbid_unknown_fields=True):
     zone: Annotated[str, Meta(max_length=100)] = "UTC"
     unit: Unit = "ms"
     namespace: _Name = "default"
+
+
+class ToDownsample(msgspec.Struct, forbid_unknown_fields=True):
+    """`PointsDownsampling`."""
+
+    collection: _Name
+    into: _Name
+    every: Annotated[str, Meta(max_length=100)]
+    aggregates: Annotated[tuple[str, ...], Meta(min_length=1, max_length=20)]
+    start: int | float | str | msgspec.UnsetType = msgspec.field(name="from", default=msgspec.UNSET)
+    end: int | float | str | msgspec.UnsetType = msgspec.field(name="to", default=msgspec.UNSET)
+    by: Annotated[tuple[str, ...], Meta(max_length=64)] | msgspec.UnsetType = msgspec.UNSET
+    zone: Annotated[str, Meta(max_length=100)] = "UTC"
+    namespace: _Name = "default"

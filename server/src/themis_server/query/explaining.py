@@ -38,6 +38,7 @@ from themis_server.query.printing import printed
 from themis_server.query.store import Store
 from themis_server.query.tree import Array, Binary, Bind, Literal, Name, Node
 from themis_server.query.walk import children, rebuilt
+from themis_server.storage.indexing import Index, field_of
 
 _KEPT: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
 """Which part of the rows is expected to meet a comparison, while nothing is known of the values."""
@@ -216,7 +217,7 @@ class _Explainer:
             by = " and ".join([self._text(value) for value in step.joined_by])
             return rows * min(count, _SAME), f"by {by}, found in memory{of}{self._matched(step)}"
         whole = "its only document" if count == 1 else f"all {count:,} documents"
-        return rows * count, f"{whole}{of}{self._matched(step)}"
+        return rows * count, f"{whole}{of}{self._matched(step)}{_unused(step)}"
 
     def _matched(self, step: Scan) -> str:
         """Say what has to match what is joined later, for a document to be read on."""
@@ -326,3 +327,16 @@ def _members_of(source: Node) -> float:
             except ValueError:
                 return _MEMBERS
     return _MEMBERS
+
+
+def _unused(step: Scan) -> str:
+    """Say what it would take for each index of a collection that is read as a whole."""
+    return "".join([f"; the index {index.name} needs {_needed(index)}" for index in step.collection.indexes])
+
+
+def _needed(index: Index) -> str:
+    if index.is_geo:
+        return f"a distance or a shape for {', '.join(index.fields)}"
+    # Documents with an empty array have no entry, so each array has to be asked for a member.
+    fields = dict.fromkeys([index.fields[0], *[field for field in index.fields if field_of(field).each]])
+    return f"a value or a range for {' and '.join(fields)}"

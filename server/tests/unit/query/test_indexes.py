@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from random import Random
 from typing import Any
 
 import pytest
@@ -10,6 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.query.answer import Question, explain
 from themis_server.storage.indexing import InvalidField, field_of
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
@@ -125,6 +127,16 @@ def test_the_index_that_fits_is_asked(text: str, index: int | None) -> None:
 
     assert found == ask(text, people(), rules=["-all"]).rows
     assert store.asked == ["scan people" if index is None else f"index {index} of people"]
+
+
+def test_a_plan_that_reads_everything_says_what_the_indexes_need() -> None:
+    def plan(condition: str) -> str:
+        question = Question(f"FOR p IN people FILTER {condition} RETURN p", {})
+        return explain(question, people(has_indexes=True), now_ms=0, random=Random(0)).text
+
+    assert "needs a value or a range for city;" in plan("p.age > 30")
+    assert "needs a value or a range for likes[*];" in plan("p.age > 30")
+    assert "needs" not in plan("p.city == 'Bonn'")
 
 
 def test_what_is_much_is_scanned() -> None:

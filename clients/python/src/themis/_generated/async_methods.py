@@ -65,6 +65,8 @@ from themis._generated.models import (
     NamespaceOptionsChange,
     NodeChanged,
     NodeRemoved,
+    PointsAppended,
+    PointsDownsampling,
     PointsFound,
     PointsQuery,
     QueryLanguage,
@@ -1079,6 +1081,9 @@ class AsyncOperationMethods(AsyncMethods):
         attribute: str | None = None,
         metric: VectorMetric | None = None,
         recall: float | None = None,
+        text: str | None = None,
+        text_attribute: str | None = None,
+        analyzer: str | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[VectorMatch]:
@@ -1099,6 +1104,10 @@ class AsyncOperationMethods(AsyncMethods):
             metric: How two vectors are compared. Without it, cosine.
             recall: Which part of the nearest has to be found on average: with 1 all of them. Without it, 0.95. Up to
                 some ten thousand vectors all are found in any case.
+            text: Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score
+                is the sum of 1 / (60 + rank) over both lists.
+            text_attribute: The attribute that has the texts. Without it, `text`.
+            analyzer: What makes words of texts, such as `text_de`. Without it, `text_en`.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1119,11 +1128,73 @@ class AsyncOperationMethods(AsyncMethods):
                     attribute=attribute,
                     metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
                     recall=recall,
+                    text=text,
+                    text_attribute=text_attribute,
+                    analyzer=analyzer,
                     namespace=namespace_of(self._core, namespace),
                 ),
             )
         )
         return answer.results
+
+    async def downsample_points(
+        self,
+        collection: str,
+        into: str,
+        every: str,
+        aggregates: list[str],
+        *,
+        start: Any | None = None,
+        end: Any | None = None,
+        by: list[str] | None = None,
+        zone: str | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> int:
+        """Keep what points come to by windows of time, in another collection.
+
+        Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are
+        taken, so repeating it changes nothing but the windows that have got more points since. If it fails, some of the
+        points may be written.
+
+        Args:
+            collection: A collection of model timeseries.
+            into: Another one, in the same namespace.
+            every: How long windows are: `5m`, `1h`, `1d`.
+            aggregates: What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
+                `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
+            start: A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it,
+                from the first point on.
+            end: A time in the window behind the last, likewise. Without it, up to the last point.
+            by: The tags by which series are taken together. Without it, each stays alone.
+            zone: The time zone in which windows of days begin. Without it, UTC.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
+                is the model it has.
+        """
+        answer = await self._run(
+            ask(
+                self._core,
+                "downsamplePoints",
+                PointsAppended,
+                timeout,
+                body=PointsDownsampling(
+                    collection=check_name(collection, "collection"),
+                    into=check_name(into, "into"),
+                    every=every,
+                    aggregates=aggregates,
+                    from_=start,
+                    to=end,
+                    by=by,
+                    zone=zone,
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+        return answer.points
 
     async def query_points(
         self,

@@ -107,6 +107,7 @@ __all__ = [
     "OperationFigures",
     "Point",
     "PointsAppended",
+    "PointsDownsampling",
     "PointsFound",
     "PointsQuery",
     "PointsToAppend",
@@ -1199,6 +1200,17 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     thousand vectors all are found in any case.
     """
 
+    text: str | None = None
+    """Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the score is the
+    sum of 1 / (60 + rank) over both lists.
+    """
+
+    text_attribute: str | None = None
+    """The attribute that has the texts. Without it, `text`."""
+
+    analyzer: str | None = None
+    """What makes words of texts, such as `text_de`. Without it, `text_en`."""
+
     namespace: str | None = None
     """Where the collection is. Without it, `default`."""
 
@@ -1319,6 +1331,41 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     namespace: str | None = None
     """Where the collection is. Without it, `default`."""
+
+
+class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """Which points, which windows, and where they go."""
+
+    collection: str
+    """A collection of model timeseries."""
+
+    into: str
+    """Another one, in the same namespace."""
+
+    every: str
+    """How long windows are: `5m`, `1h`, `1d`."""
+
+    aggregates: list[str]
+    """What is kept of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or
+    a percentile like `p99`. `usage` becomes `usage_avg`.
+    """
+
+    from_: Any | None = msgspec.field(name="from", default=None)
+    """A time in the first window: milliseconds, a text as ISO 8601 has it, or one like `-1h`. Without it, from the
+    first point on.
+    """
+
+    to: Any | None = None
+    """A time in the window behind the last, likewise. Without it, up to the last point."""
+
+    by: list[str] | None = None
+    """The tags by which series are taken together. Without it, each stays alone."""
+
+    zone: str | None = None
+    """The time zone in which windows of days begin. Without it, UTC."""
+
+    namespace: str | None = None
+    """Where the collections are. Without it, `default`."""
 
 
 class SeriesFound(msgspec.Struct, kw_only=True, frozen=True):

@@ -12,14 +12,16 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, decode_body
 from themis_server.api.consistency import head_of_many
-from themis_server.api.points import GivenPoints, ToAppend, ToFind
+from themis_server.api.points import GivenPoints, ToAppend, ToDownsample, ToFind
 from themis_server.api.routes import Handler
+from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
+from themis_server.gateway.series.downsampling import downsample
 from themis_server.models.timeseries.answers import as_json
 from themis_server.models.timeseries.given import InvalidValues, given, samples
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, nanoseconds
+from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 
 _POINTS_MAX: Final = 100_000
 _FIELDS_MAX: Final = 1000
@@ -33,19 +35,21 @@ _append_typed: Final = msgspec.json.Decoder(ToAppend[dict[str, str]])
 _tags: Final = msgspec.json.Decoder(dict[str, str]).decode
 _NO_TAGS: Final = msgspec.Raw(b"{}")
 _query: Final = msgspec.json.Decoder(ToFind)
+_downsample: Final = msgspec.json.Decoder(ToDownsample)
 
 
 class TimeSeriesHandlers:
     """Serves points."""
 
-    def __init__(self, appending: Appending, asking: Asking, *, strict_json: bool) -> None:
+    def __init__(self, appending: Appending, asking: Asking, clock: Clock, *, strict_json: bool) -> None:
         self._appending = appending
         self._asking = asking
+        self._clock = clock
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"appendPoints": self.append, "queryPoints": self.query}
+        return {"appendPoints": self.append, "queryPoints": self.query, "downsamplePoints": self.downsample}
 
     async def append(self, call: Call) -> Answer:
         """Append points."""
@@ -86,8 +90,8 @@ class TimeSeriesHandlers:
             namespace=body.namespace,
             collection=body.collection,
             tags={name: (wanted,) if isinstance(wanted, str) else wanted for name, wanted in body.tags.items()},
-            start=_time(body.start, "from", body.unit, TIME_MIN),
-            end=_time(body.end, "to", body.unit, TIME_MAX),
+            start=self._time(body.start, "from", body.unit, TIME_MIN),
+            end=self._time(body.end, "to", body.unit, TIME_MAX),
             fields=_given(body.fields, "/fields", _FIELDS_MAX),
             every=None if body.every is msgspec.UNSET else body.every,
             aggregates=_given(body.aggregates, "/aggregates", 20),
@@ -97,6 +101,31 @@ class TimeSeriesHandlers:
         )
         found, sources = await call.while_wanted(self._asking.ask(asked))
         return Answer(200, await asyncio.to_thread(as_json, found, body.unit), head_of_many(sources))
+
+    async def downsample(self, call: Call) -> Answer:
+        """Keep aggregates of points in another collection."""
+        call.query()
+        body = decode_body(_downsample, await call.body(), strict=self._strict_json)
+        asked = Asked(
+            namespace=body.namespace,
+            collection=body.collection,
+            tags={},
+            start=self._time(body.start, "from", "ms", TIME_MIN),
+            end=self._time(body.end, "to", "ms", TIME_MAX),
+            every=body.every,
+            aggregates=body.aggregates,
+            by=None if body.by is msgspec.UNSET else body.by,
+            zone=body.zone,
+        )
+        return Answer(200, b'{"points":%d}' % await downsample(self._asking, self._appending, asked, body.into))
+
+    def _time(self, value: Any, name: str, unit: Unit, otherwise: int) -> int:
+        if value is msgspec.UNSET:
+            return otherwise
+        try:
+            return asked_time(value, unit, self._clock.unix_ms())
+        except InvalidTime as error:
+            raise _unfit(str(error), f"/{name}") from None
 
 
 def _read(one: GivenPoints[msgspec.Raw], number: int, unit: Unit) -> GivenSeries:
@@ -118,15 +147,6 @@ def _given(texts: Sequence[str] | msgspec.UnsetType, pointer: str, most: int) ->
         return ()
     check_count(texts, pointer, most)
     return tuple(texts)
-
-
-def _time(value: Any, name: str, unit: Unit, otherwise: int) -> int:
-    if value is msgspec.UNSET:
-        return otherwise
-    try:
-        return nanoseconds([value], unit)[0]
-    except InvalidTime as error:
-        raise _unfit(str(error), f"/{name}") from None
 
 
 def _escaped(name: str) -> str:

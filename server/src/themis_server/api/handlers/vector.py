@@ -13,10 +13,12 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.routes import Handler
-from themis_server.gateway.queries.vectors import RECALL, VectorQuestions
+from themis_server.gateway.queries.vectors import RECALL, VectorQuestions, Words
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"
+_TEXT_ATTRIBUTE: Final = "text"
+_ANALYZER: Final = "text_en"
 _NEAREST: Final = 10
 _DIMENSION_MAX: Final = 16_384
 
@@ -59,9 +61,20 @@ class VectorHandlers:
             attribute=_ATTRIBUTE if body.attribute is msgspec.UNSET else body.attribute,
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,
             recall=RECALL if body.recall is msgspec.UNSET else body.recall,
+            words=_words(body),
         )
         results = [
             models.VectorMatch(uuid=split_urn(row["urn"])[1], score=row["score"], urn=row["urn"], doc=row["doc"])
             for row in await call.while_wanted(found)
         ]
         return Answer(200, _encode(models.VectorMatches(results=results)))
+
+
+def _words(body: models.VectorSearch) -> Words | None:
+    if body.text is msgspec.UNSET:
+        return None
+    return Words(
+        body.text,
+        _TEXT_ATTRIBUTE if body.text_attribute is msgspec.UNSET else body.text_attribute,
+        _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer,
+    )

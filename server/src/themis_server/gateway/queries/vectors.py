@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Final, Literal
+from typing import Any, Final, Literal, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.queries.questions import Questions
 from themis_server.query.execution.nearest import RECALL
+from themis_server.storage.analyzers import ANALYZERS
 
-__all__ = ["RECALL", "Metric", "VectorQuestions"]
+__all__ = ["RECALL", "Metric", "VectorQuestions", "Words"]
 
 Metric = Literal["cosine", "dot", "l2"]
 
@@ -31,6 +32,24 @@ FOR d IN @@where{filters}
   SORT near {way}
   LIMIT @k
   RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
+_BY_WORDS: Final = """\
+FOR d IN @@where
+  SEARCH ANALYZER(d.@within IN TOKENS(@text, "{analyzer}"), "{analyzer}"){filters}
+  SORT BM25(d) DESC
+  LIMIT @k
+  RETURN {{urn: URN(d), score: BM25(d), doc: UNSET(d, @by)}}"""
+_RANKED: Final = 50
+"""At least so many of each kind are merged: what is good in both may be among the very best in neither."""
+_DAMPING: Final = 60
+"""The usual constant of reciprocal rank fusion: it keeps the first of one list from outweighing all else."""
+
+
+class Words(NamedTuple):
+    """What is looked for beside a vector."""
+
+    text: str
+    attribute: str
+    analyzer: str
 
 
 class VectorQuestions:
@@ -51,6 +70,7 @@ class VectorQuestions:
         attribute: str,
         metric: Metric,
         recall: float,
+        words: Words | None = None,
     ) -> list[Any]:
         """Return the `k` nearest as objects with `urn`, `score` and `doc`, the nearest first.
 
@@ -63,6 +83,7 @@ class VectorQuestions:
             attribute: has the vectors.
             metric: how two vectors are compared.
             recall: which part of the nearest has to be found.
+            words: what is looked for as well; the score is then made of the ranks in both searches.
 
         Raises:
             ThemisServerError: the query cannot be carried out.
@@ -70,12 +91,25 @@ class VectorQuestions:
         filters, params = _filters(where)
         measure, way, score = _MEASURES[metric]
         text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
-        params |= {"embedding": embedding, "by": attribute, "k": k, "recall": recall}
+        if words is not None and words.analyzer not in ANALYZERS:
+            detail = f"{words.analyzer!r} is no analyzer: there are {', '.join(sorted(ANALYZERS))}"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/analyzer")
+        params |= {"by": attribute, "k": k if words is None else max(k, _RANKED)}
+        names = await self._collections(namespace, collection)
+        near = await self._best(text, params | {"embedding": embedding, "recall": recall}, namespace, names)
+        if words is None:
+            return near
+        text = _BY_WORDS.format(filters=filters, analyzer=words.analyzer)
+        worded = await self._best(text, params | {"within": words.attribute, "text": words.text}, namespace, names)
+        return _fused(near, worded)[:k]
+
+    async def _best(self, text: str, params: Mapping[str, Any], namespace: str, names: Sequence[str]) -> list[Any]:
+        """Ask some collections the same; return the `k` rows with the greatest scores."""
         found: list[Any] = []
-        for name in await self._collections(namespace, collection):
+        for name in names:
             found += await self._questions.rows(text, {**params, "@where": name}, namespace)
         found.sort(key=lambda row: -row["score"])
-        return found[:k]
+        return found[: params["k"]]
 
     async def _collections(self, namespace: str, name: str | None) -> list[str]:
         catalog = self._freshness.catalog
@@ -89,6 +123,15 @@ class VectorQuestions:
             detail = f"the namespace {namespace!r} has no collection of model vector: say in which collection to look"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
         return found
+
+
+def _fused(*rankings: Sequence[Any]) -> list[Any]:
+    """Merge rows by their ranks, for their scores cannot be compared."""
+    rows: dict[str, Any] = {}
+    for ranking in rankings:
+        for rank, row in enumerate(ranking, 1):
+            rows.setdefault(row["urn"], {**row, "score": 0.0})["score"] += 1 / (_DAMPING + rank)
+    return sorted(rows.values(), key=lambda row: -row["score"])
 
 
 def _filters(where: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:

@@ -89,7 +89,12 @@ class Grid:
             self._every, self._base = every, first // every
             self.count = last // every - self._base + 1
         else:
-            self._edges = np.array([first] if every is None else _edges(every, first, last), np.int64)
+            try:
+                self._edges = np.array([first] if every is None else _edges(every, first, last), np.int64)
+            except BadWindows:
+                raise
+            except (OverflowError, ValueError):
+                raise BadWindows("windows of this length reach beyond the times that there are") from None
             self.count = len(self._edges)
 
     def of(self, times: NDArray[np.int64]) -> NDArray[np.int64]:
@@ -101,6 +106,12 @@ class Grid:
     def starts(self, windows: NDArray[np.int64]) -> NDArray[np.int64]:
         """Return when windows start."""
         return (windows + self._base) * self._every if self._edges is None else self._edges[windows]
+
+
+def window_start(every: int | Calendar, time: int) -> int:
+    """Return when the window starts that a time is in; raises `BadWindows`."""
+    grid = Grid(every, time, time)
+    return time - time % every if isinstance(every, int) else int(grid.starts(np.zeros(1, np.int64))[0])
 
 
 def _edges(every: Calendar, first: int, last: int) -> list[int]:

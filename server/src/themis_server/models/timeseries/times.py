@@ -14,6 +14,8 @@ TIME_MIN: Final = -(1 << 63)
 TIME_MAX: Final = (1 << 63) - 1
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _FRACTION: Final = re.compile(r"[.,][0-9]{6}([0-9]{1,3})")
+_AGO: Final = re.compile(r"-([0-9]{1,12})([smhdw])")
+_SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800}
 
 
 class InvalidTime(ValueError):
@@ -34,6 +36,13 @@ def nanoseconds(times: Sequence[Any], unit: Unit) -> list[int]:
         if not found or (min(found) >= TIME_MIN and max(found) <= TIME_MAX):
             return found
     return [_one(time, unit, place) for place, time in enumerate(times)]
+
+
+def asked_time(time: Any, unit: Unit, now_ms: int) -> int:
+    """Return the time of a question in nanoseconds, which may be `-1h` for an hour ago; raises `InvalidTime`."""
+    if isinstance(time, str) and (ago := _AGO.fullmatch(time)):
+        return _one(now_ms - 1000 * int(ago[1]) * _SECONDS[ago[2]], "ms", 0)
+    return _one(time, unit, 0)
 
 
 def _one(time: Any, unit: Unit, place: int) -> int:

@@ -7,7 +7,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.models.timeseries.fills import Fill
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, nanoseconds
+from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, asked_time
 from themis_server.query.errors import Number
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
@@ -44,7 +44,7 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
         wanted = msgspec.convert(tags or {}, _TAGS)
         more = msgspec.convert(windows or {}, _Windows)
         first, behind = [
-            limit if time is None else nanoseconds([time], "ms")[0]
+            limit if time is None else asked_time(time, "ms", run.now_ms)
             for time, limit in ((start, TIME_MIN), (end, TIME_MAX))
         ]
     except (msgspec.ValidationError, InvalidTime) as error:

@@ -8,6 +8,7 @@ import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
 import dev.themisdb.client.generated.GraphPathList;
 import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.PointsAppended;
 import dev.themisdb.client.generated.PointsFound;
 import dev.themisdb.client.generated.QueryLanguage;
 import dev.themisdb.client.generated.QueryList;
@@ -215,8 +216,106 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
     ask.member("attribute", more.attribute(), null);
     ask.member("metric", more.metric(), null);
     ask.member("recall", more.recall(), null);
+    ask.member("text", more.text(), null);
+    ask.member("text_attribute", more.textAttribute(), null);
+    ask.member("analyzer", more.analyzer(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), VectorMatches.class, VectorMatches::results));
+  }
+
+  /**
+   * Keeps what points come to by windows of time, in another collection.
+   *
+   * @param collection a collection of model timeseries
+   * @param into another one, in the same namespace
+   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
+   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @return how many points
+   */
+  public CompletableFuture<Long> downsamplePoints(
+      String collection, String into, String every, List<String> aggregates) {
+    return downsamplePoints(collection, into, every, aggregates, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps what points come to by windows of time, in another collection.
+   *
+   * @param collection a collection of model timeseries
+   * @param into another one, in the same namespace
+   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
+   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param options the options of this call
+   * @return how many points
+   */
+  public CompletableFuture<Long> downsamplePoints(
+      String collection, String into, String every, List<String> aggregates, CallOptions options) {
+    return downsamplePoints(
+        collection, into, every, aggregates, DownsamplePointsOptions.DEFAULT, options);
+  }
+
+  /**
+   * Keeps what points come to by windows of time, in another collection.
+   *
+   * @param collection a collection of model timeseries
+   * @param into another one, in the same namespace
+   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
+   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param more what may be given beside that
+   * @return how many points
+   */
+  public CompletableFuture<Long> downsamplePoints(
+      String collection,
+      String into,
+      String every,
+      List<String> aggregates,
+      DownsamplePointsOptions more) {
+    return downsamplePoints(collection, into, every, aggregates, more, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps what points come to by windows of time, in another collection.
+   *
+   * <p>Appends one point for each series and window to {@code into}, which is made where it may be.
+   * Only whole windows are taken, so repeating it changes nothing but the windows that have got
+   * more points since. If it fails, some of the points may be written.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
+   *
+   * @param collection a collection of model timeseries
+   * @param into another one, in the same namespace
+   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
+   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param more what may be given beside that
+   * @param options the options of this call
+   * @return how many points
+   */
+  public CompletableFuture<Long> downsamplePoints(
+      String collection,
+      String into,
+      String every,
+      List<String> aggregates,
+      DownsamplePointsOptions more,
+      CallOptions options) {
+    Ask ask = new Ask(Operation.DOWNSAMPLE_POINTS, options);
+    ask.member("collection", collection, Ask.NAME);
+    ask.member("into", into, Ask.NAME);
+    ask.member("every", every, null);
+    ask.member("aggregates", aggregates, null);
+    ask.member("from", more.from(), null);
+    ask.member("to", more.to(), null);
+    ask.member("by", more.by(), null);
+    ask.member("zone", more.zone(), null);
+    ask.namespace();
+    return run(() -> ask.answer(core(), PointsAppended.class, PointsAppended::points));
   }
 
   /**

@@ -23,6 +23,9 @@ public final class VectorSearchOptions {
   private final @Nullable String attribute;
   private final @Nullable VectorMetric metric;
   private final @Nullable Double recall;
+  private final @Nullable String text;
+  private final @Nullable String textAttribute;
+  private final @Nullable String analyzer;
 
   private VectorSearchOptions(Builder builder) {
     k = builder.k;
@@ -31,6 +34,9 @@ public final class VectorSearchOptions {
     attribute = builder.attribute;
     metric = builder.metric;
     recall = builder.recall;
+    text = builder.text;
+    textAttribute = builder.textAttribute;
+    analyzer = builder.analyzer;
   }
 
   /**
@@ -99,6 +105,34 @@ public final class VectorSearchOptions {
     return recall;
   }
 
+  /**
+   * Words to look for as well. The nearest and the best by BM25 are then merged by their ranks: the
+   * score is the sum of 1 / (60 + rank) over both lists.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String text() {
+    return text;
+  }
+
+  /**
+   * The attribute that has the texts. Without it, {@code text}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String textAttribute() {
+    return textAttribute;
+  }
+
+  /**
+   * What makes words of texts, such as {@code text_de}. Without it, {@code text_en}.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String analyzer() {
+    return analyzer;
+  }
+
   /** Makes {@link VectorSearchOptions}. */
   public static final class Builder {
 
@@ -108,6 +142,9 @@ public final class VectorSearchOptions {
     private @Nullable String attribute;
     private @Nullable VectorMetric metric;
     private @Nullable Double recall;
+    private @Nullable String text;
+    private @Nullable String textAttribute;
+    private @Nullable String analyzer;
 
     private Builder() {}
 
@@ -177,6 +214,40 @@ public final class VectorSearchOptions {
      */
     public Builder recall(double recall) {
       this.recall = recall;
+      return this;
+    }
+
+    /**
+     * Words to look for as well. The nearest and the best by BM25 are then merged by their ranks:
+     * the score is the sum of 1 / (60 + rank) over both lists.
+     *
+     * @param text what to take
+     * @return this
+     */
+    public Builder text(String text) {
+      this.text = text;
+      return this;
+    }
+
+    /**
+     * The attribute that has the texts. Without it, {@code text}.
+     *
+     * @param textAttribute what to take
+     * @return this
+     */
+    public Builder textAttribute(String textAttribute) {
+      this.textAttribute = textAttribute;
+      return this;
+    }
+
+    /**
+     * What makes words of texts, such as {@code text_de}. Without it, {@code text_en}.
+     *
+     * @param analyzer what to take
+     * @return this
+     */
+    public Builder analyzer(String analyzer) {
+      this.analyzer = analyzer;
       return this;
     }
 

@@ -148,6 +148,9 @@ class LiveTest {
     assertEquals(found, client.queryPoints(other, "cpu"));
     var windows = QueryPointsOptions.builder().every("5m").aggregates(List.of("avg")).build();
     assertEquals(1, client.queryPoints(other, "cpu", windows).get(0).time().size());
+    var there = CallOptions.builder().namespace(other).build();
+    assertEquals(1L, client.downsamplePoints("cpu", "coarse", "5m", List.of("avg"), there));
+    assertEquals(client.queryPoints(other, "cpu", windows), client.queryPoints(other, "coarse"));
   }
 
   @Test

@@ -652,6 +652,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Keep what points come to by windows of time, in another collection. */
+  DOWNSAMPLE_POINTS(
+      "downsamplePoints",
+      "POST",
+      "/timeseries/downsample",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Read points of time series, or what they come to by windows of time. */
   QUERY_POINTS(
       "queryPoints",

@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param metric how two vectors are compared. Without it, cosine; null if absent
  * @param recall which part of the nearest has to be found on average: with 1 all of them. Without
  *     it, 0.95. Up to some ten thousand vectors all are found in any case; null if absent
+ * @param text words to look for as well. The nearest and the best by BM25 are then merged by their
+ *     ranks: the score is the sum of 1 / (60 + rank) over both lists; null if absent
+ * @param textAttribute the attribute that has the texts. Without it, {@code text}; null if absent
+ * @param analyzer what makes words of texts, such as {@code text_de}. Without it, {@code text_en};
+ *     null if absent
  * @param namespace where the collection is. Without it, {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,6 +39,9 @@ public record VectorSearch(
     @Nullable String attribute,
     @Nullable VectorMetric metric,
     @Nullable Double recall,
+    @Nullable String text,
+    @JsonProperty("text_attribute") @Nullable String textAttribute,
+    @Nullable String analyzer,
     @Nullable String namespace) {
   /**
    * Checks what must be there, and copies the lists.
@@ -49,6 +58,11 @@ public record VectorSearch(
    * @param metric how two vectors are compared. Without it, cosine; null if absent
    * @param recall which part of the nearest has to be found on average: with 1 all of them. Without
    *     it, 0.95. Up to some ten thousand vectors all are found in any case; null if absent
+   * @param text words to look for as well. The nearest and the best by BM25 are then merged by
+   *     their ranks: the score is the sum of 1 / (60 + rank) over both lists; null if absent
+   * @param textAttribute the attribute that has the texts. Without it, {@code text}; null if absent
+   * @param analyzer what makes words of texts, such as {@code text_de}. Without it, {@code
+   *     text_en}; null if absent
    * @param namespace where the collection is. Without it, {@code default}; null if absent
    */
   public VectorSearch {
