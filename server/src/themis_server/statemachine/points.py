@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.models.timeseries.rows import MANY, series_of
+from themis_server.models.timeseries.rows import MANY, head_of, series_of
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import ForgetPoints, Pack, PointRow, Write
 from themis_server.storage import keys
@@ -26,6 +26,8 @@ class Points:
         self._shard = shard
         self._known: set[tuple[int, bytes]] = set()
         """Series that are there: some of them, so that not each is looked up again."""
+        self._last_known: tuple[int, bytes] | None = None
+        """The collection and the head of a row whose series are all there: the next mostly has the same."""
         self._has_points: dict[int, bool] = {}
 
     # Writing
@@ -36,6 +38,9 @@ class Points:
         if len(self._known) > _KNOWN_MAX:
             self._known.clear()
         for row in rows:
+            head = row.collection, head_of(row.row)
+            if head == self._last_known:
+                continue
             prefix = keys.entity_prefix(self._shard, row.collection)
             for uuid in series_of(row.row):
                 place = row.collection, uuid
@@ -43,6 +48,8 @@ class Points:
                     if overlay.get(prefix + uuid) is None:
                         return True
                     self._known.add(place)
+            if not made:
+                self._last_known = head
         return False
 
     def append(self, row: PointRow, version: int, overlay: Overlay) -> None:
@@ -74,6 +81,7 @@ class Points:
         if after is not None:
             return
         self._known.discard((write.collection, write.uuid))
+        self._last_known = None
         if self._has(write.collection, overlay):
             overlay.put(keys.points(self._shard, write.collection, DELETED, write.uuid, 0), version.to_bytes(8))
 

@@ -62,6 +62,7 @@ class TimeSeriesHandlers:
             raise too_many_items(points, _POINTS_MAX)
         try:
             found = await self._read_all(body)
+            body.series.clear()  # thousands of small objects, which the collector would go through during the write
             appended, sources = await self._appending.append_given(body.namespace, body.collection, found)
         except msgspec.DecodeError:
             decode_body(_append_typed, raw, strict=False)  # it says where the tags are that are none
@@ -74,7 +75,7 @@ class TimeSeriesHandlers:
         if 1 < len(series) <= _SLICE_OF_SAMPLES:
             alike = samples([one.time for one in series], body.unit, [one.values for one in series])
             if alike is not None:
-                return GivenSamples([bytes(_or(one.tags, _NO_TAGS)) for one in series], alike)
+                return GivenSamples([b"{}" if one.tags is msgspec.UNSET else bytes(one.tags) for one in series], alike)
         found: list[GivenSeries] = []
         for number, one in enumerate(series):
             if number % _SLICE == _SLICE - 1:

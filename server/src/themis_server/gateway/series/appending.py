@@ -24,6 +24,9 @@ from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Point
 
 MODEL: Final = "timeseries"
 _KNOWN_MAX: Final = 100_000
+_SHARES_BYTES_MAX: Final = 16 << 20
+_SHARE_BYTES: Final = 200
+"""About what it takes to remember where a sample goes, beside its tags."""
 _SLICE: Final = 500
 """After so many series others get their turn."""
 _NUMBER_BYTES: Final = 8
@@ -72,6 +75,16 @@ class _Part:
         self.size_bytes = 0
 
 
+class _Share(NamedTuple):
+    """The samples of a request that go to one shard."""
+
+    series: dict[bytes, _Known]
+    owners: list[int]
+    """Which of these series each is of."""
+    places: list[int]
+    """Where in the request each is."""
+
+
 class Appending:
     """Appends points. Belongs to the event loop."""
 
@@ -82,6 +95,9 @@ class Appending:
         self._known: dict[tuple[int, tuple[tuple[str, Any], ...]], _Known] = {}
         self._known_texts: dict[tuple[int, bytes], _Known] = {}
         """The same series by the texts of their tags: agents send the same ones again and again."""
+        self._shares: dict[tuple[int, int, bytes], dict[str, _Share]] = {}
+        """And in the same order: how whole requests are shared out, by collection, epoch and all their tags."""
+        self._shares_bytes = 0
 
     async def append(self, namespace: str, collection: str, series: Iterable[Series]) -> int:
         """Append points that were parsed; return how many they were, and raise as `append_given`."""
@@ -149,9 +165,24 @@ class Appending:
 
     def _placed_samples(self, collection: Collection, series: GivenSamples) -> dict[str, _Part]:
         """Return what goes to each shard: they are too few for several commands."""
+        key = collection.id, self._router.table_epoch, b"".join(series.tags)
+        shares = self._shares.get(key)
+        if shares is None:
+            if self._shares_bytes >= _SHARES_BYTES_MAX:
+                self._shares, self._shares_bytes = {}, 0
+            shares = self._shares[key] = self._shared(collection, series.tags)
+            self._shares_bytes += len(key[2]) + _SHARE_BYTES * len(series.tags)
+        parts = {}
+        for shard_id, (known, owners, places) in shares.items():
+            part = parts[shard_id] = _Part(0)
+            part.series = known
+            part.gathered.add_samples(known, owners, series.samples, places)
+        return parts
+
+    def _shared(self, collection: Collection, tags: Sequence[bytes]) -> dict[str, _Share]:
         known_texts, number_of, epoch = self._known_texts, collection.id, self._router.table_epoch
         placed: dict[str, tuple[list[_Known], list[int]]] = {}
-        for number, text in enumerate(series.tags):
+        for number, text in enumerate(tags):
             known = known_texts.get((number_of, text))
             if known is None or known.epoch != epoch:
                 if len(known_texts) >= _KNOWN_MAX:
@@ -162,13 +193,12 @@ class Appending:
                 here = placed[known.shard_id] = ([], [])
             here[0].append(known)
             here[1].append(number)
-        parts = {}
+        shares = {}
         for shard_id, (found, places) in placed.items():
-            part = parts[shard_id] = _Part(0)
-            uuids = [known.uuid for known in found]
-            part.series = dict(zip(uuids, found, strict=True))
-            part.gathered.add_samples(uuids, series.samples, places)
-        return parts
+            series = {known.uuid: known for known in found}
+            numbers = {uuid: number for number, uuid in enumerate(series)}
+            shares[shard_id] = _Share(series, [numbers[known.uuid] for known in found], places)
+        return shares
 
     def _find(self, collection: Collection, tags: Mapping[str, Any], number: int, epoch: int) -> _Known:
         key = collection.id, tuple(tags.items())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 from typing import Any
 
 import numpy as np
@@ -15,10 +16,15 @@ from themis_server.models.timeseries.times import NANOSECONDS, Unit
 def as_json(found: Sequence[Series], unit: Unit) -> bytes:
     """Return series as JSON."""
     factor = NANOSECONDS[unit]
+
+    @lru_cache(1)  # windows are mostly those of the series before
+    def times(raw: bytes) -> orjson.Fragment:
+        return orjson.Fragment(orjson.dumps(np.frombuffer(raw, np.int64) // factor, option=orjson.OPT_SERIALIZE_NUMPY))
+
     series = [
         {
             "tags": one.tags,
-            "time": np.ascontiguousarray(one.points.times // factor),
+            "time": times(one.points.times.tobytes()),
             "values": {name: _shown(column) for name, column in one.points.fields.items()},
         }
         for one in found

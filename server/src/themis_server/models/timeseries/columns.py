@@ -81,6 +81,9 @@ def turned(values: NDArray[Any], kind: int) -> NDArray[Any]:
 
 def joined(columns: Sequence[Column | None], counts: Sequence[int]) -> Column:
     """Put columns of one field behind each other; None stands for `counts` points without it."""
+    whole = [column.values for column in columns if column is not None and column.present is None]
+    if len(whole) == len(columns) and len({one.dtype for one in whole}) == 1:
+        return Column(np.concatenate(whole))
     kind = alike({kind_of(column.values) for column in columns if column is not None})
     values: list[NDArray[Any]] = []
     present: list[NDArray[np.bool_]] = []

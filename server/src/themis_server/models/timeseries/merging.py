@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import pairwise
 
 import numpy as np
 
@@ -20,7 +21,8 @@ def merged(pieces: Sequence[Points]) -> Points:
     counts = [len(piece.times) for piece in pieces]
     names = dict.fromkeys([name for piece in pieces for name in piece.fields])
     fields = {name: joined([piece.fields.get(name) for piece in pieces], counts) for name in names}
-    return in_order(Points(np.concatenate([piece.times for piece in pieces]), fields))
+    points = Points(np.concatenate([piece.times for piece in pieces]), fields)
+    return points if all([one.times[-1] < other.times[0] for one, other in pairwise(pieces)]) else in_order(points)
 
 
 def in_order(points: Points) -> Points:
@@ -47,9 +49,9 @@ def in_order(points: Points) -> Points:
 
 def within(points: Points, start: int, end: int) -> Points:
     """Return the points with start <= time < end."""
-    low, high = np.searchsorted(points.times, [start, end])
-    if low == 0 and high == len(points.times):
+    if not len(points.times) or (start <= points.times.item(0) and points.times.item(-1) < end):
         return points
+    low, high = np.searchsorted(points.times, [start, end])
     fields = {
         name: Column(column.values[low:high], None if column.present is None else column.present[low:high])
         for name, column in points.fields.items()

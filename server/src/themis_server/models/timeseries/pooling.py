@@ -14,6 +14,8 @@ from themis_server.models.timeseries.points import Column, Points
 from themis_server.models.timeseries.steps import Grid
 
 _INT_MAX = (1 << 63) - 1
+_LONG = 500
+"""Series with so many points are cut one by one: what is reckoned of each then stays in the cache of the CPU."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,15 +52,33 @@ def pooled(members: Sequence[Member], field: str, grid: Grid) -> Pool | None:
             groups.append(member.group)
     if not times:
         return None
-    when, what = _joined(times), _joined(_alike(values))
+    what, are_apart = _joined(_alike(values)), len(set(groups)) == len(groups)
+    if are_apart and len(what) >= _LONG * len(groups):
+        return _one_by_one(times, what, groups, grid)
+    when = _joined(times)
     places = grid.of(when)
     if any(groups):
         places += np.repeat(np.array(groups) * grid.count, [len(part) for part in times])
-    if len(set(groups)) < len(groups):
+    if not are_apart:
         order = np.lexsort((when, places))
         places, what = places[order], what[order]
     starts = _starts(places)
     return Pool(places[starts], Parts(what, starts))
+
+
+def _one_by_one(times: Sequence[NDArray[np.int64]], values: NDArray[Any], groups: Sequence[int], grid: Grid) -> Pool:
+    """Cut series that are each a group; neighbours that were measured at the same times are cut at the same places."""
+    places, starts = [], []
+    before, passed = b"", 0
+    for when, group in zip(times, groups, strict=True):
+        if (raw := when.tobytes()) != before:
+            windows = grid.of(when)
+            cuts = _starts(windows)
+            before, windows = raw, windows[cuts]
+        places.append(windows + group * grid.count)
+        starts.append(cuts + passed)
+        passed += len(when)
+    return Pool(_joined(places), Parts(values, _joined(starts)))
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -118,7 +138,7 @@ def _known(times: NDArray[np.int64], column: Column, low: int, high: int) -> tup
     present = None if column.present is None else column.present[low:high]
     if values.dtype.kind == "f":
         unknown = np.isnan(values)
-        if unknown.any():
+        if np.count_nonzero(unknown):
             present = ~unknown if present is None else present & ~unknown
     return (times, values) if present is None else (times[present], values[present])
 

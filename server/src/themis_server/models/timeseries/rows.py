@@ -8,7 +8,9 @@ numbers, however many series it is of, and nothing has to be read to write it.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
@@ -139,12 +141,12 @@ class Gathered:
         for column, more in zip(group.values, values, strict=True):
             column += more
 
-    def add_samples(self, series: Sequence[bytes], samples: Samples, places: Sequence[int]) -> None:
-        """Take the points of some of the series that have any: those at some places, whose uuids are `series`."""
+    def add_samples(self, series: Iterable[bytes], owners: list[int], samples: Samples, places: Sequence[int]) -> None:
+        """Take the samples at some places, and nothing else; `owners` say which of `series` each of them is of."""
         group = self._groups[samples.fields] = _Alike(len(samples.fields))
-        self._places = {uuid: number for number, uuid in enumerate(dict.fromkeys(series))}
-        group.series = [self._places[uuid] for uuid in series]
-        group.counts = [1] * len(series)
+        self._places = {uuid: number for number, uuid in enumerate(series)}
+        group.series = owners
+        group.counts = [1] * len(owners)
         group.times = [samples.times[at] for at in places]
         group.values = [[column[at] for at in places] for column in samples.values]
 
@@ -202,6 +204,11 @@ def _chunk(
 
 
 # Reading
+
+
+def head_of(row: bytes) -> bytes:
+    """Return the part of a row that says which series it has points of."""
+    return row[: _HEAD_BYTES + UUID_BYTES * int.from_bytes(row[1:_HEAD_BYTES])]
 
 
 def series_of(row: bytes) -> list[bytes]:
@@ -275,15 +282,18 @@ def by_series(rows: Sequence[tuple[int, bytes]], deleted: Mapping[bytes, int]) -
     times: list[NDArray[np.int64]] = []
     fields: dict[str, dict[int, list[tuple[int, NDArray[Any], NDArray[np.bool_]]]]] = {}
     total = 0
-    for version, row in rows:
-        head = row[: _HEAD_BYTES + UUID_BYTES * int.from_bytes(row[1:_HEAD_BYTES])]
-        known = places.get(head)  # who writes regularly writes of the same series again and again
+    deletions = sorted(deleted.values())
+    # Who writes regularly writes of the same series again and again: between two deletions such rows are read as one.
+    for (head, _), same in groupby(rows, lambda one: (head_of(one[1]), bisect_left(deletions, one[0]))):
+        run = list(same)
+        version, row = run[0]
+        known = places.get(head)
         if known is None:
             known = places[head] = np.array([numbers.setdefault(uuid, len(numbers)) for uuid in series_of(row)])
         if deleted:
             gone = [deleted.get(uuid, -1) >= version for uuid in series_of(row)]
             known = np.where(gone, -1, known)
-        for chunk in _chunks(row):
+        for chunk in _chained([chunk for _, one in run for chunk in _chunks(one)]):
             owner = np.repeat(known[np.frombuffer(chunk.series, "<u4")], np.frombuffer(chunk.counts, "<u4"))
             owners.append(owner)
             times.append(np.frombuffer(chunk.times, "<i8"))
@@ -295,17 +305,35 @@ def by_series(rows: Sequence[tuple[int, bytes]], deleted: Mapping[bytes, int]) -
     return _split(list(numbers), np.concatenate(owners), np.concatenate(times), fields)
 
 
+def _chained(chunks: Sequence[Chunk]) -> Iterator[Chunk]:
+    """Make one of neighbours that have the same fields: numpy takes longer to be called than for a small chunk."""
+    for fields, same in groupby(chunks, lambda one: [(of.name, of.kind, of.present) for of in one.columns]):
+        run = list(same)
+        if len(run) == 1 or any([kind == Kind.TEXT or present for _, kind, present in fields]):
+            yield from run
+            continue
+        columns = [
+            StoredColumn(name, kind, b"".join([one.columns[at].values for one in run]))
+            for at, (name, kind, _) in enumerate(fields)
+        ]
+        series, counts = b"".join([one.series for one in run]), b"".join([one.counts for one in run])
+        yield Chunk(series, counts, b"".join([one.times for one in run]), tuple(columns))
+
+
 def _split(
     series: list[bytes],
     owners: NDArray[np.int64],
     times: NDArray[np.int64],
     fields: Mapping[str, Mapping[int, list[tuple[int, NDArray[Any], NDArray[np.bool_]]]]],
 ) -> dict[bytes, Points]:
-    order = np.lexsort((times, owners))
+    # Numbers of 16 bits are sorted in linear time, and points mostly come in the order of their times.
+    order = np.argsort(owners.astype(np.int16) if len(series) < 1 << 15 else owners, kind="stable")
     owners, times = owners[order], times[order]
+    ascend = ((times[1:] > times[:-1]) | (owners[1:] != owners[:-1])).all()
     sorted_fields = {
         name: {kind: _whole(kind, parts, order) for kind, parts in kinds.items()} for name, kinds in fields.items()
     }
+    of_all = {name: values for name, kinds in sorted_fields.items() for values, has in kinds.values() if has.all()}
     starts = np.searchsorted(owners, np.arange(len(series) + 1)).tolist()
     found: dict[bytes, Points] = {}
     for uuid, start, end in zip(series, starts, starts[1:], strict=False):
@@ -313,10 +341,14 @@ def _split(
             continue
         columns: dict[str, Column] = {}
         for name, kinds in sorted_fields.items():
+            if name in of_all:
+                columns[name] = Column(of_all[name][start:end])
+                continue
             there = [(values[start:end], has[start:end]) for values, has in kinds.values() if has[start:end].any()]
             if there:
                 columns[name] = _one(there)
-        found[uuid] = in_order(Points(times[start:end], columns))
+        points = Points(times[start:end], columns)
+        found[uuid] = points if ascend else in_order(points)
     return found
 
 

@@ -81,7 +81,8 @@ def windows(series: Iterable[Series], asked: Windows) -> list[Series]:
         )
     else:
         rows = np.arange(grid.count * len(groups))
-    times, group_of = grid.starts(rows % grid.count), rows // grid.count
+    group_of = rows // grid.count
+    times = grid.starts(rows - group_of * grid.count)  # numpy divides much faster than it finds remainders
     done: dict[str, Column] = {}
     for name, (places, values) in columns.items():
         column = _spread(rows, places, values)

@@ -107,6 +107,24 @@ def test_what_was_written_is_read_however_it_is_packed(seed: int, monkeypatch: p
     assert bucket.read() == bucket.written
 
 
+@pytest.mark.parametrize("seed", range(10))
+def test_rows_of_the_same_series_and_fields_are_read_as_they_were_written(seed: int) -> None:
+    random, bucket = Random(seed), Bucket()
+    for turn in range(30):
+        gathered = Gathered()
+        for series in (A, B):
+            time, value = turn if random.random() < 0.95 else random.randrange(30), random.random()
+            gather(series, [time], {"f": [value], "i": [turn]}, gathered)
+            bucket.written.setdefault(series, {})[time] = {"f": value, "i": turn}
+        bucket.version += 1
+        bucket.rows[place(MANY, bucket.version)] = gathered.rows()[0][1]
+        if random.random() < 0.1:
+            bucket.delete(random.choice([A, B]))
+        found = bucket.read()
+        assert found == bucket.written
+        assert all(list(points) == sorted(points) for points in found.values())
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: int) -> None:
     random = Random(seed)
@@ -118,7 +136,8 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
         alone.add(uuid, given(time, "s", values))
     alike = samples(times, "s", columns)
     assert alike is not None
-    together_.add_samples(series, alike, range(len(series)))
+    known = list(dict.fromkeys(series))
+    together_.add_samples(known, [known.index(uuid) for uuid in series], alike, range(len(series)))
     assert together_.rows() == alone.rows()
 
 

@@ -109,6 +109,13 @@ def test_days_weeks_and_months_are_those_of_a_time_zone(every: str, rule: str) -
     assert ask(series(times, v=[1] * len(times)), every_from(every, zone), "count") == [expected]
 
 
+def test_long_series_have_what_pandas_finds_whether_their_times_are_alike_or_not() -> None:
+    random = np.random.default_rng(1)
+    columns = [pd.Series(random.integers(0, 99, 800), np.arange(800) * step) for step in (3, 3, 40, 3)]
+    found = ask([series(column.index.to_list(), v=column.to_list()) for column in columns], 25, "sum")
+    assert found == [list(column.groupby(column.index // 25 * 25).sum().items()) for column in columns]
+
+
 def test_a_window_has_its_start_and_not_its_end() -> None:
     points = series([0, 9, 10, 19, 20], v=[1, 2, 3, 4, 5])
     assert ask(points, 10, "sum") == [[(0, 3), (10, 7), (20, 5)]]
