@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Awaitable, Callable
 from typing import Final
 
@@ -27,7 +28,11 @@ _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
 _INDEX_EVERY_S: Final = 0.2
 _INDEX_PAUSE_S: Final = 0.015
-"""Between two steps of a build, each of which takes about 2 ms: so it leaves nine tenths of a core to others."""
+"""Between two rounds of a build."""
+_INDEX_STEP_S: Final = 0.028
+"""A busy node applies a step of a build, which takes about 2 ms, so often: nine tenths of its time are left."""
+_BUSY: Final = 0.2
+"""A node is busy if it uses this part of a core while the build pauses."""
 
 
 class Upkeep:
@@ -104,5 +109,12 @@ class Upkeep:
     async def _index(self) -> None:
         """Have indexes built."""
         while True:
-            goes_on = await self._indexing.look()
-            await asyncio.sleep(_INDEX_PAUSE_S if goes_on else _INDEX_EVERY_S)
+            began_s = self._clock.monotonic_s()
+            steps = await self._indexing.look()
+            if not steps:
+                await asyncio.sleep(_INDEX_EVERY_S)
+                continue
+            used_s = time.process_time()
+            await asyncio.sleep(_INDEX_PAUSE_S)
+            if time.process_time() - used_s > _BUSY * _INDEX_PAUSE_S:
+                await asyncio.sleep(began_s + steps * _INDEX_STEP_S - self._clock.monotonic_s())

@@ -30,9 +30,10 @@ class Indexing:
         self._done: dict[tuple[int, int], int] = {}
         """Shards and collections led here whose indexes are complete, as of which revision."""
 
-    async def look(self) -> bool:
-        """Do one step for each index that lacks something; return whether there is more to be done.
+    async def look(self) -> float:
+        """Do one step for each index that lacks something; return about how many this node applies meanwhile.
 
+        That is 0 if nothing is to be done, and counts the shards that others lead, which go on likewise.
         What does not work now is left for the next time.
         """
         led = [
@@ -47,15 +48,15 @@ class Indexing:
             for replica in led
         }
         self._done = {place: revision for place, revision in self._done.items() if place in wanted}
-        goes_on = False
+        steps = 0
         for place, (replica, collection, revision) in wanted.items():
             if self._done.get(place) != revision:
                 with suppress(ThemisServerError):
                     if await _step(replica, collection, revision):
-                        goes_on = True
+                        steps += 1
                     else:
                         self._done[place] = revision
-        return goes_on
+        return steps * len(self._replicas.by_shard) / len(led) if steps else 0
 
 
 async def _step(replica: Replica, collection: Collection, revision: int) -> bool:
