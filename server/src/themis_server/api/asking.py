@@ -54,7 +54,7 @@ class _Valued(msgspec.Struct):
 
 
 _request: Final = msgspec.json.Decoder(models.QueryRequest)
-_with_texts: Final = msgspec.json.Decoder(_Parts[dict[str, str]]).decode
+_with_plain: Final = msgspec.json.Decoder(_Parts[dict[str, str | int]]).decode
 _with_values: Final = msgspec.json.Decoder(_Parts[msgspec.Raw]).decode
 _UNREADABLE: Final = (msgspec.MsgspecError, UnicodeDecodeError, RecursionError)
 _values: Final = msgspec.json.Decoder(dict[str, Any]).decode
@@ -71,15 +71,15 @@ class Asking:
         self._kept: dict[_Form, Asked] = {}
         """Questions without values and session."""
 
-    def again(self, raw: bytes, token: str | None) -> tuple[Asked, dict[str, str]] | None:
-        """Return a question that was asked before, without values and session, and its values if all are texts.
+    def again(self, raw: bytes, token: str | None) -> tuple[Asked, dict[str, str | int]] | None:
+        """Return a question that was asked before, without values and session, and its values: texts and integers.
 
         None: it is another one, or is to be read by `asked`.
         """
         if self._strict_json or len(raw) > _KEPT_BYTES_MAX:
             return None
         try:
-            parts = _with_texts(raw)
+            parts = _with_plain(raw)
         except _UNREADABLE:
             return None
         kept = self._kept.get(parts.form())

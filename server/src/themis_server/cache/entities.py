@@ -97,7 +97,7 @@ class EntityCache:
                 self._values.clear()
                 self.size_bytes = 0
             elif self._values:
-                for key in overlay.pending:
+                for key in self._values.keys() & overlay.pending.keys():
                     self._forget(key)
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:

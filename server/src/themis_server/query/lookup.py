@@ -1,7 +1,8 @@
-"""The most frequent question of all, one document by its key, is answered without a program being run for it.
+"""The most frequent questions, a document by its key and a few by an index, are answered without running a program.
 
     FOR f IN flights FILTER f._key == @key RETURN f
     FOR f IN flights FILTER f._key == @key LIMIT 1 RETURN {from: f.origin, to: f.destination}
+    FOR f IN flights FILTER f.tailnum == @plane RETURN f
 
 What is told apart here gives the same rows as the program of its plan, in a third of the time.
 """
@@ -14,9 +15,11 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.query.execution.documents import Documents
-from themis_server.query.plan.steps import Block, Keep, Limit, Parameter, Result, Scan, Step, Variable
+from themis_server.query.plan.steps import Block, Keep, Limit, Parameter, Result, Scan, Step, Variable, Within
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Binary, Literal, Member, Node, Object
+from themis_server.storage import attributes
+from themis_server.storage.indexing import Index
 
 Row = Callable[[bytes, bytes], Any]
 """Makes a row of an entity: of its uuid and its stored form."""
@@ -24,13 +27,21 @@ Row = Callable[[bytes, bytes], Any]
 _decode: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 
+class ByIndex(NamedTuple):
+    """An index, and what reads the attribute that it begins with from the stored form of an entity."""
+
+    of: Index
+    attribute: Callable[[bytes], tuple[Any, ...]]
+
+
 class Lookup(NamedTuple):
-    """A plan that has one row if there is a document with a key, and none otherwise."""
+    """A plan that has a row for each document with some key, or with some value of an attribute."""
 
     collection: Collection
     parameter: str
-    """Whose value the key is."""
+    """Whose value that is."""
     row: Row
+    by_index: ByIndex | None = None
 
 
 def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
@@ -43,6 +54,16 @@ def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
         ) if name not in fixed and (_is_key(left, variable, right, name) or _is_key(right, variable, left, name)):
             row = _row_of(value, variable, collection)
             return None if row is None else Lookup(collection, name, row)
+    match block.steps:
+        case (
+            Scan(variable, collection, key=None, within=Within(index=index, equal=(Parameter(name),))),
+            Keep(
+                Binary("==", Attribute() as compared, Parameter()) | Binary("==", Parameter(), Attribute() as compared)
+            ),
+            Result(value, distinct=False),
+        ) if name not in fixed and _attribute(compared, variable) == index.fields[0]:
+            row, by_index = _row_of(value, variable, collection), ByIndex(index, attributes.reader([compared.name]).row)
+            return None if row is None else Lookup(collection, name, row, by_index)
     return None
 
 

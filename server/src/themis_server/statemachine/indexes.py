@@ -39,6 +39,13 @@ class _Kept:
         self.attributes = [field_of(field).names[0] for field in built.index.fields]
         """What its entries are made of, and nothing else."""
 
+    def differ(self, one: dict[str, msgspec.Raw], other: dict[str, msgspec.Raw]) -> bool:
+        """Whether two documents may have other entries."""
+        for name in self.attributes:  # noqa: SIM110 - `any` takes three times as long, for each write and index
+            if one.get(name) != other.get(name):
+                return True
+        return False
+
 
 class Indexes:
     """Keeps the indexes of a shard."""
@@ -114,18 +121,21 @@ class Indexes:
             return
         if before is not None and after is not None:
             had_texts, has_texts = _texts(values.document_of(before)), _texts(values.document_of(after))
-            reached = [one for one in reached if any(had_texts.get(at) != has_texts.get(at) for at in one.attributes)]
+            reached = [one for one in reached if one.differ(had_texts, has_texts)]
             if not reached:
                 return
         old = None if before is None else orjson.loads(values.document_of(before))
         new = None if after is None else orjson.loads(values.document_of(after))
+        pending = overlay.pending
         for index in reached:
-            had = set() if old is None else index.entries(old)
-            has = set() if new is None else index.entries(new)
-            for entry in had - has:
-                overlay.delete(index.prefix + entry + uuid)
-            for entry in has - had:
-                overlay.put(index.prefix + entry + uuid, b"")
+            had = () if old is None else index.entries(old)
+            has = () if new is None else index.entries(new)
+            for entry in had:
+                if entry not in has:
+                    pending[index.prefix + entry + uuid] = None
+            for entry in has:
+                if entry not in had:
+                    pending[index.prefix + entry + uuid] = b""
 
     def settle(self, overlay: Overlay) -> None:
         """Do nothing: the entries are in the write already."""

@@ -33,17 +33,23 @@ def entities_within(
     engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
     """Return the keys of the documents that `found_together` returns."""
-    if not all([_has(layout, index) for layout in engine.multi_get([keys.indexes(one, collection) for one in shards])]):
+    where, prefixes = _places(tuple(shards), collection, index)
+    if not all([_has(layout, index) for layout in set(engine.multi_get(where))]):
         return None
-    ranges = []
-    for shard in shards:
-        prefix = keys.index_prefix(shard, collection, index)
-        ranges += [(prefix + span.start, prefix + span.end) for span in spans]
+    ranges = [(prefix + start, prefix + end) for prefix in prefixes for start, end in spans]
     entries = engine.keys_within(ranges, count_max + 1)
     if len(entries) > count_max:
         return None
     # An entry's key begins as that of its document does, but for the letter.
     return sorted({b"E" + entry[1 : keys.ENTITY_PREFIX_BYTES] + entry[-_UUID_BYTES:] for entry in entries})
+
+
+@lru_cache(1024)
+def _places(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
+    """Return the key of each shard's layout, and what the keys of its entries begin with."""
+    return [keys.indexes(one, collection) for one in shards], [
+        keys.index_prefix(one, collection, index) for one in shards
+    ]
 
 
 @lru_cache(1024)

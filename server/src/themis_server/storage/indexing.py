@@ -9,7 +9,7 @@ Entries may say less than the document (see `storage.sortable`), so what is foun
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from itertools import product
 from math import prod
 from typing import Any, Final, NamedTuple
@@ -79,9 +79,16 @@ class Reader:
         self._sparse = index.sparse
         self._is_geo = index.is_geo
         self._namespace = namespace
+        (name, *deeper), each, _ = self._fields[0]
+        is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in ENDS)
+        self._attribute = name if is_plain else None
+        """Most indexes are over one attribute as it is."""
 
-    def entries(self, document: dict[str, Any]) -> set[bytes]:
-        """Return the entries of a document, each without its uuid."""
+    def entries(self, document: dict[str, Any]) -> Collection[bytes]:
+        """Return the entries of a document, each once and without its uuid."""
+        if self._attribute is not None:
+            value = document.get(self._attribute)
+            return () if value is None and self._sparse else (sortable(value),)
         if self._is_geo:
             return self._places(document)
         found = [self._values(field, document) for field in self._fields]
@@ -149,6 +156,14 @@ def spans(index: Index, asked: Asked) -> list[Span] | None:
         last = prefix + sortable(asked.high) if asked.has_high else prefix
         found.append(Span(start, after_prefix(last) if last else b"\xff"))
     return found
+
+
+def spans_of(index: Index, value: str | int) -> list[Span] | None:
+    """Return what `spans` does for one value of the first field."""
+    if len(index.fields) > 1 or _STAR in index.fields[0]:
+        return spans(index, Asked([[value]]))
+    entry = sortable(value)
+    return [Span(entry, after_prefix(entry))]
 
 
 def spans_over(boxes: Iterable[cells.Box]) -> list[Span]:

@@ -179,10 +179,10 @@ class RocksEngine:
         batch = WriteBatch(raw_mode=True)
         for start, end in overlay.ranges:
             batch.delete_range(start, end)
-        put = batch.put
+        put, delete = batch.put, batch.delete
         for key, value in overlay.pending.items():
             if value is None:
-                batch.delete(key)
+                delete(key)
             else:
                 put(key, value)
         with self._watching:

@@ -21,6 +21,7 @@ BYTES_MAX: Final = 1024
 DEPTH_MAX: Final = 16
 
 _double = struct.Struct(">d")
+_tagged: Final = struct.Struct(">Bd").pack
 _SIGN: Final = 1 << 63
 _ALL: Final = (1 << 64) - 1
 _SCALARS: Final = {None: b"\x02", False: b"\x03", True: b"\x04"}
@@ -73,8 +74,10 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
 
 def _number(value: float) -> bytes:
     try:
+        if value > 0:
+            return _tagged(5, -value)  # all that is turned is the sign
         bits = int.from_bytes(_double.pack(value + 0.0))  # -0.0 is 0
-    except OverflowError:  # an integer that no double holds
+    except (OverflowError, struct.error):  # an integer that no double holds
         bits = int.from_bytes(_double.pack(float("inf") if value > 0 else float("-inf")))
     return b"\x05" + (bits ^ (_ALL if bits & _SIGN else _SIGN)).to_bytes(8)
 

@@ -1,4 +1,4 @@
-"""Answers to look-ups by key are those of a worker: whole answers, whatever is asked beside the text."""
+"""Answers to look-ups by a key or an index are those of a worker: whole answers, whatever is asked beside the text."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
+from server.tests.process import wait_for
 
 TEXT = "FOR d IN guests FILTER d._key == @key RETURN d"
 UUID = "3F0C1D52-7B1E-4C57-9D3B-0A6E5C1B2A10"
@@ -75,3 +76,50 @@ def test_whole_answers_are_those_of_a_worker(guests: Asking, number: int) -> Non
     # A text that nobody has asked yet goes to a worker.
     by_worker = _answer(guests, TEXT + " " * (number + 1), REQUESTS[number])
     assert [_answer(guests, TEXT, REQUESTS[number]) for _ in range(3)] == [by_worker] * 3
+
+
+_LONG = "x" * 1100
+"""Longer than an entry of an index."""
+_VALUES: list[Any] = ["alice", "alice", 1, 1.0, True, "1", [1], 0, -1, None, 2**53, 2**53 + 1, _LONG, _LONG + "y"]
+
+
+@pytest.fixture(scope="module")
+def visits(shop: Asking) -> Asking:
+    shop.ask("FOR v IN @all INSERT {a: v, b: v, c: 1} INTO visits", params={"all": [*_VALUES, *["many"] * 40]})
+    at = {"namespace": NAMESPACE, "collection": "visits"}
+    for fields in (["a"], ["b", "c"]):
+        shop.client.call("createIndex", {"fields": fields}, at=at, expect=202)
+    wait_for(
+        lambda: {one["state"] for one in shop.client.call("listIndexes", at=at).json()["items"]} == {"ready"},
+        "the indexes",
+    )
+    return shop
+
+
+@pytest.mark.parametrize(
+    "rest",
+    [
+        "d.a == @key RETURN d",
+        "@key == d.b RETURN {is: d.a}",
+        "d.a == @key LIMIT 1 RETURN d",
+        "d.a == @key RETURN DISTINCT d.c",
+    ],
+)
+def test_what_an_index_leads_to_is_what_a_scan_finds(visits: Asking, rest: str) -> None:
+    text = f"FOR d IN visits FILTER {rest}"
+    for value in [*_VALUES, "nobody", "many"]:
+        scanned = visits.rows(f"{text} ", params={"key": value}, options={"optimizer": {"rules": ["-all"]}})
+        for _ in range(2):
+            assert visits.rows(text, params={"key": value}, options={"cache": False}) == scanned
+
+
+def test_a_look_up_by_an_index_keeps_to_what_is_asked_beside_the_text(visits: Asking) -> None:
+    text = "FOR d IN visits FILTER d.a == @key RETURN d.b"
+    request = {"options": {"count": True}}
+    for _ in range(4):
+        _, headers, answer = _answer(visits, text, request)
+        assert (answer["results"], answer["count"]) == (["alice", "alice"], 2)
+        assert dict(headers)["themis-session"]
+    assert _answer(visits, text, {**request, "params": {"key": 1 << 64}})[2]["code"] == "integer_out_of_range"
+    for _ in range(2):
+        assert _answer(visits, text, {"batch_size": 1})[2]["results"] == ["alice"]

@@ -85,7 +85,8 @@ def test_texts_are_told_apart_from_the_question_once_it_was_asked() -> None:
     asked = asking.asked(body % b'"x"', "shard_001:5")
     kept = msgspec.structs.replace(asked, params=b"", consistency=asked.consistency._replace(session={}))
     assert asking.again(body % b'"\\u00e4"', "shard_001:7") == (kept, {"a": "ä"})
-    for value in (b"1", b"null", b'["x"]', b'"\xff"', b"", b'"x"}, "query_id": "mine", "options": {'):
+    assert asking.again(body % b"1", None) == (kept, {"a": 1})
+    for value in (b"1.0", b"true", b"null", b'["x"]', b'"\xff"', b"", b'"x"}, "query_id": "mine", "options": {'):
         assert asking.again(body % value, None) is None
     assert asking.again(b'{"query":"RETURN @a"}', None) is None
     with pytest.raises(ThemisServerError):

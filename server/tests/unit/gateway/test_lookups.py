@@ -29,7 +29,7 @@ class _Asker:
 
     def __init__(self, node: InProcess) -> None:
         self.node = node
-        self.lookups = Lookups(node.router, node.clock)
+        self.lookups = Lookups(node.router, node.shards, node.clock)
         self.brief = BriefQueries(node.catalog, node.clock, self.lookups, cast(Matrices, None))
 
     async def put(self, key: str, document: bytes, collection: str = "users", namespace: str = "app") -> None:

@@ -17,7 +17,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.gateway.queries.asked import Asked
-from themis_server.gateway.queries.lookups import DOCUMENT_BYTES_MAX, Lookups
+from themis_server.gateway.queries.lookups import DOCUMENT_BYTES_MAX, DOCUMENTS_MAX, Lookups
 from themis_server.gateway.queries.matrices import Matrices
 from themis_server.gateway.queries.reads import NotProven, Reads, as_known
 from themis_server.gateway.queries.said import said_of_lookups
@@ -49,7 +49,6 @@ from themis_server.worker.saying import extra
 
 _TEXT_MAX: Final = 1024
 _PARAMS_BYTES_MAX: Final = 32 << 10
-_DOCUMENTS_MAX: Final = 32
 _ROW_BYTES_MAX: Final = 256 << 10
 _SPARED: Final = 16
 """A text that was too much is tried again after so many times: by an index there may be many documents, or few."""
@@ -199,7 +198,7 @@ class _Documents:
         self._reads = reads
         self._fetched = fetched
         self._matrices = matrices
-        self._documents_left = _DOCUMENTS_MAX
+        self._documents_left = DOCUMENTS_MAX
         self._bytes_left = DOCUMENT_BYTES_MAX
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:

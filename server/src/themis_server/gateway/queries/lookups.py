@@ -1,4 +1,4 @@
-"""One document by its key, in AQL: the brief question that is asked most is answered almost as soon as a GET.
+"""A document by its key, or a few by an index, in AQL: the brief questions that are asked most, answered soonest.
 
 What a text looks up is known from the first time that the node has run its plan. Whatever is not as it was then, or not
 there at once by a lease, goes the way of other brief questions.
@@ -13,18 +13,23 @@ from typing import Any, Final, NamedTuple
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
+from themis_server.gateway import session
 from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.queries.said import said_of_lookups
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import is_strong
-from themis_server.query.lookup import Lookup
+from themis_server.gateway.shards import Shards, is_strong
+from themis_server.query.lookup import ByIndex, Lookup
 from themis_server.query.planning import PLANS_KEPT
-from themis_server.storage import values
+from themis_server.storage import indexing, values
+from themis_server.storage.found import found_together
 from themis_server.worker.batches import encode_row
 from themis_server.worker.messages import Rows
 
+DOCUMENTS_MAX: Final = 32
 DOCUMENT_BYTES_MAX: Final = 32 << 10
 """What brief questions read together: it may have to be parsed."""
+_EXACT: Final = 1 << 53
+"""Larger integers may be no values at all, which is said when the request is looked at more closely."""
 
 
 class _Kept(NamedTuple):
@@ -38,8 +43,9 @@ class _Kept(NamedTuple):
 class Lookups:
     """Knows the texts of look-ups, and answers them."""
 
-    def __init__(self, router: Router, clock: Clock) -> None:
+    def __init__(self, router: Router, shards: Shards, clock: Clock) -> None:
         self._router = router
+        self._shards = shards
         self._now_s = clock.monotonic_s
         self._kept: OrderedDict[tuple[str, str], _Kept] = OrderedDict()
 
@@ -54,26 +60,56 @@ class Lookups:
         if len(self._kept) > PLANS_KEPT:
             self._kept.popitem(last=False)
 
-    def answer_now(self, asked: Asked, given: dict[str, str]) -> tuple[Rows, str] | None:
-        """Return the row if it is there without waiting, and what it has seen of the shards, as a session's token.
+    def answer_now(self, asked: Asked, given: dict[str, str | int]) -> tuple[Rows, str] | None:
+        """Return the rows if they are there without waiting, and what was seen of the shards, as a session's token.
 
         None: the question has to be looked at more closely. `given` are the values of its parameters, and used up.
         """
         kept = self._kept.get((asked.text, asked.namespace))
         if kept is None or not (_is_plain(asked) and is_strong(asked.consistency)):
             return None
+        lookup, prefix, others = kept
+        value = given.pop(lookup.parameter, None)
+        known = self._router.known(prefix)  # after a drop, another collection may have the name
+        if value is None or given != others or known is None or known.id != lookup.collection.id:
+            return None
+        if lookup.by_index is None:
+            return self._by_key(lookup, value) if isinstance(value, str) else None
+        if lookup.by_index.of not in known.indexes or (isinstance(value, int) and abs(value) >= _EXACT):
+            return None
+        return self._by_index(lookup, lookup.by_index, value, min(asked.rows_max, DOCUMENTS_MAX))
+
+    def _by_index(self, lookup: Lookup, by: ByIndex, value: str | int, rows_max: int) -> tuple[Rows, str] | None:
+        """Read all shards as `Replica.get_by_lease` reads one."""
+        began_s, routing = self._now_s(), self._shards.routing
+        places, here = routing.places(), routing.replicas.by_shard
+        replicas = [one for place in places if (one := here.get(place.shard_id)) and one.view.lease_until_s]
+        if len(replicas) < len(places) or (spans := indexing.spans_of(by.of, value)) is None:
+            return None
+        installs, groups = [one.view.installs for one in replicas], [one.group for one in replicas]
+        found = found_together(replicas[0].engine, groups, lookup.collection.id, by.of.number, spans, rows_max)
+        now_s = self._now_s()
+        if found is None or installs != [one.view.installs for one in replicas if one.view.lease_until_s > now_s]:
+            return None
+        if sum([len(stored) for _, stored in found]) > DOCUMENT_BYTES_MAX:
+            return None
+        # Entries may say less than documents, and these may have been written since. To Python, true is 1.
+        row, read = lookup.row, by.attribute
+        rows = [
+            row(uuid, stored) for uuid, stored in found if (has := read(stored)[0]) == value and type(has) is not bool
+        ]
+        said = said_of_lookups(len(found), self._now_s() - began_s)
+        seen = session.render({one.shard_id: one.view.version_ahead for one in replicas})
+        return Rows(encode_row(rows)[1:-1], len(rows), False, said, len(rows)), seen
+
+    def _by_key(self, lookup: Lookup, text: str) -> tuple[Rows, str] | None:
         began_s = self._now_s()
-        (collection, parameter, row), prefix, others = kept
-        router = self._router
-        text = given.pop(parameter, "")
+        collection, _, row, _ = lookup
         try:
             uuid = key_of(text).uuid
         except InvalidName:
             return None
-        known = router.known(prefix)  # after a drop, another collection may have the name
-        if given != others or known is None or known.id != collection.id:
-            return None
-        replica, raw_uuid = router.replica_of(uuid), uuid_to_bytes(uuid)
+        replica, raw_uuid = self._router.replica_of(uuid), uuid_to_bytes(uuid)
         stored = None if replica is None else replica.get_by_lease(collection.id, raw_uuid)
         if replica is None or stored is None or len(stored) > DOCUMENT_BYTES_MAX:
             return None

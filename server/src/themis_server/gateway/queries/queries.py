@@ -89,7 +89,7 @@ class Queries:
         self._living: dict[str, Query] = {}
         self._over = Over()
         self._remembered = Remembered(data.shards, limits.remembered_bytes_max)
-        self._lookups = Lookups(data.router, clock)
+        self._lookups = Lookups(data.router, data.shards, clock)
         self._brief = BriefQueries(
             data.freshness.catalog, clock, self._lookups, Matrices(data.kept["vectors"], data.columns)
         )
@@ -120,8 +120,8 @@ class Queries:
 
     # What clients ask
 
-    def look_up(self, asked: Asked, values: dict[str, str]) -> First | None:
-        """Return the answer to a question for one document by its key, given its values apart; None: it may be another.
+    def look_up(self, asked: Asked, values: dict[str, str | int]) -> First | None:
+        """Return the answer to a look-up by a key or an index, given its values apart; None: it may be another.
 
         `values` are used up.
         """
