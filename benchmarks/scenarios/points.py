@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import http.client
 import time
+from collections import Counter
 from collections.abc import Iterator, Sequence
+from contextlib import closing
+from pathlib import Path
 from random import Random
 from typing import Any, Final
 
@@ -15,9 +18,14 @@ from benchmarks.bench import Bench
 from benchmarks.figures import Bar, Figure, Series
 from benchmarks.load import requests
 from benchmarks.load.wrk import Load
+from themis_server.models.timeseries.blocks import count_of
+from themis_server.models.timeseries.rows import MANY
+from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.tuning import Role
 
 WRITTEN: Final = Bar(150_000)
 ASKED: Final = Bar(100, at_least=False)
+PACKED: Final = Bar(2.6, at_least=False)
 _CONNECTIONS: Final = 4
 _NAMESPACE: Final = "metrics"
 _MINUTE_MS: Final = 60_000
@@ -54,7 +62,24 @@ def run(bench: Bench) -> list[Figure]:
             _ask(node.port, "/timeseries/append", body)
         time.sleep(_PACKED_AFTER_S)
         process.wait_until_quiet(node.pid, timeout_s=60)
-        return [*figures, _windows(bench, node, hosts)]
+        figures.append(_windows(bench, node, hosts))
+    return [*figures, _size(bench.scratch / "node" / "data")]
+
+
+def _size(data: Path) -> Figure:
+    """Weigh the blocks of the collection that was made last, with their keys, before RocksDB compresses anything."""
+    sizes, counts = Counter[bytes](), Counter[bytes]()
+    with closing(RocksEngine(data, Role.STATE)) as state:
+        for key, block in state.scan(b"W", b"X"):  # W shard collection:4 bucket:4 series:16 version:8
+            collection, series = key[-32:-28], key[-24:-8]
+            is_packed = series != MANY
+            sizes[collection] += len(key) + len(block) if is_packed else 0
+            counts[collection] += count_of(block) if is_packed else 0
+    day = max(counts)
+    if not counts[day]:
+        raise servers.ServerError("no point of the day was packed")
+    note = f"{counts[day]:,} random readings between 50 and 70, with one decimal"
+    return Figure("a packed point", sizes[day] / counts[day], "bytes", PACKED, note=note)
 
 
 def _series(hosts: Sequence[int], first: int, count: int, random: Random) -> list[dict[str, Any]]:

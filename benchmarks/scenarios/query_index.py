@@ -13,7 +13,7 @@ import msgspec
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Bar, Figure, Series, paired_ratio
-from benchmarks.load import requests
+from benchmarks.load import requests, wrk
 from benchmarks.load.filling import BATCH
 from benchmarks.load.questions import Question
 from benchmarks.load.rows import Rows, fill, store
@@ -51,6 +51,7 @@ def run(bench: Bench) -> list[Figure]:
             Figure("documents indexed", built, "1/s", _BUILT_PER_S),
             *_looked_up(bench, node, orders, customers),
             *_writes(bench, node),
+            *_beside_a_build(bench, node),
         ]
 
 
@@ -92,6 +93,47 @@ def _built(bench: Bench, port: int, collection: str, fields: Sequence[str]) -> f
     while msgspec.json.decode(servers.ask(port, "GET", f"{path}/{fields[0]}")[1])["state"] != "ready":
         time.sleep(0.05)
     return bench.stored / (time.monotonic() - began_s)
+
+
+def _beside_a_build(bench: Bench, node: servers.Running) -> list[Figure]:
+    """Read as fast as the node answers, with and without an index being built meanwhile."""
+    path = f"/namespaces/{_NAMESPACE}/collections/orders/indexes"
+    gets = (requests.get(f"/entity/{_urns('orders')}{uuid}") for uuid, _ in _rows("orders", range(BATCH)))
+    load = Load(requests.write_file(bench.scratch / "get.requests", gets), _CONNECTIONS)
+    built: list[float] = []
+
+    def alone(duration_s: float, number: int) -> float:
+        process.wait_until_quiet(node.pid)
+        return wrk.run(node.port, load, duration_s, number).requests_per_s
+
+    def progress() -> float:
+        index = msgspec.json.decode(servers.ask(node.port, "GET", f"{path}/total")[1])
+        if index.get("state") != "building":
+            raise servers.ServerError(f"an index was to be built for a whole round: {index}")
+        return float(index["progress"])
+
+    def beside(duration_s: float, number: int) -> float:
+        servers.ask(node.port, "POST", path, msgspec.json.encode({"fields": ["total"]}))
+        while not (before := progress()):
+            time.sleep(0.01)
+        began_s = time.monotonic()
+        rate = wrk.run(node.port, load, duration_s, number).requests_per_s
+        built.append((progress() - before) * bench.stored / (time.monotonic() - began_s))
+        servers.ask(node.port, "DELETE", f"{path}/total")
+        return rate
+
+    bench.say("GETs with and without a build in turn")
+    slowed, free = [
+        Series(f"GETs {name}", "requests/s", tuple(taken))
+        for name, taken in zip(
+            ("beside a build", "alone"), rounds.alternate(bench.effort, [beside, alone]), strict=True
+        )
+    ]
+    ratio, rate = paired_ratio(slowed.rounds, free.rounds), Series("indexed beside GETs", "1/s", tuple(built[1:]))
+    return [
+        Figure("GETs while an index is built, of GETs alone", ratio, "ratio per s", Bar(0.9), (slowed, free)),
+        Figure("documents indexed meanwhile", rate.median, "1/s", _BUILT_PER_S, (rate,)),
+    ]
 
 
 # Looking up

@@ -113,6 +113,21 @@ def is_whole(cluster: Cluster, node: NodeState, stored: Stored) -> None:
     stored.documents[name] = patched.json()["version"], {**document, "new": 1}
 
 
+def can_be_indexed(cluster: Cluster, node: NodeState) -> None:
+    """Have an index built over what an older release has stored, and find every document by it."""
+    path = "/namespaces/app/collections/quiet/indexes"
+    until(lambda: cluster.ask(node, "POST", path, json={"fields": ["n"]}).status_code < 300, "indexes to be allowed")
+    until(lambda: cluster.ask(node, "GET", f"{path}/n").json().get("state") == "ready", "the index")
+    asked = {"namespace": "app", "query": "FOR d IN quiet FILTER d.n >= 0 SORT d.n RETURN d.n"}
+
+    def is_used() -> bool:
+        answer = cluster.ask(node, "POST", "/query/aql", json={**asked, "options": {"cache": False}}).json()
+        assert answer["results"] == list(range(_ENTITIES))
+        return not answer["extra"]["stats"]["documents_scanned"]
+
+    until(is_used, "all nodes to use the index")
+
+
 def goes_by_newest_rules(node: NodeState) -> None:
     """Check what a node that was stopped has on its disk."""
     state = RocksEngine(Path(node.data) / "data", Role.STATE)
@@ -145,6 +160,7 @@ def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tm
         cluster.start(node)
 
         is_whole(cluster, node, stored)
+        can_be_indexed(cluster, node)
         cluster.stop(node)
         goes_by_newest_rules(node)
 
@@ -169,6 +185,7 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
 
         for node in cluster.nodes:
             is_whole(cluster, node, stored)
+        can_be_indexed(cluster, cluster.nodes[0])
         _all_go_by_newest_rules(cluster)
 
 

@@ -1,0 +1,52 @@
+"""Two hops over the routes of the demo's flights: what a question to a small graph takes from end to end."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from itertools import count
+from typing import Final
+
+from benchmarks import rounds, servers
+from benchmarks.bench import Bench
+from benchmarks.figures import Bar, Figure, Series
+from benchmarks.peers.themisdb import ThemisDb
+from tools.demo import dataset
+
+BAR: Final = Bar(10, at_least=False)
+_MS: Final = 1000
+_AQL: Final = "FOR a IN 1..2 ANY 'airports/JFK' routes RETURN [a.name, @turn]"
+"""Its rows differ each time, so no answer comes from memory."""
+
+
+def run(bench: Bench) -> list[Figure]:
+    """Ask for the end of every path, one question after the other."""
+    routes = sorted({(row["origin"], row["dest"]) for row in _table("flights")})
+    first = {end for start, end in routes if start == "JFK"}
+    paths, turns = sum([end in first for _, end in routes]), count()
+    with servers.themis(bench.scratch / "node") as node:
+        db = ThemisDb(node.pid, node.port)
+        airports = [{"_key": row["faa"], **row} for row in _table("airports")]
+        edges = [{"_from": f"airports/{start}", "_to": f"airports/{end}"} for start, end in routes]
+        db.query("FOR a IN @all INSERT a INTO airports", params={"all": airports})
+        servers.ask(node.port, "POST", "/namespaces/flights/collections", b'{"name":"routes","model":"graph"}')
+        db.query("FOR e IN @all INSERT e INTO routes", params={"all": edges})
+
+        def measure(duration_s: float, _number: int) -> float:
+            began_s, times = time.monotonic(), 0
+            while time.monotonic() - began_s < duration_s:
+                found = db.query(_AQL, params={"turn": next(turns)})["results"]
+                if len(found) != paths:
+                    raise servers.ServerError(f"{len(found)} paths were found, of {paths}")
+                times += 1
+            return (time.monotonic() - began_s) / times * _MS
+
+        (taken,) = rounds.alternate(bench.effort, [measure])
+    series = Series(f"{paths} paths from JFK", "ms", tuple(taken))
+    return [Figure(f"two hops over {len(routes)} routes", series.median, "ms", BAR, (series,))]
+
+
+def _table(name: str) -> Iterator[dict[str, str]]:
+    rows = dataset.rows(name)
+    header = next(rows)
+    return (dict(zip(header, row, strict=True)) for row in rows)
