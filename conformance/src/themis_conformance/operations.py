@@ -57,7 +57,7 @@ _ALL: Final = (
     Operation("getMetrics", "GET", "/metrics"),
     Operation("getOpenapi", "GET", "/openapi.json"),
     Operation("adminTopology", "GET", "/api/admin/topology"),
-    Operation("adminMetrics", "GET", "/api/admin/metrics", ("node_id",)),
+    Operation("adminMetrics", "GET", "/api/admin/metrics", ("node_id", "span", "nodes")),
     Operation("adminStatus", "GET", "/api/admin/status"),
     Operation("adminNodes", "GET", "/api/admin/nodes"),
     Operation("adminNode", "GET", _NODE),
