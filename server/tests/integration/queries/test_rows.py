@@ -146,6 +146,18 @@ def test_the_language_is_described(shop: Asking) -> None:
     assert "ABS" in names
 
 
+def test_a_slow_query_is_listed_although_it_was_stopped(shop: Asking) -> None:
+    def listed(operation: str) -> list[tuple[str, bool]]:
+        items = shop.client.call(operation, expect=200).json()["items"]
+        return [(item["state"], item["running_s"] > 0.5) for item in items if item["query_id"] == "sleeper"]
+
+    running = shop.in_background("RETURN SLEEP(60)", query_id="sleeper")
+    wait_for(lambda: listed("queryRunning") == [("running", True)], "the query to be slow")
+    assert shop.stop("sleeper")
+    assert running.reply().code == "query_stopped"
+    assert [state for state, _ in listed("querySlow")] == ["stopped"]
+
+
 def test_slow_queries_are_listed_and_logged_without_values(shop: Asking) -> None:
     query = "FOR i IN 1..3 LET s = SLEEP(0.05) RETURN @secret"
     answer = shop.ask(query, params={"secret": "hunter2"}).json()

@@ -65,7 +65,6 @@ class Query:
         self.data = data
         self.state: State = "waiting"
         self.rows = 0
-        self.worked_s = 0.0
         self.started_ms = means.clock.unix_ms()
         self.started_s = means.clock.monotonic_s()
         self.worker: WorkerConnection | None = None
@@ -75,6 +74,8 @@ class Query:
         self.was_preparing = False
         """Whether its time ran out while a file was being made that it needs."""
         self._means = means
+        self._worked_before_s = 0.0
+        self._working_since_s: float | None = None
         self._work: asyncio.Task[None] | None = None
         """Lasts until the worker is at rest."""
         self._answer: asyncio.Future[Answered] | None = None
@@ -82,6 +83,12 @@ class Query:
         self._waiting = 0
         self._expiry: asyncio.TimerHandle | None = None
         self._end: ThemisServerError | None = None
+
+    @property
+    def worked_s(self) -> float:
+        """For how long it has worked, up to now: a query that is stopped ends in the middle of that."""
+        since_s = self._working_since_s
+        return self._worked_before_s + (0 if since_s is None else self._means.clock.monotonic_s() - since_s)
 
     @property
     def lives(self) -> bool:
@@ -248,7 +255,7 @@ class Query:
         return msgspec.structs.replace(rows, more=False, extra=following.extra)
 
     async def _worked(self, work: Work) -> Outcome:
-        clock, began_s = self._means.clock, self._means.clock.monotonic_s()
+        self._working_since_s = self._means.clock.monotonic_s()
         try:
             async with asyncio.timeout(max(self.asked.runtime_s - self.worked_s, 0)):
                 if self.worker is None:
@@ -260,7 +267,7 @@ class Query:
         except WorkerLost as lost:
             raise failures.worker_lost(lost, self.asked, self.query_id, wrote=self.data.wrote) from None
         finally:
-            self.worked_s += clock.monotonic_s() - began_s
+            self._worked_before_s, self._working_since_s = self.worked_s, None
 
     def _taken(self, outcome: Outcome) -> Rows:
         """Return rows of the worker; raises what came instead."""
