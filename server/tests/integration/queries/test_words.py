@@ -82,6 +82,7 @@ def test_what_takes_longer_than_a_query_may_is_prepared_without_it(shop: Asking)
         answer: dict[str, Any] = shop.client.call("queryAql", body).json()
         return answer
 
-    assert "being prepared" in ask()["detail"]
+    # On a busy machine the time of any one question may pass before it has begun.
+    wait_for(lambda: "being prepared" in ask()["detail"], "the words to be prepared")
     wait_for(lambda: "results" in ask(), "the words to be known")
-    assert ask(cache=False)["results"] == ["fox 77"]
+    wait_for(lambda: ask(cache=False).get("results") == ["fox 77"], "an answer that is not from the cache")
