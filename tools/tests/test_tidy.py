@@ -111,6 +111,8 @@ def test_npms_lock_may_say_who_asks_for_money_but_not_where_packages_are(plant: 
         '  "node_modules/a": {',
         '    "resolved": "https://mirror.example/a.tgz",',
         '    "funding": "https://example.org/sponsor",',
+        '    "funding": [',
+        '      "https://example.org/sponsor",',
         '    "funding": {',
         '      "url": "https://example.org/sponsor"',
         "",

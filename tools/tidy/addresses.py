@@ -33,8 +33,8 @@ _HOST = re.compile("|".join(re.escape(".".join(parts)) for parts in _HOSTS), re.
 _MACHINE_PATH = re.compile(r"(?<![\w.~])(?:/(?:root|work/main|work/shared|home/\w+|Users/\w+)/|[A-Z]:\\+Users\b)")
 _CARGO_SOURCE = 'source = "registry+https://github.com/rust-lang/' + "crates" + '.io-index"'
 _ANY_ADDRESS = re.compile(r"\w+://")
-# In npm's lock: where a package's authors ask for money, which is not where the package comes from.
-_NPM_FUNDING = re.compile(r'^\s+"(?:url|funding)": "')
+# In npm's lock: where a package's authors ask for money, alone or in a list. No package comes from there.
+_NPM_FUNDING = re.compile(r'^\s+"(?:(?:url|funding)": "|[^"]+",?$)')
 
 
 def check(tree: Tree) -> Iterator[Fault]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from tools.tidy.fault import Fault, Tree, is_generated
 
-SOURCES = (".py", ".rs", ".ts", ".mts", ".cts", ".js", ".mjs", ".cjs", ".java", ".go")
+SOURCES = (".py", ".rs", ".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".java", ".go")
 LINES_MAX = 600
 BYTES_MAX = 1_000_000
 
