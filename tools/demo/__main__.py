@@ -9,7 +9,9 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
+import webbrowser
 from pathlib import Path
 from types import FrameType
 
@@ -18,7 +20,7 @@ from themis.errors import ThemisError
 from tools import tree
 from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
-from tools.demo import address, load, node, questions, report
+from tools.demo import address, load, node, questions, report, saved
 from tools.demo.dataset import DatasetError
 from tools.demo.entities import NAMESPACE, TABLES, Ends, airport_codes
 from tools.progress import seconds
@@ -33,6 +35,7 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--port", type=int, required=True)
     parser.add_argument("--nodes", type=int, default=1)
     parser.add_argument("--once", action="store_true")
+    parser.add_argument("--open", action="store_true")
     parser.add_argument("--source", type=Path, help="other CSV files of the same form")
     options = parser.parse_args(arguments)
     # SIGTERM and a closed terminal are requests to stop like Ctrl-C: the node is stopped in order either way.
@@ -41,8 +44,10 @@ def main(arguments: list[str] | None = None) -> int:
         signal.signal(signal.SIGHUP, _hang_up)
     try:
         if options.nodes == 1:
-            return _run(options.data, options.port, options.source, once=options.once)
-        return _run_cluster(options.data, options.port, options.nodes, options.source, once=options.once)
+            return _run(options.data, options.port, options.source, once=options.once, opens=options.open)
+        return _run_cluster(
+            options.data, options.port, options.nodes, options.source, once=options.once, opens=options.open
+        )
     except (node.NodeError, ClusterError, load.LoadError, DatasetError) as error:
         print(f"\n{error}", file=sys.stderr)
     except ThemisError as error:
@@ -53,7 +58,7 @@ def main(arguments: list[str] | None = None) -> int:
     return 1
 
 
-def _run(data: Path, port: int, source: Path | None, *, once: bool) -> int:
+def _run(data: Path, port: int, source: Path | None, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     with node.running(data, port) as process:
         print(f"A node with one replica of each shard is ready after {seconds(time.monotonic() - begun)}.", flush=True)
@@ -63,7 +68,7 @@ def _run(data: Path, port: int, source: Path | None, *, once: bool) -> int:
             print("\nStopping the node (--once) ...", flush=True)
         else:
             with address.noted(endpoints):
-                print("\n" + report.next_steps(endpoints, data), flush=True)
+                _invite(endpoints, data, opens=opens)
                 _wait(process)
     if process.returncode != 0:
         print(f"The server ended with status {process.returncode}; its log is {node.log_file()}", file=sys.stderr)
@@ -72,7 +77,7 @@ def _run(data: Path, port: int, source: Path | None, *, once: bool) -> int:
     return 0
 
 
-def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once: bool) -> int:
+def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     plan = forming.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
     try:
@@ -84,7 +89,7 @@ def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once
         asyncio.run(_fill(endpoints, source))
         if not once:
             with address.noted(endpoints), contextlib.suppress(KeyboardInterrupt):
-                print("\n" + report.next_steps(endpoints, data), flush=True)
+                _invite(endpoints, data, opens=opens)
                 signal.pause()
     finally:
         if (data / state.FILE).exists():
@@ -111,6 +116,18 @@ async def _fill(endpoints: list[str], source: Path | None) -> None:
         print("\nRead back, and equal to the files. Four questions about it:", flush=True)
         async for answer in questions.answers(db):
             print(f"\n{answer}", flush=True)
+        await saved.save(db)
+
+
+def _invite(endpoints: list[str], data: Path, *, opens: bool) -> None:
+    print("\n" + report.next_steps(endpoints, data), flush=True)
+    if opens:  # some browsers do not return until they are closed
+        threading.Thread(target=_open, args=[report.console(endpoints)], daemon=True).start()
+
+
+def _open(link: str) -> None:
+    if not webbrowser.open(link):
+        print(f"No browser could be started; open {link} yourself.", file=sys.stderr)
 
 
 def _hang_up(number: int, _frame: FrameType | None) -> None:

@@ -36,6 +36,11 @@ def unknown_airports(unknown: Counter[str]) -> str:
     )
 
 
+def console(endpoints: Sequence[str]) -> str:
+    """Return the link that opens the console on the flights."""
+    return f"{endpoints[0]}/console/#/query/{NAMESPACE}"
+
+
 def next_steps(endpoints: Sequence[str], data: Path) -> str:
     """Write what to try in another terminal: lines that work as they stand."""
     first = endpoints[0]
@@ -47,6 +52,8 @@ def next_steps(endpoints: Sequence[str], data: Path) -> str:
     ./themis cluster status --data {data}
     ./themis cluster start 2 --data {data}"""
     return f"""\
+Console: {console(endpoints)}
+
 {what} at {first}, with the data in {data}.
 In another terminal:
 
