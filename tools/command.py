@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from tools import bootstrap, locks, machine, sdks, tree
+from tools.console import build as console
 from tools.sdks import SDKS, SERVER
 from tools.suite import PARTS, needs, run_suite
 
@@ -20,6 +21,7 @@ _Verb = Callable[[argparse.Namespace, list[str]], int]
 _PROGRAMS: dict[str, tuple[str, str, bootstrap.Extent]] = {
     "cluster": ("run a cluster of several nodes on this machine", "tools.cluster", "run"),
     "simulate": ("search for faults in a simulated cluster, seed by seed", "robustness.simulation", "tests"),
+    "console": ("build the web console from admin-ui/", "tools.console", "run"),
     "package": ("build what users install into dist/, with checksums", "tools.package", "run"),
     "chaos": ("put a real cluster under load and faults, and judge what it did", "robustness.chaos", "tests"),
 }
@@ -102,6 +104,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     demo.add_argument("--nodes", metavar="N", type=_count, default=1, help="a cluster of so many nodes (default: 1)")
     demo.add_argument("--once", action="store_true", help="stop the node after loading and exit")
+    demo.add_argument("--open", action="store_true", help="open the console in a browser")
     demo.add_argument(
         "--data", metavar="DIR", type=_absolute, help="the node's data (default: .cache/demo in this tree)"
     )
@@ -255,9 +258,16 @@ def _demo(options: argparse.Namespace, _rest: list[str]) -> int:
         print(error, file=sys.stderr)
         return 1
     bootstrap.ensure()
+    _use_current_console()
     data: Path = options.data or tree.CACHE / ("demo" if options.nodes == 1 else "demo-cluster")
     arguments = ["--data", str(data), "--port", str(options.port), "--nodes", str(options.nodes)]
-    return _module("tools.demo", [*arguments, *(["--once"] if options.once else [])])
+    return _module("tools.demo", [*arguments, *(f"--{flag}" for flag in ("once", "open") if getattr(options, flag))])
+
+
+def _use_current_console() -> None:
+    """Have the nodes that are started from here serve the console as its sources are."""
+    for name, value in console.node_settings().items():
+        os.environ.setdefault(name, value)
 
 
 def _program(name: str, arguments: Sequence[str]) -> int:
@@ -269,6 +279,8 @@ def _program(name: str, arguments: Sequence[str]) -> int:
     except bootstrap.BootstrapError as error:
         print(f"\n{error}", file=sys.stderr)
         return 1
+    if name == "cluster" and {"up", "start"} & set(arguments):
+        _use_current_console()
     return _module(module, arguments)
 
 
@@ -312,6 +324,7 @@ def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:
 
 def _serve(options: argparse.Namespace, rest: list[str]) -> int:
     bootstrap.ensure()
+    _use_current_console()
     given = [(f"--{name}", getattr(options, name)) for name in ("data", "port", "config")]
     flags = [text for flag, value in given if value is not None for text in (flag, str(value))]
     return _become([str(tree.VENV / "bin" / "themis-server"), "start", *flags, *rest])
@@ -343,6 +356,8 @@ def _fmt(_options: argparse.Namespace, _rest: list[str]) -> int:
         ["cargo", "fmt", "--manifest-path", str(tree.RAFT / "Cargo.toml")],
         *sdks.formatters(),
     ]
+    if (tree.CONSOLE / "node_modules").exists():
+        commands.append(["npm", "run", "--silent", "--prefix", str(tree.CONSOLE), "format"])
     return max(_run(command) for command in commands)
 
 

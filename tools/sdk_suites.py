@@ -1,4 +1,4 @@
-"""Which checks make up the suites of the SDKs that are not Python: what is run where, and what it reports.
+"""Which checks make up the suites of the SDKs that are not Python and of the console: what is run where.
 
 The scripts and goals themselves are the SDKs' own (clients/javascript/package.json, clients/java/pom.xml).
 """
@@ -13,6 +13,7 @@ from pathlib import Path
 from tools import sdks, tree
 
 _REPORTS = tree.CACHE / "sdk-tests"
+_CONSOLE = (str(tree.PYTHON), "-m", "tools.console")
 JAVA_SAMPLES = "clients/java/tests/test_package.py::test_samples_run_from_the_class_path"
 
 
@@ -55,10 +56,30 @@ def _javascript() -> list[Check]:
     return [_script("lint"), _script("types"), _script("pack-check"), _tests("unit"), _tests("package"), _tests("live")]
 
 
+def _no_browser() -> str:
+    return "" if any(shutil.which(name) for name in ("chromium", "google-chrome")) else "Chromium is not installed"
+
+
 def _browser() -> list[Check]:
-    installed = any(shutil.which(name) for name in ("chromium", "google-chrome"))
     screenshot = str(tree.REPORTS / "browser.png")
-    return [_tests("browser", "--screenshot", screenshot, absent="" if installed else "Chromium is not installed")]
+    return [_tests("browser", "--screenshot", screenshot, absent=_no_browser())]
+
+
+def _console() -> list[Check]:
+    report = _REPORTS / "console-unit.xml"
+    unit = (*_CONSOLE, "--run", "test", "--reporter=default", "--reporter=junit", f"--outputFile={report}")
+    return [
+        *(Check(name, (*_CONSOLE, "--run", name), tree.ROOT) for name in ("lint", "types")),
+        Check("unit", unit, tree.ROOT, ((report.parent, report.name),)),
+        Check("build", (*_CONSOLE, "--verify"), tree.ROOT),
+    ]
+
+
+def _console_browser() -> list[Check]:
+    report = _REPORTS / "console-browser.xml"
+    command = (*_CONSOLE, "--run", "e2e", "--reporter=list,junit")
+    environment = {"PLAYWRIGHT_JUNIT_OUTPUT_FILE": str(report)}
+    return [Check("pages", command, tree.ROOT, ((report.parent, report.name),), environment, absent=_no_browser())]
 
 
 def _java() -> list[Check]:
@@ -81,5 +102,7 @@ SUITES: Mapping[str, Callable[[], list[Check]]] = {
     "sdk-javascript": _javascript,
     "sdk-java": _java,
     "browser": _browser,
+    "console": _console,
+    "console-browser": _console_browser,
     "samples": _samples,
 }

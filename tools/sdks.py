@@ -80,24 +80,28 @@ def formatters() -> list[list[str]]:
     return commands
 
 
+def npm_packages(key: str, whose: str, folder: Path) -> Task:
+    """Make the step that installs what the lock file in a folder names."""
+    return Task(
+        key,
+        f"npm packages of {whose}",
+        (folder / "package.json", folder / "package-lock.json"),
+        # No package runs a program of its own while it is installed.
+        lambda: [["npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"]],
+        output=folder / "node_modules" / ".package-lock.json",
+        folder=folder,
+        hint=_OFFLINE.format(what="packages", tool="npm", kept="npm's cache"),
+    )
+
+
 def _javascript(folder: Path) -> list[Task]:
-    manifests = (folder / "package.json", folder / "package-lock.json")
-    modules = folder / "node_modules"
+    packages = npm_packages("npm", "themis-js", folder)
     return [
-        Task(
-            "npm",
-            "npm packages of themis-js",
-            manifests,
-            # No package runs a program of its own while it is installed.
-            lambda: [["npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"]],
-            output=modules / ".package-lock.json",
-            folder=folder,
-            hint=_OFFLINE.format(what="packages", tool="npm", kept="npm's cache"),
-        ),
+        packages,
         Task(
             "themis-js",
             "themis-js",
-            (*manifests, *_sources(folder, ("src", "scripts"), (".json", ".mjs", ".js", ".ts"))),
+            (*packages.inputs, *_sources(folder, ("src", "scripts"), (".json", ".mjs", ".js", ".ts"))),
             lambda: [["npm", "run", "--silent", "build"]],
             output=folder / "dist",
             folder=folder,

@@ -71,6 +71,8 @@ PARTS = (
     ),
     Part("integrations", "the connectors to LangChain and LlamaIndex, by the tests of those, on a real node"),
     Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
+    Part("console", "the web console: lint, types, unit tests, sizes; built again, the same bytes", patient=True),
+    Part("console-browser", "the web console in headless Chromium against real clusters", programs=("chromium",)),
     Part(
         "package",
         "what users install: built, installed into empty environments, at work there",
@@ -79,7 +81,8 @@ PARTS = (
     ),
     Part("samples", "every sample program runs, in all languages", ("javascript", "java")),
     Part("mutants", "faults planted in the SDKs and the server, each caught by a case", ("javascript", "java")),
-    Part("simulation", "1,000 seeded clusters on simulated clocks, networks and disks; planted faults are found"),
+    Part("simulation", "the simulator itself; faults planted in simulated clusters are found"),
+    Part("simulation-seeds", "1,000 seeded clusters on simulated clocks, networks and disks", patient=True),
     Part(
         "docs",
         "the documentation builds without a warning; every public name is documented",

@@ -16,6 +16,7 @@ SERVER = ROOT / "server"
 CLIENT = ROOT / "clients" / "python"
 JAVASCRIPT = ROOT / "clients" / "javascript"
 JAVA = ROOT / "clients" / "java"
+CONSOLE = ROOT / "admin-ui"
 CONFORMANCE = ROOT / "conformance"
 REPORTS = CACHE / "test"
 

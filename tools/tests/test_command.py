@@ -109,6 +109,7 @@ def test_serve_becomes_the_server(monkeypatch: pytest.MonkeyPatch) -> None:
         return 0
 
     monkeypatch.setattr("tools.bootstrap.ensure", lambda *_: None)
+    monkeypatch.setattr("tools.console.build.node_settings", dict)
     monkeypatch.setattr(command, "_become", note)
 
     command.main(["serve", "--data", "x", "--port", "8081", "--", "--log-level", "debug"])

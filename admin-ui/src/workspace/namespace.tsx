@@ -3,7 +3,7 @@ import { namespacesQuery } from "@/api/catalogue";
 import { Choice } from "@/ui/controls";
 import { kept } from "./kept";
 
-const useLast = kept("namespace", "browser", { name: "default" });
+const useLast = kept("namespace", "window", { name: "default" });
 
 /** Where the user works unless a tab or a link says otherwise; undefined until the node has named its namespaces. */
 export function useHomeNamespace(): string | undefined {

@@ -1,5 +1,6 @@
+import { useEffect } from "react";
 import { useRoute } from "@/ui/route";
-import { useHomeNamespace } from "@/workspace/namespace";
+import { setHomeNamespace, useHomeNamespace } from "@/workspace/namespace";
 import { CollectionView } from "./CollectionView";
 import { ImportView } from "./import/ImportView";
 import { NamespaceView } from "./NamespaceView";
@@ -8,8 +9,11 @@ import { NamespaceView } from "./NamespaceView";
 export default function DataPage() {
     const home = useHomeNamespace();
     const [, namespace = home, collection, section, key] = useRoute();
+    useEffect(() => {
+        if (namespace) setHomeNamespace(namespace);
+    }, [namespace]);
     if (namespace === undefined) return null;
-    if (collection === undefined) return <NamespaceView namespace={namespace} />;
+    if (collection === undefined) return <NamespaceView key={namespace} namespace={namespace} />;
     if (collection === "+import") return <ImportView namespace={namespace} into={section} />;
     return (
         <CollectionView

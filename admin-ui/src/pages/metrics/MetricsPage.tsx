@@ -18,7 +18,7 @@ function Findings() {
     return (
         <Panel title="Findings">
             <Asked query={status}>
-                {({ findings, nodes, shards }) => {
+                {({ findings, nodes, shards, unreachable = [] }) => {
                     const all = [...findings, ...(history ? findingsOf(history) : [])];
                     return (
                         <>
@@ -33,8 +33,8 @@ function Findings() {
                                 </Alert>
                             ))}
                             <span>
-                                Healthy: {nodes.healthy} of {counted(nodes.total, "node")}, {shards.healthy} of{" "}
-                                {counted(shards.total, "shard")}.
+                                Answering: {nodes.total - unreachable.length} of {counted(nodes.total, "node")}.
+                                Healthy: {shards.healthy} of {counted(shards.total, "shard")}.
                                 {history &&
                                     ` Requests a second in the last minute: ${figure(requestsPerSecond(history))}.`}
                             </span>

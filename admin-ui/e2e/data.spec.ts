@@ -1,0 +1,174 @@
+import { expect } from "@playwright/test";
+import { entity, test } from "./fixtures";
+import { PEOPLE, SCENES } from "./scenes";
+
+test("a collection from its making to its end: documents, an index, a schema", async ({ user, cluster, namespace }) => {
+  const key = "a b%20#?ü";
+  await user.visit(`data/${namespace}`);
+  await user.press("New collection");
+  await user.fill("Name", "goods");
+  await user.confirm("Create");
+  await user.press("New document");
+  await user.fill("Key", key);
+  await user.write("New document", '{"z": 1.0, "2": 9007199254740993,}');
+  await user.press("Create");
+  await user.sees(/line 1 column 34/);
+  await user.write("New document", '{"z": 1.0, "2": 9007199254740993}');
+  await user.confirm("Create");
+  await expect(user.editor("Document")).toContainText("9007199254740993");
+  expect(await cluster.ask("GET", entity(namespace, "goods", key))).toBe('{"z":1.0,"2":9007199254740993}');
+
+  await user.press("Indexes", "tab");
+  await user.press("New index");
+  await user.fill("Fields", "z");
+  await user.confirm("Create");
+  await expect(user.cells("Indexes")).toContainText(["z", "persistent", "ready"]);
+  expect(await user.barriers()).toEqual([]);
+  await user.press("Verify z");
+  await user.sees("The index agrees with the documents.");
+  await user.confirm("Close");
+  await user.press("Drop z");
+  await user.confirm("Drop");
+  await user.sees("No indexes.");
+
+  await user.press("Schema", "tab");
+  await user.press("Set a schema");
+  await user.write("New schema", '{"schema": {"required": ["price"]}}');
+  await user.confirm("Set");
+  await user.sees("1 older document does not conform.");
+  expect(await user.barriers()).toEqual([]);
+  await user.press("Change schema");
+  await user.confirm("Set");
+  await user.rows("Documents that do not conform").getByRole("link").click();
+  await user.write("Document", '{"z": 2}');
+  await user.press("Save");
+  await user.sees(/price.*\(required\)/);
+  await user.write("Document", '{"price": 2}');
+  await user.press("Save");
+  await expect(user.cells("Documents")).toHaveText([key, "2"]);
+  await user.press("Delete");
+  await user.confirm("Delete");
+  await user.sees("No documents.");
+
+  await user.press("Drop collection");
+  await expect(user.the("button", "Drop")).toBeDisabled();
+  await user.fill("Type its name", "goods");
+  await user.confirm("Drop");
+  await user.sees("No collections.");
+});
+
+test("a conflict shows base, theirs and mine, and loses nobody's change", async ({ user, cluster }) => {
+  const path = entity("shop", "products", "tea");
+  await SCENES.conflict(user, cluster);
+  await expect(user.cells("Changes")).toHaveText(["price", "4.5", "4.9", "5.2"]);
+  await expect(user.the("button", "Save merged")).toBeDisabled();
+  await user.press("Keep mine for /price", "radio");
+  await cluster.ask("PUT", path, { name: "Sencha", price: 4.9, stock: 95 });
+  await user.press("Save merged");
+  await user.sees("It was changed once more");
+  await user.press("Keep mine for /price", "radio");
+  await user.confirm("Save merged");
+  expect(await cluster.ask("GET", path)).toBe('{"name":"Sencha, first flush","price":5.2,"stock":95}');
+});
+
+test("a draft outlives a reload, and the deletion of its document", async ({ user, page, cluster, namespace }) => {
+  const path = entity(namespace, "notes", "one");
+  await cluster.ask("PUT", path, { text: "old" });
+  await user.visit(`data/${namespace}/notes/documents/one`);
+  await user.write("Document", '{"text": "new"}');
+  await cluster.ask("DELETE", path);
+  await page.reload();
+  await user.press("Save");
+  await user.confirm("Create it again");
+  expect(await cluster.ask("GET", path)).toBe('{"text":"new"}');
+});
+
+test("a write whose answer is lost is sent again, and happens once", async ({ user, page, cluster, namespace }) => {
+  await cluster.query(namespace, "INSERT {n: 1} INTO notes");
+  await user.visit(`data/${namespace}/notes`);
+  await page.route(
+    "**/entities",
+    async (route) => {
+      await route.fetch();
+      await route.abort();
+    },
+    { times: 1 },
+  );
+  await user.press("New document");
+  await user.write("New document", '{"n": 2}');
+  await user.press("Create");
+  await user.sees("This may have been saved");
+  await user.confirm("Create");
+  expect(await cluster.query(namespace, "FOR d IN notes SORT d.n RETURN d.n")).toEqual([1, 2]);
+});
+
+test("a table of 300 columns is paged and searched", async ({ user, cluster, namespace }) => {
+  await cluster.query(
+    namespace,
+    'FOR n IN 1..100 INSERT ZIP((FOR c IN 1..300 RETURN CONCAT("c", c)), 1..300) INTO wide',
+  );
+  await user.visit(`data/${namespace}/wide`);
+  await user.sees("1–30 of 300 columns");
+  await user.fill("Find a column", "c299");
+  await expect(user.cells("Documents").last()).toHaveText("299");
+  await user.press("Ask in AQL");
+  await user.sees(/^100 rows/);
+  await user.press("Next columns");
+  await expect(user.cells("Rows").last()).toHaveText("60");
+});
+
+test("a document of 1 MiB is cut in the list, and edited whole", async ({ user, page, cluster, namespace }) => {
+  const path = entity(namespace, "large", "one");
+  const document = {
+    text: "word ".repeat(100_000),
+    list: Array.from({ length: 42_000 }, (_, n) => ({ n: n + 100_000 })),
+  };
+  expect(JSON.stringify(document).length).toBeGreaterThan(2 ** 20 - 3000);
+  await cluster.ask("PUT", path, document);
+  await user.visit(`data/${namespace}/large/documents/one`);
+  await expect(user.cells("Documents")).toContainText(["one", "(488 KiB)", "(533 KiB)"]);
+  await user.editor("Document").click();
+  await page.keyboard.press("Control+Home");
+  await page.keyboard.press("End");
+  await page.keyboard.type('"a":1,');
+  await cluster.ask("PUT", path, { ...document, b: 2 });
+  await user.press("Save");
+  await user.confirm("Save merged");
+  expect(JSON.parse(await cluster.ask("GET", path))).toEqual({ ...document, a: 1, b: 2 });
+});
+
+test("a spreadsheet's file is asked about, previewed and imported", async ({ user, page, cluster, namespace }) => {
+  await user.visit(`data/${namespace}`);
+  await user.press("Import a file", "link");
+  await user.upload("Our Customers.csv", PEOPLE);
+  await user.sees("which day is 01/02/1990?");
+  await expect(user.the("button", "Import")).toBeDisabled();
+  await user.press(/^month-first/);
+  await user.sees("1,234.50 → 1234.5");
+  await page.reload();
+  await user.press("Key", "combobox");
+  await user.press("zip", "option");
+  await user.press("Import");
+  await user.sees("Done: 3 rows written.");
+  expect(JSON.parse(await cluster.ask("GET", entity(namespace, "our_customers", "01067")))).toEqual({
+    zip: "01067",
+    name: "Jürgen",
+    born: "1990-01-02",
+    balance: 1234.5,
+  });
+  await user.press("Open our_customers");
+  await expect(user.rows("Documents")).toHaveCount(3);
+});
+
+test("a file of several parts arrives whole, and its rejected rows come back", async ({ user, cluster, namespace }) => {
+  await cluster.ask("PUT", entity(namespace, "lines", "k7"), { n: 0 });
+  const lines = Array.from({ length: 3000 }, (_, n) => JSON.stringify({ _key: `k${n}`, n, text: "ü".repeat(300) }));
+  await user.visit(`data/${namespace}/+import/lines`);
+  await user.upload("empty.csv", Buffer.of());
+  await user.sees("empty.csv is empty.");
+  await user.upload("many.jsonl", Buffer.from(lines.join("\n")));
+  await user.press("Import");
+  await user.sees("Done: 2,999 rows written, 1 rejected.");
+  expect(JSON.parse(await user.download("Download the rejected rows"))).toMatchObject([{ row: 8 }]);
+  expect(await cluster.query(namespace, "RETURN SUM(FOR d IN lines RETURN LENGTH(d.text))")).toEqual([2999 * 300]);
+});

@@ -1,0 +1,48 @@
+import { test as base, expect } from "@playwright/test";
+import { Cluster } from "./cluster";
+import { User } from "./user";
+
+export const LINK = process.env.CONSOLE_LINK ?? "";
+
+interface Fixtures {
+  cluster: Cluster;
+  user: User;
+  /** A new namespace. */
+  namespace: string;
+  /** What no test may leave behind: a request to another host, a report of the policy, an uncaught error. */
+  offences: string[];
+}
+
+export const test = base.extend<Fixtures>({
+  cluster: ({}, use) => use(new Cluster(process.env.CONSOLE_DATA ?? "", Number(new URL(LINK).port))),
+  user: ({ page, cluster }, use) => use(new User(page, cluster.endpoint())),
+  namespace: async ({ cluster }, use) => {
+    const name = `shop_${crypto.randomUUID().slice(0, 6)}`;
+    await cluster.ask("POST", "/namespaces", { name });
+    await use(name);
+  },
+  offences: [
+    async ({ context, cluster }, use) => {
+      const offences: string[] = [];
+      context.on("request", (request) => {
+        if (new URL(request.url()).origin !== cluster.endpoint()) offences.push(`request: ${request.url()}`);
+      });
+      context.on("weberror", (error) => offences.push(`error: ${error.error().stack ?? ""}`));
+      context.on("console", (message) => {
+        if (/Content.Security.Policy/.test(message.text())) offences.push(`policy: ${message.text()}`);
+      });
+      // The event also comes for what a script tries and catches, of which the browser logs nothing.
+      await context.addInitScript(() =>
+        addEventListener("securitypolicyviolation", (event) =>
+          console.error(`Content Security Policy: ${event.effectiveDirective}`),
+        ),
+      );
+      await use(offences);
+      expect(offences).toEqual([]);
+    },
+    { auto: true },
+  ],
+});
+
+export const entity = (namespace: string, collection: string, key: string) =>
+  `/namespaces/${namespace}/collections/${collection}/entities/${encodeURIComponent(key)}`;

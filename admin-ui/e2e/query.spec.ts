@@ -1,0 +1,160 @@
+import { expect, type Route } from "@playwright/test";
+import { LINK, test } from "./fixtures";
+import { SCENES } from "./scenes";
+
+const ENDLESS = "FOR a IN 1..100000 FOR b IN 1..100000 FILTER a + b < 0 RETURN a";
+
+test("completion knows keywords, collections, sampled fields and functions", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.sees("The first documents of");
+  await user.editor("AQL query").click();
+  for (const [typed, word] of [
+    ["FOR p IN plan", "planes"],
+    [" SORT p.manu", "manufacturer"],
+    [" LIMIT 1 RETU", "RETURN"],
+    [" LOWE", "LOWER"],
+  ] as const) {
+    await page.keyboard.type(typed, { delay: 20 });
+    await expect(page.locator(".suggest-widget.visible .focused")).toContainText(word);
+    await page.keyboard.press("Tab");
+  }
+  await page.keyboard.type("(p.manufacturer)");
+  await page.keyboard.press("Control+Enter");
+  await expect(user.cells("Rows")).toHaveText(["1", "agusta spa"]);
+  await expect(user.editor("AQL query").getByText("RETURN", { exact: true })).toHaveCSS("color", "rgb(31, 95, 191)");
+});
+
+test("what is typed before Monaco is there runs, and goes on in Monaco", async ({ user, page }) => {
+  const held = new Promise<Route>((resolve) => void page.route("**/monaco-*.js", resolve));
+  await page.goto(LINK, { waitUntil: "commit" });
+  await user.the("textbox", "AQL query").fill("RETURN 1");
+  await page.keyboard.press("Control+Enter");
+  await expect(user.cells("Rows")).toHaveText(["1", "1"]);
+  await (await held).continue();
+  await expect(user.editor("AQL query")).toBeVisible();
+  await page.keyboard.type("23");
+  await page.keyboard.press("Control+Enter");
+  await expect(user.cells("Rows")).toHaveText(["1", "123"]);
+});
+
+test("a mistake is named and marked where it is", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.run("FOR a IN airports\n FILTR a RETURN a");
+  await user.sees(/Line 2, column 2: .*did you mean FILTER/);
+  await expect(page.locator(".squiggly-error")).toHaveCount(1);
+});
+
+test("large integers stay exact and text stays text, from the form to the table and the file", async ({
+  user,
+  page,
+}) => {
+  const markup = "=<img src=x onerror=alert(1)>";
+  await page.goto(LINK);
+  await user.write("AQL query", 'RETURN {big: @big, "<b>": @text, "__proto__": @constructor} // @not');
+  await expect(user.the("group", "Bind parameters").getByRole("textbox")).toHaveCount(3);
+  await user.fill("@big", "9007199254740993");
+  await user.fill("@text", markup);
+  await user.fill("@constructor", "[1]");
+  await user.press("Run");
+  await expect(user.cells("Rows")).toHaveText(["1", "9007199254740993", markup, "[1]"]);
+  await expect(user.the("columnheader")).toHaveText(["Row", "big", "<b>", "__proto__"]);
+  await user.press("JSON", "tab");
+  await expect(user.editor("Rows as JSON")).toContainText("9007199254740993");
+  await user.press("Export");
+  expect(await user.download("Download all rows")).toContain(`9007199254740993,'${markup},[1]`);
+});
+
+test("100,000 rows come batch by batch, are sorted, and exported", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.run("FOR n IN 1..100000 RETURN {n, half: n / 2}");
+  await user.sees("First 1,000 rows");
+  await user.press("Load 1,000 more");
+  await user.sees("First 2,000 rows");
+  await user.press("Load up to 100,000");
+  await user.sees(/^100,000 rows/);
+  await user.press("Last rows");
+  await expect(user.cells("Rows", 99)).toHaveText(["100,000", "100000", "50000"]);
+  await user.press("n");
+  await user.press("n");
+  await expect(user.cells("Rows", 99)).toHaveText(["1", "1", "0.5"]);
+  await user.press("Export");
+  await user.choose("Format", "JSON Lines");
+  expect((await user.download("Download all rows")).trim().split("\n")).toHaveLength(100_000);
+});
+
+test("a large graph is drawn in part, and is also a table", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.run('FOR n IN 1..900 RETURN {_from: "places/DEN", _to: CONCAT("places/", n)}');
+  await user.press("Graph", "tab");
+  await user.sees("300 vertices, 299 links of 900");
+  await user.press("Draw more");
+  await expect(user.the("img", "Graph of 600 vertices")).toBeVisible();
+  await user.choose("Labels", "_key");
+  await user.press("As a table", "checkbox");
+  await expect(user.cells("Edges")).toHaveText(["DEN places", "(missing) places", "1"]);
+});
+
+test("a query is stopped from its tab, and from the list of all running ones", async ({ user, page, cluster }) => {
+  const running = () => cluster.ask("GET", "/query/running");
+  await page.goto(LINK);
+  await user.run(ENDLESS);
+  await expect.poll(running).toContain(ENDLESS);
+  await user.press("Stop");
+  await user.sees(/stopped/i);
+  await expect.poll(running).not.toContain(ENDLESS);
+
+  await user.press("Run");
+  await user.press("Metrics", "link");
+  await expect(user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("cell", { name: /^([2-9]|\d\d)(\.\d+)? s$/ })).toBeVisible();
+  await user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("button", { name: "End" }).click();
+  await user.confirm("End");
+  await user.sees("The query is ended.");
+  await user.press(/^Slow queries/, "tab");
+  await expect(user.rows("Queries").filter({ hasText: ENDLESS }).first()).toContainText("stopped");
+  await user.press("Query", "link");
+  await user.sees(/stopped/i);
+});
+
+test("tabs outlive a reload, and a closed one is in the history", async ({ user, page }) => {
+  await page.goto(LINK);
+  await user.write("AQL query", "RETURN 'first'");
+  await user.press("New tab");
+  await user.write("AQL query", "RETURN 'second'");
+  await page.reload();
+  await expect(user.editor("AQL query")).toContainText("second");
+  await user.press("Close this tab");
+  await expect(user.editor("AQL query")).toContainText("first");
+  await user.press("History", "tab");
+  await user.press(/^RETURN 'second' Not run/);
+  await expect(user.editor("AQL query")).toContainText("second");
+  await expect(user.the("tablist", "Open queries").getByRole("tab")).toHaveCount(2);
+});
+
+test("a saved query that writes opens with its parameters, and runs only when told", async ({
+  user,
+  cluster,
+  namespace,
+}) => {
+  await cluster.query(namespace, "INSERT {n: 0} INTO log");
+  await user.visit(`query/${namespace}`);
+  await user.write("AQL query", "INSERT {n: @n} INTO log");
+  await user.fill("@n", '"7"');
+  await user.press("Save");
+  await user.fill("Title", "記録");
+  await user.confirm("Save");
+  await user.press("Close this tab");
+  await user.openSaved("記録");
+  await user.sees("this query writes to log");
+  await user.press("Run");
+  await user.sees("1 written");
+  expect(await cluster.query(namespace, "FOR d IN log SORT d.n RETURN d.n")).toEqual([0, "7"]);
+  await user.press("Delete 記録");
+  await user.confirm("Delete");
+  await user.sees("No saved queries.");
+});
+
+test("the builder writes a query that runs", async ({ user }) => {
+  await SCENES.builder(user);
+  await user.confirm("Run in a new tab");
+  await expect(user.cells("Rows")).toHaveText(["1", "UA", "5823"]);
+});

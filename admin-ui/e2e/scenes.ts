@@ -1,0 +1,81 @@
+/** Every page and picture of the console, for axe and for the screenshots. */
+
+import { expect } from "@playwright/test";
+import type { Cluster } from "./cluster";
+import { entity, LINK } from "./fixtures";
+import type { User } from "./user";
+
+type Scene = (user: User, cluster: Cluster) => Promise<void>;
+
+export const PEOPLE = Buffer.from(
+  'Customers 2024,,,\r\n\r\nzip,name,born,balance\r\n01067,Jürgen,01/02/1990,"1,234.50"\r\n10115,Ann,03/04/1991,7\r\n80331,Zoë,05/06/2001,12.5\r\n',
+  "latin1",
+);
+
+async function start(user: User) {
+  await user.page.goto(LINK);
+  await expect(user.editor("AQL query")).toBeVisible();
+  await user.sees("The first documents of");
+}
+
+const question = (title: string, shows: string | RegExp) => async (user: User) => {
+  await start(user);
+  await user.openSaved(title);
+  await expect(user.the("region", "Results")).toContainText(shows);
+};
+
+const visit = (route: string, shows: string | RegExp) => async (user: User) => {
+  await user.visit(route);
+  await user.sees(shows);
+};
+
+export const SCENES = {
+  start,
+  table: question("Planes by maker", "BOEING1630"),
+  json: question("The longest delay, with its weather", /"minutes_late":\s1301/),
+  graph: question("Routes from JFK", /LAX.*67 vertices, 66 links/),
+  map: question("Where the airports are", /Denver Intl/),
+  chart: question("Delay by hour of the day", /departurearrival.*departurearrival/),
+  async plan(user) {
+    await question("Planes by maker", "BOEING")(user);
+    await user.press("Profile");
+    await expect(user.cells("Plan")).toContainText(["FOR p IN planes", "3,322", "3,322", "full scan"]);
+  },
+  async builder(user) {
+    await start(user);
+    await user.press("Build");
+    await user.choose("Collection", "flights");
+    await user.choose("Group by", "carrier");
+    await user.press("Add a condition");
+    await user.choose("Field", "dest");
+    await user.fill("Value", "LAX");
+    await user.sees('FILTER d.dest == "LAX"');
+  },
+  collections: visit("data/flights", "336,776"),
+  async documents(user) {
+    await user.visit("data/flights/airlines");
+    await user.rows("Documents").getByRole("link").nth(2).click();
+    await expect(user.editor("Document")).toContainText("carrier");
+  },
+  fields: visit("data/flights/planes/fields", "manufacturer"),
+  async conflict(user, cluster) {
+    const path = entity("shop", "products", "tea");
+    await cluster.ask("PUT", path, { name: "Sencha", price: 4.5, stock: 120 });
+    await user.visit("data/shop/products/documents/tea");
+    await user.write("Document", JSON.stringify({ name: "Sencha, first flush", price: 5.2, stock: 120 }, null, 2));
+    await cluster.ask("PUT", path, { name: "Sencha", price: 4.9, stock: 96 });
+    await user.press("Save");
+    await user.sees("choose what to keep");
+  },
+  async import(user) {
+    await user.visit("data/flights/+import");
+    await user.upload("customers.csv", PEOPLE);
+    await user.press(/^day-first/);
+    await user.sees("01/02/1990 → 1990-02-01");
+  },
+  topology: visit("topology", "shard_008"),
+  async metrics(user) {
+    await user.visit("metrics");
+    await expect(user.the("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
+  },
+} satisfies Record<string, Scene>;

@@ -1,0 +1,42 @@
+"""How much a browser has to fetch for the console, and how much it may."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from tools.console.build import packed
+
+_KIB = 1024
+_PAGE = "index.html"
+_NAMED = re.compile(r'(?:src|href)="\./([^"]+)"')
+
+
+class Share(NamedTuple):
+    """A part of the console, with its packed size and its limit in KiB."""
+
+    name: str
+    size: float
+    limit: int
+
+    @property
+    def is_over(self) -> bool:
+        """Whether it is too large."""
+        return self.size > self.limit
+
+    def __str__(self) -> str:
+        return f"{self.name:<24} {self.size:>6,.0f} of {self.limit:>5,} KiB{'  TOO LARGE' if self.is_over else ''}"
+
+
+def shares(files: Mapping[str, bytes]) -> list[Share]:
+    """Weigh a built console. The shell is the page with all that it names; the rest is fetched on demand."""
+    sizes = {name: len(packed(content)) / _KIB for name, content in files.items()}
+    shell = {_PAGE, *_NAMED.findall(files[_PAGE].decode())}
+    monaco = {name for name in files if name.startswith("monaco-") and name.endswith(".js")}
+    return [
+        Share("the shell", sum(sizes[name] for name in shell), 200),
+        Share("Monaco's script", sum(sizes[name] for name in monaco), 700),
+        Share("the largest other file", max(sizes[name] for name in sizes.keys() - shell - monaco), 150),
+        Share("all", sum(sizes.values()), 1400),
+    ]

@@ -1,0 +1,100 @@
+"""From the sources to a folder of packed files, and whether such a folder is of these sources."""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import shutil
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+from tools import bootstrap, sdks, steps, tree
+from tools.steps import BootstrapError, Task
+
+COMMITTED = tree.SERVER / "src" / "themis_server" / "console"
+SCRATCH = tree.CACHE / "console"
+_DIGEST = "sources.sha256"
+_SETTINGS = ("index.html", "package-lock.json", "tsconfig.json", "vite.config.ts")
+_SUFFIXES = (".ts", ".tsx", ".svg", ".css")
+
+
+def sources() -> tuple[Path, ...]:
+    """Name what the build reads. Tests and declarations of types leave no trace in it."""
+    own = (
+        path
+        for path in (tree.CONSOLE / "src").rglob("*")
+        if path.suffix in _SUFFIXES and not path.name.endswith((".test.ts", ".d.ts"))
+    )
+    return (*sorted(own), *(tree.CONSOLE / name for name in _SETTINGS), tree.JAVASCRIPT / "src" / "json.ts")
+
+
+def digest() -> str:
+    """Return the digest of the sources, with their names."""
+    lines = (f"{hashlib.sha256(path.read_bytes()).hexdigest()} {path.relative_to(tree.ROOT)}\n" for path in sources())
+    return hashlib.sha256("".join(lines).encode()).hexdigest()
+
+
+def is_current(folder: Path) -> bool:
+    """Whether a folder was built from the sources as they are."""
+    noted = folder / _DIGEST
+    return noted.exists() and noted.read_text(encoding="ascii").strip() == digest()
+
+
+def install() -> None:
+    """Install the locked npm packages, unless they are there; raises `BootstrapError`."""
+    _run([])
+
+
+def build() -> dict[str, bytes]:
+    """Build the console, and return its files by their names; raises `BootstrapError`."""
+    _run([Task("console", "the console (Vite)", (), lambda: [["npm", "run", "build"]], folder=tree.CONSOLE)])
+    return {path.name: path.read_bytes() for path in (tree.CONSOLE / "dist").iterdir()}
+
+
+def _run(tasks: list[Task]) -> None:
+    with steps.alone():
+        if due := [
+            *steps.pending([sdks.npm_packages("console-npm", "the console", tree.CONSOLE)], sdks.stamp()),
+            *tasks,
+        ]:
+            bootstrap.check_machine(sdks.needs(["javascript"]))
+            steps.run(due, sdks.stamp(), bootstrap.environment(), "Building the console")
+
+
+def packed(content: bytes) -> bytes:
+    """Return a file as it is kept and sent: the same bytes at any time."""
+    return gzip.compress(content, 9, mtime=0)
+
+
+def write(folder: Path, files: Mapping[str, bytes]) -> None:
+    """Make a folder hold these files and no others."""
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    for name, content in files.items():
+        (folder / f"{name}.gz").write_bytes(packed(content))
+    (folder / _DIGEST).write_text(f"{digest()}\n", encoding="ascii")
+
+
+def differing(folder: Path, files: Mapping[str, bytes]) -> list[str]:
+    """Name the files that a folder lacks, has beside these, or has with another content."""
+    kept = {path.stem: gzip.decompress(path.read_bytes()) for path in folder.glob("*.gz")}
+    return sorted(name for name in {*kept, *files} if kept.get(name) != files.get(name))
+
+
+def node_settings(*, or_older: bool = True) -> dict[str, str]:
+    """Return the variables by which a node serves the console as its sources are now; builds it if they are newer.
+
+    Where that fails the committed one will do; without `or_older` it raises `BootstrapError`.
+    """
+    if is_current(COMMITTED):
+        return {}
+    if not is_current(SCRATCH):
+        try:
+            write(SCRATCH, build())
+        except BootstrapError as error:
+            if not or_older:
+                raise
+            print(f"{error}\nNodes serve the committed console, which is older than admin-ui/.", file=sys.stderr)
+            return {}
+    return {"THEMIS_HTTP_CONSOLE_DIR": str(SCRATCH)}
