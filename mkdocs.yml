@@ -80,6 +80,9 @@ validation:
 nav:
   - index.md
   - Install: install.md
+  - Console:
+      - console/index.md
+      - Keys, limits, failures: console/reference.md
   - Concepts:
       - Data model and URNs: concepts/data-model.md
       - The catalogue: concepts/catalogue.md
@@ -149,6 +152,7 @@ nav:
       - The state machine: internals/state-machine.md
       - The metadata store: internals/metadata.md
       - The HTTP edge: internals/http-edge.md
+      - The console's code: internals/console.md
       - Testing: internals/testing.md
       - The simulator: internals/simulation.md
   - Decisions:
@@ -192,3 +196,4 @@ nav:
       - 0037 The server is one package: adr/0037-the-server-is-one-package.md
       - 0038 Vectors are searched in groups: adr/0038-vectors-in-groups-by-numpy.md
       - 0039 Files are read in a child process: adr/0039-files-are-read-by-the-sdk-in-a-child.md
+      - 0040 The console is committed as it is built: adr/0040-the-console-is-committed-built.md
