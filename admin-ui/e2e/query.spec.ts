@@ -105,7 +105,12 @@ test("a query is stopped from its tab, and from the list of all running ones", a
 
   await user.press("Run");
   await user.press("Metrics", "link");
-  await expect(user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("cell", { name: /^([2-9]|\d\d)(\.\d+)? s$/ })).toBeVisible();
+  await expect(
+    user
+      .rows("Queries")
+      .filter({ hasText: ENDLESS })
+      .getByRole("cell", { name: /^([2-9]|\d\d)(\.\d+)? s$/ }),
+  ).toBeVisible();
   await user.rows("Queries").filter({ hasText: ENDLESS }).getByRole("button", { name: "End" }).click();
   await user.confirm("End");
   await user.sees("The query is ended.");

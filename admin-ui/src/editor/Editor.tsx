@@ -72,6 +72,7 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
     const { data: monaco, isError } = useQuery(monacoQuery);
     const { colorScheme = "light" } = useColorScheme();
     const [instance, setInstance] = useState<editor.IStandaloneCodeEditor>();
+    const [contentHeight, setContentHeight] = useState(0);
     const host = useRef<HTMLDivElement>(null);
     const plain = useRef<HTMLTextAreaElement>(null);
     const language = namespace === undefined ? "json" : "aql";
@@ -96,6 +97,8 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
             made.setPosition(model.getPositionAt(field.selectionStart));
             made.focus();
         }
+        made.onDidContentSizeChange((size) => setContentHeight(size.contentHeight));
+        setContentHeight(made.getContentHeight());
         setInstance(made);
         return () => {
             made.dispose();
@@ -137,7 +140,7 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
     };
     return (
         <Frame
-            style={{ height, minHeight: grows ? `min(${value.split("\n").length * LINE + 22}px, 40vh)` : undefined }}
+            style={{ height, minHeight: grows ? `min(${contentHeight + 14}px, 40vh)` : undefined }}
             onKeyDownCapture={submit}
         >
             <div ref={host} hidden={!monaco} />

@@ -1,26 +1,41 @@
 import { create } from "zustand";
-import { createJSONStorage, persist } from "zustand/middleware";
+import { persist, type PersistStorage, type StorageValue } from "zustand/middleware";
 import { notify } from "@/ui/notices";
+
+const PAUSE_MS = 1000;
 
 /** State that outlives a reload: of this window alone, or of all windows of the browser, which see each other's changes. */
 export function kept<T>(name: string, scope: "window" | "browser", initial: T) {
   const key = `themis.${name}`;
   const place = () => (scope === "window" ? sessionStorage : localStorage);
+  let unwritten: StorageValue<T> | undefined;
+  let timer: number | undefined;
   let warned = false;
-  const storage = createJSONStorage<T>(() => ({
-    getItem: () => place().getItem(key),
+
+  function write(): void {
+    if (!unwritten) return;
+    try {
+      place().setItem(key, JSON.stringify(unwritten));
+      [unwritten, warned] = [undefined, false];
+    } catch {
+      if (!warned) notify(`The browser has no room for your ${name}: a reload would lose the latest.`, "warning");
+      warned = true;
+    }
+  }
+
+  const storage: PersistStorage<T> = {
+    getItem: () => JSON.parse(place().getItem(key) ?? "null") as StorageValue<T> | null,
     removeItem: () => place().removeItem(key),
-    setItem: (_, text) => {
-      try {
-        place().setItem(key, text);
-        warned = false;
-      } catch {
-        if (!warned) notify(`The browser has no room for your ${name}: a reload would lose the latest.`, "warning");
-        warned = true;
-      }
+    setItem: (_, value) => {
+      unwritten = value;
+      clearTimeout(timer);
+      // What no other window reads can wait for a pause: a draft may have megabytes, and changes with every key.
+      if (scope === "window") timer = window.setTimeout(write, PAUSE_MS);
+      else write();
     },
-  }));
+  };
   const store = create<T>()(persist(() => initial, { name: key, storage }));
+  addEventListener("pagehide", write);
   addEventListener("storage", (event) => {
     if (event.key === key) void store.persist.rehydrate();
   });

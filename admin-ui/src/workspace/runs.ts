@@ -54,15 +54,15 @@ export function requestOf({ namespace, query, typed }: Question) {
   return { namespace, query, params: parameterValues(query, typed) };
 }
 
-type Job = (queryId: string, manner: { signal: AbortSignal; deadlineMs: null }) => Promise<void>;
+type Job<T = void> = (queryId: string, manner: { signal: AbortSignal; deadlineMs: null }) => Promise<T>;
 
 /** A tab does one thing at a time: a second Ctrl+Enter must not write twice. */
-async function occupy(tab: Tab, job: Job, queryId = `console-${crypto.randomUUID()}`): Promise<void> {
+async function occupy<T>(tab: Tab, job: Job<T>, queryId = `console-${crypto.randomUUID()}`): Promise<T | undefined> {
   if (runOf(tab.id).work) return;
   const abort = new AbortController();
   change(tab.id, { work: { queryId, since: Date.now(), abort }, failure: undefined });
   try {
-    await job(queryId, { signal: abort.signal, deadlineMs: null });
+    return await job(queryId, { signal: abort.signal, deadlineMs: null });
   } catch (error) {
     change(tab.id, { failure: { error: error as Error, query: tab.query } });
   } finally {
@@ -148,11 +148,13 @@ export async function openSaved(namespace: string, { title, query, params, view 
     Object.entries(params).map(([name, value]) => [name, name.startsWith("@") ? String(value) : toTyped(value)]),
   );
   const tab = openTab({ namespace, title, query, typed, view });
-  await occupy(tab, async (_, manner) => {
-    change(tab.id, { plan: undefined });
-    change(tab.id, { plan: await call("post", "/query/explain", { body: requestOf(tab), ...manner }) });
+  const onlyReads = await occupy(tab, async (_, manner) => {
+    const plan = await call("post", "/query/explain", { body: requestOf(tab), ...manner });
+    if (plan.collections.every(({ access }) => access === "read")) return true;
+    change(tab.id, { plan });
+    return false;
   });
-  if (runOf(tab.id).plan?.collections.every(({ access }) => access === "read")) await run(tab);
+  if (onlyReads) await run(tab);
 }
 
 /** Shows the first documents of a collection, as a query to go on from. */

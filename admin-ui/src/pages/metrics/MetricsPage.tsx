@@ -1,12 +1,12 @@
 import { Alert, Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
-import { statusQuery } from "@/api/cluster";
+import { nodesQuery, statusQuery } from "@/api/cluster";
 import { Asked } from "@/ui/Asked";
 import { Boundary } from "@/ui/Boundary";
 import { Panel } from "@/ui/Panel";
 import { counted, figure } from "@/values/words";
-import { findingsOf, requestsPerSecond } from "./findings";
+import { findingsOf, mixedReleases, requestsPerSecond } from "./findings";
 import { historyQuery, LIVE_MINUTES } from "./history";
 import { Queries } from "./Queries";
 
@@ -14,12 +14,13 @@ const Figures = lazy(() => import("./Figures"));
 
 function Findings() {
     const status = useQuery(statusQuery);
+    const { data: members = [] } = useQuery(nodesQuery);
     const { data: history } = useQuery(historyQuery(LIVE_MINUTES));
     return (
         <Panel title="Findings">
             <Asked query={status}>
                 {({ findings, nodes, shards, unreachable = [] }) => {
-                    const all = [...findings, ...(history ? findingsOf(history) : [])];
+                    const all = [...findings, ...mixedReleases(members), ...(history ? findingsOf(history) : [])];
                     return (
                         <>
                             {all.length === 0 && !status.error && (

@@ -53,3 +53,12 @@ export function requestsPerSecond(history: Api["AdminHistory"]): number {
   );
   return shares.reduce((sum, share) => sum + share, 0);
 }
+
+/** Explains why older nodes may be missing from the figures. */
+export function mixedReleases(nodes: readonly Pick<Api["ClusterNode"], "node_id" | "version">[]): string[] {
+  const releases = [...new Set(nodes.map(({ version }) => version))].map((release) => {
+    const names = nodes.filter(({ version }) => version === release).map(({ node_id }) => node_id);
+    return `${release} on ${names.join(", ")}`;
+  });
+  return releases.length > 1 ? [`an upgrade is not finished: ${releases.join("; ")}`] : [];
+}

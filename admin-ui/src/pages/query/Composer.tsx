@@ -54,7 +54,7 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
             <Editor
                 key={tab.id}
                 label="AQL query"
-                height="max(112px, 260px - 20vw)"
+                height={112}
                 grows
                 namespace={tab.namespace}
                 value={tab.query}

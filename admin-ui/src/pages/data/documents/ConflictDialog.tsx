@@ -107,7 +107,10 @@ export function ConflictDialog({
                     : "The changes go together."}
             </span>
             <Box
-                sx={{ display: "contents", "& table :is(td, th, td.wraps)": { minWidth: 0, px: { xs: 0.5, sm: 1.5 } } }}
+                sx={{
+                    display: "contents",
+                    "& table :is(td, th, td.wraps)": { minWidth: 72, px: { xs: 0.5, sm: 1.5 } },
+                }}
             >
                 <DataTable
                     label="Changes"

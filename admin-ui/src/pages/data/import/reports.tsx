@@ -53,7 +53,7 @@ export function Preview({
             name: "Type",
             cell: ({ name, type }) => (
                 <NativeSelect
-                    disableUnderline
+                    sx={{ minWidth: 104 }}
                     inputProps={{ "aria-label": `Type of ${name}` }}
                     value={member(types, name) ?? ""}
                     onChange={({ target }) => set("types", having(types, name, target.value))}
