@@ -103,6 +103,8 @@ def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once
 async def _fill(endpoints: list[str], source: Path | None) -> None:
     ends = Ends(airport_codes(data=source))
     async with AsyncThemisClient(endpoints, namespace=NAMESPACE, timeout=60) as db:
+        if len(endpoints) == 1:  # a node wants three, and would call all its shards degraded
+            await db.admin_set_replicas(1)
         held = {table: await load.count(db, table) for table in TABLES}
         if all(held[table] == table.count for table in TABLES):
             print("The data is already loaded; nothing to do.")

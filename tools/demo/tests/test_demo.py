@@ -113,6 +113,10 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
         (url,) = [shlex.split(line)[-1] for line in said.splitlines() if line.strip().startswith("curl ")]
         with urllib.request.urlopen(url) as answer:
             assert answer.status == 200
+        (link,) = re.findall(r"^Console: (.*)$", said, re.MULTILINE)
+        with urllib.request.urlopen(link) as answer:
+            assert b"<title>ThemisDB</title>" in answer.read()
+        assert json.loads(node.ask(port, "/api/admin/status")[1])["shards"]["degraded"] == 0
         python = "\n".join(line.partition(">>> ")[2] for line in said.splitlines() if ">>> " in line)
         shown = subprocess.run([str(tree.PYTHON), "-c", _printing_the_last(python)], capture_output=True, text=True)
         assert shown.stdout == "['John F Kennedy Intl']\n", shown.stderr
