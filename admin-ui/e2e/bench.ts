@@ -3,11 +3,14 @@
 import { LINK, test } from "./fixtures";
 
 const ROUNDS = 9;
+// A new window keeps the browser busy for a while, which is not the time of the page.
+const WINDOW_MS = 1500;
 
 test("first useful paint", async ({ browser }) => {
   const times = { "ready questions": [] as number[], Monaco: [] as number[] };
   for (let round = 0; round < ROUNDS; round++) {
     const page = await browser.newPage();
+    await page.waitForTimeout(WINDOW_MS);
     await page.goto(LINK, { waitUntil: "commit" });
     const painted = (selector: string) =>
       page.evaluate(async (wanted) => {

@@ -4,6 +4,7 @@ import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { cache } from "@/api/cache";
 import { App } from "@/app/App";
+import { headStart } from "@/app/headStart";
 import { cyclePanes } from "@/app/panes";
 import { reloadIfUpgraded } from "@/app/upgrade";
 import { href } from "@/ui/route";
@@ -11,6 +12,7 @@ import { theme } from "@/ui/theme";
 
 // The first page has an address like all others, without a step of its own for the Back button.
 if (!location.hash) location.replace(href("query"));
+headStart();
 addEventListener("vite:preloadError", () => void reloadIfUpgraded());
 addEventListener("keydown", cyclePanes, { capture: true });
 

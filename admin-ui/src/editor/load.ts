@@ -85,7 +85,9 @@ export const monacoQuery = queryOptions({
   staleTime: "static",
   gcTime: Infinity,
   queryFn: async (): Promise<Monaco> => {
-    const [monaco, language] = await Promise.all([import("./monaco"), cache.query(languageQuery)]);
+    // One after the other, so that the page's first answers are painted before Monaco takes the processor.
+    const language = await cache.query(languageQuery);
+    const monaco = await import("./monaco");
     for (const [id, grammar] of Object.entries({ aql: aqlGrammar(language), json: JSON_GRAMMAR })) {
       monaco.languages.register({ id });
       monaco.languages.setMonarchTokensProvider(id, grammar);

@@ -23,10 +23,10 @@ function decoded(segment: string): string {
   }
 }
 
+export function segmentsOf(hash: string): string[] {
+  return hash.slice(1).split("/").filter(Boolean).map(decoded);
+}
+
 export function useRoute(): string[] {
-  return useSyncExternalStore(subscribe, () => location.hash)
-    .slice(1)
-    .split("/")
-    .filter(Boolean)
-    .map(decoded);
+  return segmentsOf(useSyncExternalStore(subscribe, () => location.hash));
 }

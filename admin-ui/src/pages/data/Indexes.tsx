@@ -140,6 +140,7 @@ export function Indexes({ place }: { place: Place }) {
     const columns: Column<Api["Index"]>[] = [
         { name: "Name", value: ({ name }) => name },
         { name: "Fields", value: ({ fields }) => fields.join(", ") },
+        { name: "Stored values", value: ({ stored }) => stored?.join(", ") },
         {
             name: "Type",
             value: ({ type, sparse, expire_after_s: after }) =>
