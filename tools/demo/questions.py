@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import AsyncIterator
+from textwrap import shorten
 from typing import Any, Final, NamedTuple
 
 from themis import AsyncThemisClient
@@ -13,6 +14,7 @@ from tools.progress import seconds
 
 _SCREEN: Final = Screen(columns=78, lines=20)
 _INDENT: Final = "  "
+_STEP_WIDTH: Final = 50
 
 
 class Question(NamedTuple):
@@ -61,6 +63,13 @@ async def answers(db: AsyncThemisClient) -> AsyncIterator[str]:
         yield await _answer(db, question, {})
     await journey.prepare(db)
     yield await _answer(db, Question(journey.WORDS, journey.QUERY), journey.asked())
+    plan = await db.explain(journey.QUERY, journey.asked())
+    steps = [(_INDENT * (step.depth + 1), f"{step.operation} {step.text}", step.note) for step in plan.steps]
+    lines = [
+        f"{indent + shorten(what, _STEP_WIDTH - len(indent), placeholder=' …'):<{_STEP_WIDTH}}  {how}"
+        for indent, what, how in steps
+    ]
+    yield "\n".join(["Its plan:", "", *map(str.rstrip, lines)])
 
 
 async def _answer(db: AsyncThemisClient, question: Question, params: dict[str, Any]) -> str:

@@ -93,6 +93,7 @@ def test_questions_are_answered(loaded: Demo) -> None:
     assert re.search(r"N328AA +1986 +255 +939101\n", loaded.output)
     assert re.search(r"11 +3 +1 +2\n", loaded.output)
     assert re.search(r"EGE +Skiing .* +3\n +MTJ +Skiing .* +3\n +DEN .* +3\n", loaded.output)
+    assert "finds its way among 224 edges" in loaded.output.partition("Its plan:")[2]
     assert "Warning" not in loaded.output
 
 
