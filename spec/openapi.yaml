@@ -4135,6 +4135,12 @@ components:
             seconds since 1970, or a date as text (ISO 8601). By default 0.
           minimum: 0
           maximum: 3153600000
+        stored:
+          type: array
+          description: Further attributes that the entries carry, so that a query which needs no others reads no documents.
+          minItems: 1
+          maxItems: 16
+          items: {type: string, description: The name of an attribute at the top of the documents., minLength: 1, maxLength: 1024}
     IndexType:
       type: string
       description: |
@@ -4155,6 +4161,10 @@ components:
           items: {type: string, description: A name or a path.}
         sparse: {type: boolean, description: Whether documents are left out in which a field is null or missing.}
         expire_after_s: {type: integer, format: int64, minimum: 0, maximum: 3153600000, description: 'How many seconds after the moment in its field a document is deleted, for type ttl.'}
+        stored:
+          type: array
+          description: Further attributes that its entries carry; missing if there are none.
+          items: {type: string, description: A name.}
         state: {type: string, enum: [building, ready], description: 'ready: queries use it.'}
         progress: {type: number, minimum: 0, maximum: 1, description: Which part of the collection is in it.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}

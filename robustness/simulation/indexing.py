@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 _EVERY_US: Final = 120_000
 _NAMESPACE: Final = "simulated"
-_CHOICES: Final = (Index(1, ("by",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
+_CHOICES: Final = (Index(1, ("by",), stored=("a",)), Index(2, ("a", "b")), Index(3, ("b",), sparse=True))
 
 
 class Indexing:
@@ -84,5 +84,5 @@ def wrong_entries(state: Reader, group: int) -> set[bytes]:
         for key, stored in state.scan(*keys.entity_range(group, COLLECTION)):
             if key[-16:] < built.cursor:
                 entries = reader.entries(orjson.loads(values.document_of(stored)))
-                wanted |= {prefix + entry + key[-16:] for entry in entries}
-    return wanted ^ {key for key, _ in state.scan(*keys.entries_range(group, COLLECTION))}
+                wanted |= {prefix + entry + key[-16:] + reader.excerpt(stored) for entry in entries}
+    return wanted ^ {key + excerpt for key, excerpt in state.scan(*keys.entries_range(group, COLLECTION))}

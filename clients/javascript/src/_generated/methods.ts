@@ -276,6 +276,12 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
    * date as text (ISO 8601). By default 0.
    */
   readonly expireAfterS?: number;
+
+  /**
+   * Further attributes that the entries carry, so that a query which needs no
+   * others reads no documents.
+   */
+  readonly stored?: readonly string[];
 }
 
 /** Options of `sampleFields`. */
@@ -1071,6 +1077,7 @@ export abstract class OperationMethods {
         sparse: options.sparse,
         unique: options.unique,
         expire_after_s: options.expireAfterS,
+        stored: options.stored,
       },
     });
   }

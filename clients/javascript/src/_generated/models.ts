@@ -550,6 +550,12 @@ export interface IndexCreate {
    * date as text (ISO 8601). By default 0.
    */
   readonly expire_after_s?: number;
+
+  /**
+   * Further attributes that the entries carry, so that a query which needs no
+   * others reads no documents.
+   */
+  readonly stored?: readonly string[];
 }
 
 /** An index. */
@@ -571,6 +577,9 @@ export interface Index {
    * type ttl.
    */
   readonly expire_after_s?: number;
+
+  /** Further attributes that its entries carry; missing if there are none. */
+  readonly stored?: readonly string[];
 
   /** ready: queries use it. */
   readonly state: string;

@@ -203,6 +203,7 @@ export const isIndex: Shape<Index> = record<Index>({
   fields: list(text),
   sparse: flag,
   expire_after_s: optional(integer),
+  stored: optional(list(text)),
   state: text,
   progress: number,
   created_at: text,

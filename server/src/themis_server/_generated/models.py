@@ -538,6 +538,9 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     number of seconds since 1970, or a date as text (ISO 8601). By default 0.
     """
 
+    stored: list[Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]] | msgspec.UnsetType = msgspec.UNSET
+    """Further attributes that the entries carry, so that a query which needs no others reads no documents."""
+
 
 class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """An index."""
@@ -556,6 +559,9 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     expire_after_s: int | None = None
     """How many seconds after the moment in its field a document is deleted, for type ttl."""
+
+    stored: list[str] | None = None
+    """Further attributes that its entries carry; missing if there are none."""
 
     state: Literal["building", "ready"]
     """ready: queries use it."""

@@ -117,11 +117,12 @@ class IndexRecord(msgspec.Struct, frozen=True):
     sparse: bool
     created_ms: int
     expire_after_s: int = 0
+    stored: tuple[str, ...] = ()
 
     @property
     def index(self) -> Index:
         """The index as shards and queries know it."""
-        return Index(self.number, self.fields, self.sparse, self.name, self.type == GEO)
+        return Index(self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored)
 
 
 class IndexesRecord(msgspec.Struct, frozen=True):

@@ -204,9 +204,12 @@ class _Explainer:
             if step.within.first is not None:
                 return rows * min(count, step.within.first), f"in the order of the index {index.name}{of}"
             part = _FOUND**told * (_KEPT["<"] if step.within.low or step.within.high else 1)
-            return rows * max(
-                count * part, min(count, 1)
-            ), f"by the index {index.name} over {', '.join(index.fields)}{of}"
+            by = f"by the index {index.name} over {', '.join(index.fields)}{of}"
+            if of and not needs.entity and index.covers(needs.fields):
+                by += ", from its stored values"
+            if rivals := " or ".join([rival.index.name for rival in step.within.rivals]):
+                by += f"; or by {rivals}, if that leads to far fewer"
+            return rows * max(count * part, min(count, 1)), by
         if step.nearest is not None:
             return rows * min(count, step.nearest.first), f"the nearest by {step.nearest.attribute} first{of}"
         if step.worded is not None:

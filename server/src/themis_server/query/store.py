@@ -277,12 +277,13 @@ class Store(Protocol):
         ...
 
     def found(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float
+        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities that have entries in some spans of an index.
 
         They come in the order of a scan, or in that of their uuids where not all data is here (`has_all`). None if that
         cannot be said, or not cheaply: the index is not complete, or they are more than `part_max` of the collection.
+        `covered`: the excerpts that the entries carry may stand for the entities.
         """
         ...
 

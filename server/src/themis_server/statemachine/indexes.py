@@ -18,7 +18,6 @@ from themis_server.statemachine.command import Fill, SetIndexes
 from themis_server.storage import keys, layouts, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.indexing import Reader as EntryReader
-from themis_server.storage.indexing import field_of
 from themis_server.storage.layouts import COMPLETE, Built, Layout
 
 _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -30,13 +29,15 @@ _FILL_BYTES: Final = 4 << 20
 class _Kept:
     """An index while it is written to."""
 
-    __slots__ = ("attributes", "built", "entries", "prefix")
+    __slots__ = ("attributes", "built", "entries", "excerpt", "prefix")
 
     def __init__(self, prefix: bytes, built: Built, namespace: str) -> None:
         self.prefix = prefix
         self.built = built
-        self.entries = EntryReader(built.index, namespace).entries
-        self.attributes = [field_of(field).names[0] for field in built.index.fields]
+        reader = EntryReader(built.index, namespace)
+        self.entries = reader.entries
+        self.excerpt = reader.excerpt if built.index.stored else None
+        self.attributes = built.index.attributes
         """What its entries are made of, and nothing else."""
 
     def differ(self, one: dict[str, msgspec.Raw], other: dict[str, msgspec.Raw]) -> bool:
@@ -96,8 +97,9 @@ class Indexes:
         cursor, taken, size = kept.built.cursor, 0, 0
         for key, stored in islice(overlay.scan(start + cursor, end), command.entities):
             uuid = key[-_UUID_BYTES:]
+            excerpt = kept.excerpt(stored) if kept.excerpt else b""
             for entry in kept.entries(orjson.loads(values.document_of(stored))):
-                overlay.put(kept.prefix + entry + uuid, b"")
+                overlay.put(kept.prefix + entry + uuid, excerpt)
             cursor, taken, size = uuid + b"\0", taken + 1, size + len(stored)
             if size >= _FILL_BYTES:
                 break
@@ -133,9 +135,10 @@ class Indexes:
             for entry in had:
                 if entry not in has:
                     pending[index.prefix + entry + uuid] = None
+            excerpt = index.excerpt(after) if index.excerpt and after else b""
             for entry in has:
-                if entry not in had:
-                    pending[index.prefix + entry + uuid] = b""
+                if entry not in had or index.excerpt:
+                    pending[index.prefix + entry + uuid] = excerpt
 
     def settle(self, overlay: Overlay) -> None:
         """Do nothing: the entries are in the write already."""

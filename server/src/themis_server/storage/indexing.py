@@ -2,6 +2,7 @@
 
     a field     `origin`, `address.city`, `tags[*]`, `parts[*].number`; a star: for each member of the array
     an entry    for each field its value as sortable bytes; the uuid of the document stands behind
+    its value   empty, or with `stored` an excerpt of the document, in the form of a stored entity of version 0
     a place     one field with a shape, or two with a latitude and a longitude: its entries are cells (`storage.cells`)
 
 Entries may say less than the document (see `storage.sortable`), so what is found by them is looked at again.
@@ -20,6 +21,7 @@ from themis_server.storage import cells
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.references import ENDS, reference_of
 from themis_server.storage.sortable import sortable
+from themis_server.storage.values import document_of, pack
 
 ENTRIES_MAX: Final = 1000
 """A document that would have more entries in an index has only `MANY`: it is looked at whatever is asked for."""
@@ -28,6 +30,8 @@ _AFTER_MANY: Final = b"\x01"
 FIELDS_MAX: Final = 16
 FIELD_BYTES_MAX: Final = 1024
 
+_EXCERPT_BYTES_MAX: Final = 1024
+_texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SPANS_MAX: Final = 1000
 _STAR: Final = "[*]"
 _SYSTEM: Final = ("_key", "_id", "_rev")
@@ -55,6 +59,17 @@ class Index(msgspec.Struct, array_like=True, frozen=True):
     name: str = ""
     is_geo: bool = False
     """Whether it says where on the earth documents are, instead of what they have."""
+    stored: tuple[str, ...] = ()
+    """Attributes that its entries carry, so that a query which needs no others reads no documents."""
+
+    @property
+    def attributes(self) -> tuple[str, ...]:
+        """What its entries and their values are made of."""
+        return tuple(dict.fromkeys([*[field_of(field).names[0] for field in self.fields], *self.stored]))
+
+    def covers(self, attributes: Iterable[str]) -> bool:
+        """Whether its entries carry all of these attributes."""
+        return bool(self.stored) and set(attributes) <= set(self.attributes)
 
 
 def field_of(text: str) -> Field:
@@ -83,6 +98,15 @@ class Reader:
         is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in ENDS)
         self._attribute = name if is_plain else None
         """Most indexes are over one attribute as it is."""
+        self._carried = index.attributes if index.stored else ()
+
+    def excerpt(self, stored: bytes) -> bytes:
+        """Return the value of a stored entity's entries. Empty if it would be long: then the document is read."""
+        if not self._carried:
+            return b""
+        texts = _texts(document_of(stored))
+        excerpt = msgspec.json.encode({name: texts[name] for name in self._carried if name in texts})
+        return pack(0, excerpt) if len(excerpt) <= _EXCERPT_BYTES_MAX else b""
 
     def entries(self, document: dict[str, Any]) -> Collection[bytes]:
         """Return the entries of a document, each once and without its uuid."""

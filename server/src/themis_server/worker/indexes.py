@@ -18,6 +18,8 @@ _FIRST: Final = 16
 """So many documents come first in an order, then more and more."""
 _FEW: Final = 1000
 """So many documents are read by an index, however few there are."""
+_EXCERPTS_BYTES_MAX: Final = 32 << 20
+"""So much of excerpts waits in memory; beyond it documents are read, a few at a time."""
 _SAME_MAX: Final = 10_000
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
@@ -39,10 +41,10 @@ class IndexView:
         return decode(stored)
 
     def entries(self, shard: int, collection: int, index: int) -> Iterator[bytes]:
-        """Yield the entries of an index in a shard, each with the uuid behind it."""
+        """Yield the entries of an index in a shard, each with its value before and the uuid behind it."""
         prefix = keys.index_prefix(shard, collection, index)
-        for page in self._state.scan_keys(prefix, keys.after_prefix(prefix)):
-            yield from [key[len(prefix) :] for key in page]
+        for page in self._state.scan(prefix, keys.after_prefix(prefix)):
+            yield from [value + key[len(prefix) :] for key, value in page]
 
     def found(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
         """Return the documents with entries in some spans, in the order of a scan.
@@ -56,7 +58,7 @@ class IndexView:
         """Return the keys of these documents."""
         if not self._is_complete(collection, index):
             return None
-        left = max(int(part_max * self._count(collection)), _FEW)
+        left = self._found_max(collection, part_max)
         wanted: list[bytes] = []
         for shard in self._shards:
             prefix, uuids = keys.index_prefix(shard, collection, index), set[bytes]()
@@ -69,6 +71,34 @@ class IndexView:
             before = keys.entity_prefix(shard, collection)
             wanted += [before + uuid for uuid in sorted(uuids)]
         return wanted
+
+    def excerpts(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
+        """Return what `found` does, but in the place of a document the excerpt that its entry has, if any."""
+        if not self._is_complete(collection, index):
+            return None
+        left, room = self._found_max(collection, part_max), _EXCERPTS_BYTES_MAX
+        wanted: list[tuple[bytes, bytes]] = []
+        for shard in self._shards:
+            prefix, before = keys.index_prefix(shard, collection, index), keys.entity_prefix(shard, collection)
+            found: dict[bytes, bytes] = {}
+            for span in spans:
+                for page in self._state.scan(prefix + span.start, prefix + span.end):
+                    room -= sum([len(excerpt) for _, excerpt in page])
+                    found.update({before + key[-_UUID_BYTES:]: excerpt if room > 0 else b"" for key, excerpt in page})
+                    if len(wanted) + len(found) > left:
+                        return None
+            wanted += sorted(found.items())
+        return self._completed(wanted)
+
+    def _completed(self, excerpts: Sequence[tuple[bytes, bytes]]) -> Iterator[Pairs]:
+        for start in range(0, len(excerpts), _FETCHED):
+            some: dict[bytes, bytes | None] = dict(excerpts[start : start + _FETCHED])
+            if lacking := [key for key, excerpt in some.items() if not excerpt]:
+                some.update(zip(lacking, self._state.multi_get(lacking), strict=True))
+            yield [(key[-_UUID_BYTES:], stored) for key, stored in some.items() if stored is not None]
+
+    def _found_max(self, collection: int, part_max: float) -> int:
+        return max(int(part_max * self._count(collection)), _FEW)
 
     def in_order(self, collection: int, index: int, span: Span, *, descends: bool) -> Iterator[Pairs | None] | None:
         """Return the documents of a span in the order of their entries, those with equal ones in that of a scan.

@@ -241,14 +241,15 @@ class NodeStore:
         return found
 
     def found(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float
+        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries of an index in some spans; None if they have to be looked for."""
         view = self._looked()
         here = frozenset[int]() if view is None else view.shards
         elsewhere = tuple([shard for shard in self._shards if shard not in here])
         if view is not None and not elsewhere:
-            return view.indexes.found(collection.id, index, spans, part_max)
+            read = view.indexes.excerpts if covered else view.indexes.found
+            return read(collection.id, index, spans, part_max)
         if self.has_all:  # it soon has them again
             return None
         near = [] if view is None else view.indexes.keys_found(collection.id, index, spans, part_max)

@@ -47,7 +47,7 @@ def _hashes(entries: Iterator[bytes]) -> Hashes:
 
 
 class _Shard:
-    """Entries of an index in one shard, each with the uuid behind it."""
+    """Entries of an index in one shard, each with its value before and the uuid behind it."""
 
     def __init__(self, view: View, collection: int, index: int, shard: int) -> None:
         self._view = view
@@ -63,13 +63,14 @@ class _Shard:
         built = next((one for one in self._layout.built if one.index.number == self._index), None)
         if built is None:
             return
-        entries = Reader(built.index, self._layout.namespace).entries
+        reader = Reader(built.index, self._layout.namespace)
         for uuid, stored in chain.from_iterable(self._view.scan(self._collection, self._shard)):
             if uuid >= built.cursor:
                 return
             self.documents += 1
-            for entry in entries(_document(values.document_of(stored))):
-                yield entry + uuid
+            excerpt = reader.excerpt(stored)
+            for entry in reader.entries(_document(values.document_of(stored))):
+                yield excerpt + entry + uuid
 
     def there(self) -> Iterator[bytes]:
         """Yield those that are there."""

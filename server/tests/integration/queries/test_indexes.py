@@ -137,3 +137,34 @@ def test_places_are_found_by_an_index(things: Asking) -> None:
         assert scanned
         if "SORT" not in text:
             assert answer["extra"]["stats"]["documents_scanned"] == 0
+
+
+def test_stored_values_answer_as_the_documents_do(things: Asking) -> None:
+    assert create(things, fields=["g"], stored=["n"])["stored"] == ["n"]
+    is_ready(things)
+    for key, n in (("k1", 2**63 - 1), ("k2", "long" * 300), ("k3", {"deep": 1.5}), ("k4", None)):
+        things.ask("UPDATE @key WITH {n: @n} IN things OPTIONS {keepNull: false}", params={"key": key, "n": n})
+    things.ask("REMOVE 'k5' IN things")
+
+    for row, is_covered in (("[d.g, d.n]", True), ("[d.n, d.tags]", False), ("[d.n, d._rev]", False), ("d", False)):
+        text = f"FOR d IN things FILTER d.g < 30 RETURN {row}"
+        plan = things.client.call("queryExplain", {"namespace": NAMESPACE, "query": text}, expect=200).json()
+        assert ("from its stored values" in plan["text"]) == is_covered
+        assert things.rows(text) == things.rows(text, options={"cache": False, "optimizer": {"rules": ["-all"]}})
+    assert things.client.call("verifyIndex", index="g", expect=200, **WHERE).json()["sound"]
+    for wrong in ([], ["a.b"], ["tags[*]"], ["_key"], [""]):
+        create(things, fields=["n"], stored=wrong, expect="invalid_body")
+
+
+def test_of_two_indexes_the_one_is_taken_that_leads_to_fewer(things: Asking) -> None:
+    create(things, fields=["g"])
+    create(things, fields=["n"])
+    is_ready(things)
+    text = "FOR d IN things FILTER d.g <= @g && d.n <= @n RETURN d.n"
+
+    for params, rows, read in (({"g": 399, "n": 7}, 7, 7), ({"g": 0, "n": 11000}, 27, 30), ({"g": 38, "n": 5}, 5, 5)):
+        answer = things.ask(text, params=params).json()
+        stats = answer["extra"]["stats"]
+        assert (len(answer["results"]), stats["documents_looked_up"], stats["documents_scanned"]) == (rows, read, 0)
+    joined = "FOR x IN [{g: 399, n: 3}] LET n = x.n FOR d IN things FILTER d.g <= x.g && d.n <= n SORT d.n RETURN d.n"
+    assert things.rows(joined) == [1, 2, 3]

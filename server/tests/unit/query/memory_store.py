@@ -154,7 +154,7 @@ class MemoryStore:
         return CurrentColumns(file, names, changed, collection.id, _Stored(stored))
 
     def found(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float
+        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries in some spans, as a scan would."""
         self.asked.append(f"index {index} of {collection.name}")

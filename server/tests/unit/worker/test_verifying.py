@@ -10,7 +10,7 @@ import pytest
 
 from themis_server.storage import keys, layouts, values
 from themis_server.storage.engine import Overlay
-from themis_server.storage.indexing import Index, Reader
+from themis_server.storage.indexing import Index, Reader, Span
 from themis_server.storage.layouts import COMPLETE, Built, Layout
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.secondary import Secondary
@@ -47,9 +47,12 @@ class _Data:
             overlay.put(keys.indexes(shard, COLLECTION), layouts.encode(layout))
         self.engine.write(overlay)
 
-    def verified(self) -> Verified:
+    def view(self) -> View:
         assert self._reader.reach(self.engine.landmark())
-        return verified(View(self._reader, frozenset(SHARDS)), COLLECTION, INDEX.number)
+        return View(self._reader, frozenset(SHARDS))
+
+    def verified(self) -> Verified:
+        return verified(self.view(), COLLECTION, INDEX.number)
 
 
 @pytest.fixture
@@ -81,3 +84,17 @@ def test_an_index_is_compared_as_far_as_it_is_built(data: _Data) -> None:
     found = data.verified()
     assert (found.documents, found.lacking) == (50, 0)
     assert found.surplus == sum(number % 4 for number in range(50, COUNT))
+
+
+def test_a_wrong_excerpt_would_be_answered_and_is_found(data: _Data) -> None:
+    uuid, planted = (1).to_bytes(16), values.pack(0, b'{"name":"planted"}')
+    (entry,) = [key for key, _ in data.engine.scan(*keys.entries_range(2, COLLECTION)) if key.endswith(uuid)]
+    overlay = Overlay(data.engine)
+    overlay.put(entry, planted)
+    data.engine.write(overlay)
+
+    (page,) = data.view().indexes.excerpts(COLLECTION, INDEX.number, [Span(b"", b"\xff")], 1) or []
+
+    assert dict(page)[uuid] == planted
+    assert values.document_of(dict(page)[(2).to_bytes(16)]) == b'{"name":"n2","tags":[0,1]}'
+    assert data.verified().uuids == [uuid]

@@ -431,6 +431,7 @@ class OperationMethods(Methods):
         sparse: bool | None = None,
         unique: bool | None = None,
         expire_after_s: int | None = None,
+        stored: list[str] | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -455,6 +456,7 @@ class OperationMethods(Methods):
                 key.
             expire_after_s: For type `ttl`: how many seconds after the moment in its one field a document is deleted.
                 The moment is a number of seconds since 1970, or a date as text (ISO 8601). By default 0.
+            stored: Further attributes that the entries carry, so that a query which needs no others reads no documents.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -479,6 +481,7 @@ class OperationMethods(Methods):
                     sparse=sparse,
                     unique=unique,
                     expire_after_s=expire_after_s,
+                    stored=stored,
                 ),
                 key=idempotency_key,
             )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from hashlib import blake2b
 from typing import Final
 
@@ -100,6 +101,7 @@ class IndexHandlers:
                 "an index of type geo has one field with a shape, or two: a latitude and a longitude",
                 pointer="/fields",
             )
+        stored = () if body.stored is msgspec.UNSET else _checked_stored(body.stored, kind)
         self._router.require(Feature.INDEXES)
 
         async def create(remembered: Remembered) -> tuple[int, bytes]:
@@ -112,6 +114,7 @@ class IndexHandlers:
                 sparse=expires or body.sparse is True,
                 created_ms=self._clock.unix_ms(),
                 expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
+                stored=stored,
             )
             there = indexes.made(self._catalog, collection, wanted)
             if there is not None:
@@ -194,6 +197,20 @@ def _checked(fields: Sequence[str]) -> tuple[str, ...]:
     return tuple(fields)
 
 
+def _checked_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
+    """Return the attributes that entries are to carry; raises invalid_body."""
+    check_count(names, "/stored", FIELDS_MAX)
+    if kind == GEO:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, "an index of type geo stores no values", pointer="/stored")
+    for at, name in enumerate(names):
+        with suppress(InvalidField):
+            if field_of(name).names == (name,):
+                continue
+        detail = "stored names attributes at the top of a document: no paths, nor _key, _id or _rev"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/stored/{at}")
+    return tuple(dict.fromkeys(names))
+
+
 def _check_expiry(fields: Sequence[str], after_s: int | msgspec.UnsetType, *, expires: bool) -> None:
     if expires and (len(fields) > 1 or _has_star(fields)):
         raise ThemisServerError(
@@ -225,6 +242,7 @@ def _described(index: IndexRecord, built: Mapping[int, float]) -> models.Index:
         type=index.type,  # type: ignore[arg-type]
         fields=list(index.fields),
         sparse=index.sparse,
+        stored=list(index.stored) or None,
         state="ready" if part == 1 else "building",
         progress=round(part, 4) if part < 1 else 1.0,
         expire_after_s=index.expire_after_s if index.type == TTL else None,

@@ -269,7 +269,7 @@ class _Documents:
         _too_much()
 
     def found(
-        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float
+        self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities that an index leads to."""
         found = self._reads.found_now(collection, index, spans, self._documents_left)

@@ -315,21 +315,25 @@ class BlockWriter:
     def _within(self, within: Within, collection: str, read: str, *, is_joined: bool) -> str:
         """Write a look-up by an index: it gives None where all of the collection has to be read."""
         write = self.write
-        self.read(*within.equal, within.low, within.high, in_loop=False)
+        for one in (within, *within.rivals):
+            self.read(*one.equal, one.low, one.high, in_loop=False)
         index = write.constant(within.index)
         found = write.once(f"Indexed(run, {collection}, {read}, {index}, is_joined={is_joined})")
-        rows = ""
         if within.first is not None:
             self._awaited = write.once("[]")
-            rows = f"{self._awaited}, {within.first}, "
+            return f"{found}.first({self._awaited}, {within.first}, {self._asked(within)}, descends={within.descends})"
+        rivals = "".join([f"({write.constant(rival.index)}, {self._asked(rival)}), " for rival in within.rivals])
+        return f"{found}.found({self._asked(within)}, ({rivals}))"
+
+    def _asked(self, within: Within) -> str:
+        """Write what an index is asked for: values of its first fields, and two bounds."""
+        write = self.write
         equal = [
             f"members({write.value(value)})" if many else f"[{write.value(value)}]"
             for value, many in zip(within.equal, within.many, strict=True)
         ]
         low, high = ["None" if bound is None else f"({write.value(bound)},)" for bound in (within.low, within.high)]
-        if rows:
-            return f"{found}.first({rows}[{', '.join(equal)}], {low}, {high}, descends={within.descends})"
-        return f"{found}.found([{', '.join(equal)}], {low}, {high})"
+        return f"[{', '.join(equal)}], {low}, {high}"
 
     def tests(self, step: Scan) -> str:
         """Write what single attributes have to pass by the filters behind a scan, as an argument of it."""

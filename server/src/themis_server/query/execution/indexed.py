@@ -6,20 +6,24 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Any, Final
 
-from themis_server.query.execution.documents import Pair
+from themis_server.query.execution.documents import Fields, Pair
 from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.storage.indexing import Asked, Index, spans
+from themis_server.storage.indexing import Asked, Index, Span, spans
 
 PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole, all the more when its columns are in memory."""
+_PARTS: Final = (0.0, 0.005, 0.025, PART_MAX)
+"""Up to which parts of a collection the entries of rival indexes are counted, in turn. A few are always allowed."""
 _ASKED_MIN: Final = 64
 _ROWS_FOR_ONE: Final = 20
 """So many documents are read while an index is asked once, when a collection is read as a whole to be joined."""
 _ASKED_MIN_FAR: Final = 4
 _ROWS_FOR_ONE_FAR: Final = 1000
 """The same where other nodes have some of the index."""
+
+Rival = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
 
 
 class Indexed:
@@ -39,20 +43,29 @@ class Indexed:
         self._asked_max = self._asked_min if is_joined else None
 
     def found(
-        self, equal: Sequence[Sequence[Any]], low: tuple[Any] | None = None, high: tuple[Any] | None = None
+        self,
+        equal: Sequence[Sequence[Any]],
+        low: tuple[Any] | None = None,
+        high: tuple[Any] | None = None,
+        rivals: Sequence[Rival] = (),
     ) -> Iterator[Any] | None:
         """Return the documents whose first fields have some of these values, and the next one is between two bounds.
 
         There may be others among them. None: the index does not say, or they are too many.
+        `rivals` are other indexes with what they are asked: one that leads to far fewer is taken instead.
         """
         if self._asked_max is not None and self._is_enough():
             return None
-        asked = Asked(equal, low and low[0], high and high[0], low is not None, high is not None)
-        places = spans(self._index, asked)
-        pages = (
-            None if places is None else self._run.store.found(self._collection, self._index.number, places, PART_MAX)
-        )
-        return None if pages is None else chain.from_iterable(map(self._read, counted(self._run, pages)))
+        ways = [(way[0], _spans(*way)) for way in [(self._index, equal, low, high), *rivals]]
+        run, read = self._run, self._read
+        for part in _PARTS if rivals else (PART_MAX,):
+            for index, places in ways:
+                if places is not None:
+                    covered = isinstance(read, Fields) and index.covers(read.names)
+                    pages = run.store.found(self._collection, index.number, places, part, covered=covered)
+                    if pages is not None:
+                        return chain.from_iterable(map(read, counted(run, pages)))
+        return None
 
     def first(
         self,
@@ -65,8 +78,7 @@ class Indexed:
         descends: bool,
     ) -> Iterator[Any] | None:
         """Return documents in the order of the next field, until so many have become `rows`; None: as `found`."""
-        asked = Asked(equal, low and low[0], high and high[0], low is not None, high is not None)
-        places = spans(self._index, asked)
+        places = _spans(self._index, equal, low, high)
         if places is None:
             return None
         run, collection = self._run, self._collection
@@ -82,6 +94,12 @@ class Indexed:
         if self._asked == self._asked_min:
             self._asked_max = max(self._run.store.count(self._collection) // self._rows_for_one, self._asked_min)
         return self._asked > self._asked_max
+
+
+def _spans(
+    index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
+) -> list[Span] | None:
+    return spans(index, Asked(equal, low and low[0], high and high[0], low is not None, high is not None))
 
 
 def until(

@@ -65,6 +65,8 @@ class Within(Node, frozen=True):
     first: int | None = None
     """Only the first rows in the order of the field behind `equal` are of interest, so many."""
     descends: bool = False
+    rivals: tuple[Within, ...] = ()
+    """Other indexes, which may lead to fewer: that depends on the values, and shows when it is run."""
 
 
 class Around(Node, frozen=True):

@@ -18,6 +18,7 @@ from themis_server.storage.references import ENDS
 
 Steps = tuple[Step, ...]
 
+_RIVALS_MAX: Final = 3
 _MIRRORED: Final = {"==": "==", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 
@@ -41,7 +42,8 @@ def look_up_by_index(steps: Steps, is_nested: bool) -> Steps:
         fitting = [within for index in _ordered(scan) if (within := _within(index, known)) is not None]
         if not fitting:
             return scan
-        return msgspec.structs.replace(scan, within=max(fitting, key=_usefulness))
+        best, *rivals = _distinct(sorted(fitting, key=_usefulness, reverse=True))
+        return msgspec.structs.replace(scan, within=msgspec.structs.replace(best, rivals=tuple(rivals[:_RIVALS_MAX])))
 
     return with_scans(steps, better)
 
@@ -119,8 +121,19 @@ def _of(index: Index, equal: list[tuple[Node, bool]], behind: _Known) -> Within:
     return Within(index=index, equal=values, many=many, low=behind.low, high=behind.high)
 
 
-def _usefulness(within: Within) -> tuple[int, int]:
-    return len(within.equal), (within.low is not None) + (within.high is not None)
+def _usefulness(within: Within) -> tuple[int, int, int]:
+    return len(within.equal), (within.low is not None) + (within.high is not None), len(within.index.stored)
+
+
+def _distinct(fitting: list[Within]) -> Iterator[Within]:
+    """Leave out each index that is asked for no more than an earlier one: it cannot lead to fewer."""
+    earlier: list[set[str]] = []
+    for within in fitting:
+        asked = set(within.index.fields[: len(within.equal) + (within.low is not None or within.high is not None)])
+        if not any(asked <= fields for fields in earlier):
+            yield within
+            if not within.index.sparse:  # a sparse one does not serve all values
+                earlier.append(asked)
 
 
 def _together(one: _Known, other: _Known) -> _Known:

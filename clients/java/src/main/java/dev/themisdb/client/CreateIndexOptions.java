@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import dev.themisdb.client.generated.IndexType;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class CreateIndexOptions {
   private final @Nullable Boolean sparse;
   private final @Nullable Boolean unique;
   private final @Nullable Duration expireAfter;
+  private final @Nullable List<String> stored;
 
   private CreateIndexOptions(Builder builder) {
     name = builder.name;
@@ -29,6 +31,7 @@ public final class CreateIndexOptions {
     sparse = builder.sparse;
     unique = builder.unique;
     expireAfter = builder.expireAfter;
+    stored = builder.stored;
   }
 
   /**
@@ -88,6 +91,16 @@ public final class CreateIndexOptions {
     return expireAfter;
   }
 
+  /**
+   * Further attributes that the entries carry, so that a query which needs no others reads no
+   * documents.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable List<String> stored() {
+    return stored;
+  }
+
   /** Makes {@link CreateIndexOptions}. */
   public static final class Builder {
 
@@ -96,6 +109,7 @@ public final class CreateIndexOptions {
     private @Nullable Boolean sparse;
     private @Nullable Boolean unique;
     private @Nullable Duration expireAfter;
+    private @Nullable List<String> stored;
 
     private Builder() {}
 
@@ -155,6 +169,18 @@ public final class CreateIndexOptions {
      */
     public Builder expireAfter(Duration expireAfter) {
       this.expireAfter = expireAfter;
+      return this;
+    }
+
+    /**
+     * Further attributes that the entries carry, so that a query which needs no others reads no
+     * documents.
+     *
+     * @param stored what to take
+     * @return this
+     */
+    public Builder stored(List<String> stored) {
+      this.stored = List.copyOf(stored);
       return this;
     }
 

@@ -114,6 +114,7 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("sparse", more.sparse(), null);
     ask.member("unique", more.unique(), null);
     ask.member("expire_after_s", Ask.seconds(more.expireAfter()), null);
+    ask.member("stored", more.stored(), null);
     return run(() -> ask.answer(core(), Index.class));
   }
 

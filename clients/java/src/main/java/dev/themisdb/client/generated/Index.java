@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param sparse whether documents are left out in which a field is null or missing
  * @param expireAfterS how many seconds after the moment in its field a document is deleted, for
  *     type ttl; null if absent
+ * @param stored further attributes that its entries carry; missing if there are none; null if
+ *     absent
  * @param state ready: queries use it
  * @param progress which part of the collection is in it
  * @param createdAt when it was created (RFC 3339)
@@ -34,6 +36,7 @@ public record Index(
     @JsonProperty(value = "fields", required = true) List<String> fields,
     @JsonProperty(value = "sparse", required = true) boolean sparse,
     @JsonProperty("expire_after_s") @Nullable Long expireAfterS,
+    @Nullable List<String> stored,
     @JsonProperty(value = "state", required = true) String state,
     @JsonProperty(value = "progress", required = true) double progress,
     @JsonProperty(value = "created_at", required = true)
@@ -49,6 +52,8 @@ public record Index(
    * @param sparse whether documents are left out in which a field is null or missing
    * @param expireAfterS how many seconds after the moment in its field a document is deleted, for
    *     type ttl; null if absent
+   * @param stored further attributes that its entries carry; missing if there are none; null if
+   *     absent
    * @param state ready: queries use it
    * @param progress which part of the collection is in it
    * @param createdAt when it was created (RFC 3339)
@@ -57,6 +62,7 @@ public record Index(
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(type, "type");
     fields = List.copyOf(fields);
+    stored = stored == null ? null : List.copyOf(stored);
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(createdAt, "created_at");
   }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param expireAfterS for type {@code ttl}: how many seconds after the moment in its one field a
  *     document is deleted. The moment is a number of seconds since 1970, or a date as text (ISO
  *     8601). By default 0; null if absent
+ * @param stored further attributes that the entries carry, so that a query which needs no others
+ *     reads no documents; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexCreate(
@@ -29,7 +31,8 @@ public record IndexCreate(
     @Nullable IndexType type,
     @Nullable Boolean sparse,
     @Nullable Boolean unique,
-    @JsonProperty("expire_after_s") @Nullable Long expireAfterS) {
+    @JsonProperty("expire_after_s") @Nullable Long expireAfterS,
+    @Nullable List<String> stored) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -44,8 +47,11 @@ public record IndexCreate(
    * @param expireAfterS for type {@code ttl}: how many seconds after the moment in its one field a
    *     document is deleted. The moment is a number of seconds since 1970, or a date as text (ISO
    *     8601). By default 0; null if absent
+   * @param stored further attributes that the entries carry, so that a query which needs no others
+   *     reads no documents; null if absent
    */
   public IndexCreate {
     fields = List.copyOf(fields);
+    stored = stored == null ? null : List.copyOf(stored);
   }
 }
