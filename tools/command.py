@@ -355,9 +355,8 @@ def _fmt(_options: argparse.Namespace, _rest: list[str]) -> int:
         [ruff, "format", "."],
         ["cargo", "fmt", "--manifest-path", str(tree.RAFT / "Cargo.toml")],
         *sdks.formatters(),
+        *console.formatters(),
     ]
-    if (tree.CONSOLE / "node_modules").exists():
-        commands.append(["npm", "run", "--silent", "--prefix", str(tree.CONSOLE), "format"])
     return max(_run(command) for command in commands)
 
 

@@ -46,6 +46,12 @@ def install() -> None:
     _run([])
 
 
+def formatters() -> list[list[str]]:
+    """Return the command that formats the sources, once a build has installed it."""
+    command = ["npm", "run", "--silent", "--prefix", str(tree.CONSOLE), "format"]
+    return [command] if (tree.CONSOLE / "node_modules").exists() else []
+
+
 def build() -> dict[str, bytes]:
     """Build the console, and return its files by their names; raises `BootstrapError`."""
     _run([Task("console", "the console (Vite)", (), lambda: [["npm", "run", "build"]], folder=tree.CONSOLE)])
