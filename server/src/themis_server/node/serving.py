@@ -50,6 +50,7 @@ from themis_server.gateway.queries.data import DataOf
 from themis_server.gateway.queries.everywhere import QueriesEverywhere
 from themis_server.gateway.queries.graphs import GraphQuestions
 from themis_server.gateway.queries.here import Here, State
+from themis_server.gateway.queries.lasting import Lasting
 from themis_server.gateway.queries.queries import Queries
 from themis_server.gateway.queries.questions import Questions
 from themis_server.gateway.queries.vectors import VectorQuestions
@@ -73,6 +74,7 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
+from themis_server.storage import words
 from themis_server.worker.pool import Workers
 
 _seldom = get_logger(__name__).limited()
@@ -116,11 +118,12 @@ class Serving:
     methods: Mapping[str, Handler]
     queries: Queries
     imports: Imports
+    lasting: Sequence[Lasting]
 
     async def end_work(self, grace_s: float) -> None:
-        """End imports at once, and queries after `grace_s`."""
+        """End imports at once, and queries after `grace_s`; note the files that they keep for the next run."""
         await self.imports.close()
-        await self.queries.close(grace_s)
+        await asyncio.gather(*[lasting.close() for lasting in self.lasting], self.queries.close(grace_s))
 
 
 def serve(parts: Parts) -> Serving:
@@ -227,7 +230,7 @@ def serve(parts: Parts) -> Serving:
         **admin.methods(),
         **imports.handlers(),
     }
-    return Serving(edge, changes, operations, methods, queries, imports)
+    return Serving(edge, changes, operations, methods, queries, imports, _lasting(parts, data))
 
 
 def _files(parts: Parts, queries: Queries, admit: Callable[[socket.socket], None]) -> tuple[Exports, Imports]:
@@ -273,6 +276,20 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         asking,
         limits.request_timeout_s,
     )
+
+
+def _lasting(parts: Parts, data: DataOf) -> list[Lasting]:
+    """Take up the files that queries of an earlier run have made."""
+
+    def installs() -> dict[int, int]:
+        here = parts.shards.routing.replicas.by_shard.values()
+        return {one.group: count for one in here if not (count := one.view.installs) & 1 and not one.view.removed}
+
+    return [
+        Lasting(data.columns, parts.state, installs),
+        Lasting(data.kept["vectors"], parts.state, installs),
+        Lasting(data.kept["words"], parts.state, installs, made_by=words.MADE_BY),
+    ]
 
 
 def _query_limits(config: Config) -> QueryLimits:

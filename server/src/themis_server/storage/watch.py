@@ -8,7 +8,8 @@ from typing import Final
 
 from themis_server.storage.engine import Overlay
 
-_KEYS_MAX: Final = 100_000
+KEYS_MAX: Final = 100_000
+"""Who lacks more keys had better begin anew."""
 
 
 class Watch:
@@ -18,7 +19,7 @@ class Watch:
     when the mark was taken; there may be others, too.
     """
 
-    def __init__(self, prefixes: Collection[bytes], keys_max: int = _KEYS_MAX) -> None:
+    def __init__(self, prefixes: Collection[bytes], keys_max: int = KEYS_MAX) -> None:
         self.prefixes = frozenset(prefixes)
         self._size = len(next(iter(self.prefixes)))
         self._keys_max = keys_max

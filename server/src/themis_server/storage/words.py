@@ -12,6 +12,7 @@ small `Segment` in memory.
 from __future__ import annotations
 
 import mmap
+import unicodedata
 from array import array
 from collections.abc import Iterable, Sequence
 from functools import cached_property
@@ -21,10 +22,14 @@ from typing import Any, Final, NamedTuple
 import msgspec
 import numpy as np
 import numpy.typing as npt
+import regex
+import Stemmer  # type: ignore[import-not-found]
 
 from themis_server.storage.analyzers import stems, texts_in, words_in
 from themis_server.storage.attributes import text_reader
 
+MADE_BY: Final = f"{unicodedata.unidata_version} {regex.__version__} {Stemmer.version()}"
+"""The releases of what analyzers go by: others may make other words of the same texts."""
 UUID_BYTES: Final = 16
 _ALIGNED: Final = 8
 _LENGTH_BYTES: Final = 8

@@ -29,7 +29,7 @@ def many(shop: Asking) -> Asking:
 
 
 def _files(shop: Asking) -> list[Path]:
-    return list((shop.node.data / "columns").glob("*"))
+    return [path for path in (shop.node.data / "columns").glob("*") if not path.suffix]
 
 
 def test_answers_are_those_of_a_scan_after_every_kind_of_change(many: Asking) -> None:

@@ -50,8 +50,6 @@ def state() -> _State:
 
 @pytest.fixture
 def kept(state: _State, tmp_path: Path) -> ColumnsKept:
-    (tmp_path / "columns").mkdir()
-    (tmp_path / "columns" / "7-1").write_text("of another run")
     return ColumnsKept(state, tmp_path / "columns", 1000)
 
 
@@ -66,10 +64,7 @@ def _make(kept: ColumnsKept, *names: str, rows: int = 10, size: int = 100) -> st
     return wanted.path
 
 
-def test_columns_are_made_for_the_second_scan_and_told_with_later_writes(
-    kept: ColumnsKept, state: _State, tmp_path: Path
-) -> None:
-    assert not (tmp_path / "columns").exists(), "what another run has left is gone"
+def test_columns_are_made_for_the_second_scan_and_told_with_later_writes(kept: ColumnsKept, state: _State) -> None:
     state.write(1)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
     path = _make(kept, "a", "b")
@@ -128,6 +123,25 @@ def test_a_file_whose_maker_has_ended_is_forgotten(kept: ColumnsKept, state: _St
     kept.given_up(wanted.path)
     assert state.watches == []
     _make(kept, "a")
+
+
+def test_no_file_is_made_of_a_look_from_before_the_watch_began(kept: ColumnsKept) -> None:
+    kept.scanned(7, ["a"], HERE)
+    marks = kept.marks()
+    wanted = kept.find(7, ["a"], HERE, marks)
+    assert wanted is not None
+    kept.given_up(wanted.path)
+    kept.scanned(7, ["a"], HERE)
+    assert kept.find(7, ["a"], HERE, marks) is None
+
+
+def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: ColumnsKept, state: _State) -> None:
+    kept.scanned(7, ["a", "b"], HERE)
+    marks = kept.marks()
+    state.write(1)
+    _make(kept, "a")
+    kept.scanned(7, ["c"], HERE)
+    assert kept.find(7, ["c"], HERE, marks) is None
 
 
 def test_there_is_room_for_so_much(kept: ColumnsKept, state: _State) -> None:

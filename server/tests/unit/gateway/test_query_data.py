@@ -24,6 +24,7 @@ from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import NOTHING
 from themis_server.query.store import Change, Collection, End, Ended
 from themis_server.storage import values
+from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import Watch
 from themis_server.worker.messages import (
     CountEntities,
@@ -44,7 +45,7 @@ from themis_server.worker.messages import (
 USERS = Collection(0, "users", "app", "document")
 
 
-class _State:
+class _State(MemoryEngine):
     """A database that has just been written to."""
 
     unflushed_bytes = 0

@@ -9,6 +9,8 @@ Must not know: HTTP, what a query means.
     turns         how many work at once, and who waits
     data          what a query reads and writes, carried out as reads and writes of clients are
     here          which shards it may read from the files of this node by itself
+    columns       the files of columns, vectors and words that workers have made, and what was written since
+    lasting       these files from one run to the next, by `notes` beside them and the `positions` of their shards
     changes       its writes
     remembered    answers in memory, while nothing that they came from has changed
     parts         what of it runs next to the data, in other nodes too

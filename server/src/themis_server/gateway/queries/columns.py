@@ -4,18 +4,20 @@
     the next one of the same          the worker makes a file of columns, and answers from it
     from then on                      a worker reads the file, and anew what was written since
 
-The files belong to this run of the node: nobody knows what was written before it.
+Files of an earlier run are handed in by `lasting`.
 """
 
 from __future__ import annotations
 
-import shutil
+import asyncio
+import secrets
 from collections import OrderedDict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Final, Protocol
+from typing import Final, NamedTuple, Protocol
 
+from themis_server.gateway.queries import notes
 from themis_server.storage import keys
 from themis_server.storage.watch import Watch
 from themis_server.worker.messages import ColumnsFound
@@ -31,8 +33,8 @@ Shards = tuple[tuple[int, int], ...]
 Place = tuple[int, tuple[int, ...], tuple[str, ...]]
 """A collection, the shards that a query reads of it (in a cluster those are all, or what one node leads), and what the
 file is for, if each has one of its own."""
-Marks = Mapping[Place, int]
-"""To marks of their watches."""
+Marks = Mapping[Place, tuple[Watch, int]]
+"""To their watches, and marks of those."""
 
 
 class Watched(Protocol):
@@ -47,6 +49,17 @@ class Watched(Protocol):
         ...
 
 
+class File(NamedTuple):
+    """A file that is whole, and what it is of."""
+
+    path: Path
+    collection: int
+    shards: Shards
+    names: tuple[str, ...]
+    rows: int
+    size: int
+
+
 @dataclass
 class _Known:
     """What is known of a collection."""
@@ -56,15 +69,25 @@ class _Known:
     names: OrderedDict[str, None] = field(default_factory=OrderedDict)
     """The attributes that were asked for, the latest last."""
     path: Path | None = None
-    """The file, which has the columns `has`, and everything that was written before `mark`."""
+    """The file, which has the columns `has`, and everything that was written before `mark` but `earlier`."""
     has: frozenset[str] = frozenset()
     mark: int = 0
+    earlier: Set[bytes] = frozenset()
+    """Keys that were written after the file was made, and before the watch began."""
+    checked: asyncio.Event | None = None
+    """Is there as long as a file of an earlier run must not be used."""
     rows: int = 0
     size: int = 0
     makes: Path | None = None
     """The file that a worker is making."""
     is_hopeless: bool = False
     """Whether columns would be no gain."""
+
+    def changed(self) -> set[bytes]:
+        """Return the keys that were written since the file was made."""
+        found = self.watch.since(self.mark)
+        found.update(self.earlier)
+        return found
 
 
 class ColumnsKept:
@@ -74,30 +97,30 @@ class ColumnsKept:
         """Begin without any; `bytes_max` is for all files together. `are_apart`: no file has several attributes."""
         self._are_apart = are_apart
         self._state = state
-        self._folder = folder
+        self.folder = folder
         self._bytes_max = bytes_max
         self._known: OrderedDict[Place, _Known] = OrderedDict()
-        self._count = 0
-        shutil.rmtree(folder, ignore_errors=True)
+        self._is_closing = False
+        self.has_news = asyncio.Event()
+        """Set when a file was made, and when the node stops."""
 
     def marks(self) -> Marks:
         """Return where the watches are: for a query that is about to look at the data."""
-        marks = {place: known.watch.mark() for place, known in self._known.items()}
-        return {place: mark for place, mark in marks.items() if mark is not None}
+        watches = {place: known.watch for place, known in self._known.items()}
+        return {place: (watch, mark) for place, watch in watches.items() if (mark := watch.mark()) is not None}
 
     def scanned(self, collection: int, names: Iterable[str], shards: Shards) -> None:
         """Take note of a long scan of some attributes."""
         if not self._bytes_max:
             return
         place = self._place(collection, names, shards)
-        known = self._valid(place, shards)
-        if known is None:
-            prefixes = [keys.entity_prefix(shard, collection) for shard, _ in shards]
-            known = self._known[place] = _Known(shards, Watch(prefixes))
-            self._state.watch(known.watch)
-            if len(self._known) > _COLLECTIONS_MAX:
-                self._forget(next(iter(self._known)))
-        self._want(known, names)
+        self._want(self._valid(place, shards) or self._begin(place, shards), names)
+
+    async def checked(self, collection: int, names: Iterable[str], shards: Shards) -> None:
+        """Wait until it is known whether a file of an earlier run can be used: that is sooner than to make one."""
+        known = self._known.get(self._place(collection, names, shards))
+        if known is not None and known.checked is not None:
+            await known.checked.wait()
 
     def find(self, collection: int, names: Iterable[str], shards: Shards, marks: Marks) -> ColumnsFound | None:
         """Return a file with some columns, and what was written since; or one to be made; None: scan the collection.
@@ -110,20 +133,20 @@ class ColumnsKept:
         """
         place = self._place(collection, names, shards)
         known = self._valid(place, shards)
-        if known is None or known.is_hopeless or place not in marks:
+        watch, mark = marks.get(place, (None, 0))
+        if known is None or known.is_hopeless or known.checked is not None or watch is not known.watch:
             return None
         was_wanted = known.names.keys() >= set(names)
         self._want(known, names)
         self._known.move_to_end(place)
-        changed = known.watch.since(known.mark)
+        changed = known.changed()
         is_old = len(changed) > max(known.rows // _CHANGED_SHARE, _CHANGED_MIN)
         if known.path is not None and known.has.issuperset(names) and (not is_old or known.makes is not None):
             return ColumnsFound(str(known.path), changed=list(changed))
-        if known.makes is not None or not was_wanted:
+        if known.makes is not None or not was_wanted or mark < known.mark:  # what is before that mark is forgotten
             return None
-        self._count += 1
-        self._folder.mkdir(parents=True, exist_ok=True)
-        known.makes = self._folder / f"{collection}-{self._count}"
+        self.folder.mkdir(parents=True, exist_ok=True)
+        known.makes = self.folder / f"{collection}-{secrets.token_hex(8)}"
         makes = tuple(known.names)
         if known.path is None or not known.has.issuperset(makes):
             return ColumnsFound(str(known.makes), makes=makes)
@@ -140,12 +163,12 @@ class ColumnsKept:
             known.is_hopeless, known.makes = True, None
             return
         if known.path is not None:
-            known.path.unlink(missing_ok=True)
-        known.path, known.makes = known.makes, None
-        known.has, known.mark, known.rows, known.size = frozenset(names), marks[place], rows, size
+            notes.remove(known.path)
+        known.path, known.makes, known.earlier = known.makes, None, frozenset()
+        known.has, known.mark, known.rows, known.size = frozenset(names), marks[place][1], rows, size
         known.watch.forget(known.mark)
-        while self._known and sum([one.size for one in self._known.values()]) > self._bytes_max:
-            self._forget(next(iter(self._known)))
+        self._make_room()
+        self.has_news.set()
 
     def postponed(self, path: str) -> None:
         """Take note that a file is not made now."""
@@ -156,8 +179,74 @@ class ColumnsKept:
     def given_up(self, path: str) -> None:
         """Take note that whoever was to make a file has ended."""
         place, known = self._making(path)
-        if known is not None:
+        if known is not None and not self._is_closing:  # then the old file is for the next run
             self._forget(place)
+
+    # From one run to the next
+
+    def take_up(self, file: File) -> Watch:
+        """Watch writes for a file of an earlier run; it is not handed out before it has `caught_up`."""
+        place = self._place(file.collection, file.names, file.shards)
+        if place in self._known:
+            self._forget(place)
+        known = self._begin(place, file.shards)
+        known.path, known.has, known.rows, known.size = file.path, frozenset(file.names), file.rows, file.size
+        known.checked = asyncio.Event()
+        self._want(known, file.names)
+        self._make_room()
+        return known.watch
+
+    def caught_up(self, path: Path, earlier: Set[bytes]) -> None:
+        """Hand out such a file from now on: it lacks these keys, and those that were watched."""
+        for known in self._known.values():
+            if known.path == path and known.checked is not None:
+                known.checked.set()
+                known.earlier, known.checked = earlier, None
+
+    def set_aside(self, path: Path) -> None:
+        """Do without such a file. The watch stays, so a query that has waited can make another."""
+        self.caught_up(path, frozenset())
+        for known in self._known.values():
+            if known.path == path:
+                known.path, known.has, known.rows, known.size = None, frozenset(), 0, 0
+
+    def has(self, path: Path) -> bool:
+        """Whether a file is still kept."""
+        return any(known.path == path for known in self._known.values())
+
+    def files(self) -> list[File]:
+        """Return the files that are in use, and remove those that never will be again, as of dropped collections."""
+        for place, known in list(self._known.items()):
+            self._valid(place, known.shards)
+        return [
+            File(known.path, place[0], known.shards, tuple(sorted(known.has)), known.rows, known.size)
+            for place, known in self._known.items()
+            if known.path is not None
+        ]
+
+    def changed(self, path: Path) -> set[bytes] | None:
+        """Return the keys that were written since a file was made; None if they are not known."""
+        for known in self._known.values():
+            if known.path == path and known.checked is None and not known.is_hopeless:
+                found = known.changed()
+                return None if known.watch.is_lost else found
+        return None
+
+    def close(self) -> None:
+        """Take note that the node stops."""
+        self._is_closing = True
+        self.has_news.set()
+
+    def _begin(self, place: Place, shards: Shards) -> _Known:
+        known = self._known[place] = _Known(shards, Watch([keys.entity_prefix(shard, place[0]) for shard, _ in shards]))
+        self._state.watch(known.watch)
+        if len(self._known) > _COLLECTIONS_MAX:
+            self._forget(next(iter(self._known)))
+        return known
+
+    def _make_room(self) -> None:
+        while self._known and sum([one.size for one in self._known.values()]) > self._bytes_max:
+            self._forget(next(iter(self._known)))
 
     def _making(self, path: str) -> tuple[Place, _Known | None]:
         for place, known in self._known.items():
@@ -182,9 +271,11 @@ class ColumnsKept:
     def _forget(self, place: Place) -> None:
         known = self._known.pop(place)
         self._state.unwatch(known.watch)
+        if known.checked is not None:
+            known.checked.set()
         for path in (known.path, known.makes):
             if path is not None:
-                path.unlink(missing_ok=True)
+                notes.remove(path)
 
     def _place(self, collection: int, names: Iterable[str], shards: Shards) -> Place:
         return collection, tuple([shard for shard, _ in shards]), tuple(names) if self._are_apart else ()

@@ -242,6 +242,7 @@ class QueryData:
         self._of.columns.scanned(request.collection, request.names, self._shards_here())
 
     async def _find_columns(self, request: FindColumns) -> ColumnsFound | None:
+        await self._of.columns.checked(request.collection, request.names, self._shards_here())
         found = self._of.columns.find(request.collection, request.names, self._shards_here(), self._marks)
         if found is not None and found.makes:
             if not found.old and not self._makes_all:
@@ -263,6 +264,7 @@ class QueryData:
     async def _find_kept(self, request: FindKept) -> ColumnsFound | None:
         kind, marks = request.kind, self._kept_marks[request.kind]
         kept = self._of.kept[kind]
+        await kept.checked(request.collection, request.names, self._shards_here())
         found = kept.find(request.collection, request.names, self._shards_here(), marks)
         if found is not None and found.old and not self._makes_all:
             kept.postponed(found.path)

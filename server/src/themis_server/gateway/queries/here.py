@@ -13,14 +13,14 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.proof import settled
 from themis_server.shard.reading import Need, Serve
 from themis_server.shard.replica import PROOF_WAIT_S, Replica, wait_for_proof_s
-from themis_server.storage.engine import EngineError
+from themis_server.storage.engine import EngineError, Reader
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0
 _log = get_logger(__name__).limited()
 
 
-class State(Watched, Protocol):
+class State(Watched, Reader, Protocol):
     """The state database of this node, as its files are concerned (see `storage.rocks.RocksEngine`)."""
 
     def landmark(self) -> int:
