@@ -13,6 +13,7 @@ import numpy.typing as npt
 from themis_server.models.timeseries.fills import Fill
 from themis_server.query.values.relevance import Formula
 from themis_server.storage.indexing import Index, Span
+from themis_server.storage.packed import Packed
 
 T = TypeVar("T")
 
@@ -111,6 +112,13 @@ class Coded(NamedTuple):
     values: npt.NDArray[np.object_]
 
 
+class Ends(NamedTuple):
+    """`_from` or `_to` of edges: the number that the value of each has, and the values as references."""
+
+    numbers: npt.NDArray[np.integer[Any]]
+    references: Packed
+
+
 class Since(NamedTuple):
     """What was written since columns were made, with their entities in the order of a scan."""
 
@@ -127,11 +135,15 @@ class Columns(Protocol):
     """Attributes of a whole collection that need not be read from documents."""
 
     def derived(self, key: Hashable, make: Callable[[], T]) -> T:
-        """Return what is made of `coded` alone: it is made once, for all queries that have the same columns."""
+        """Return what is made of `coded` and `ends` alone: once, for all queries that have the same columns."""
         ...
 
     def coded(self, name: str) -> Coded:
         """Return an attribute of the entities as they were when the columns were made."""
+        ...
+
+    def ends(self, name: str) -> Ends:
+        """Return `_from` or `_to` likewise, without an object for each value."""
         ...
 
     def uuids(self, numbers: Sequence[int]) -> Sequence[bytes]:
@@ -284,6 +296,15 @@ class Store(Protocol):
         They come in the order of a scan, or in that of their uuids where not all data is here (`has_all`). None if that
         cannot be said, or not cheaply: the index is not complete, or they are more than `part_max` of the collection.
         `covered`: the excerpts that the entries carry may stand for the entities.
+        """
+        ...
+
+    def with_entry(
+        self, collection: Collection, index: int, entry: Span
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Read the entities that have one and the same entry in an index, however many: a few at a time, as taken.
+
+        They come in the order of a scan. None if that cannot be said.
         """
         ...
 

@@ -2,7 +2,8 @@
 
     header      how many rows each shard has, and the columns: see `_Header`
     uuids       16 bytes each; shard after shard, in the order of keys
-    a column    for each row the number of its value, in 1, 2 or 4 bytes; then the values, as a JSON array
+    a column    for each row the number of its value, in 1, 2 or 4 bytes; then the values, as a JSON array; for the
+                ends of edges then the values once more, as references (`storage.packed`)
 
 A value is kept as the text that it was stored as, so what is read from a column is what reading the document gives.
 """
@@ -12,6 +13,7 @@ from __future__ import annotations
 import mmap
 from array import array
 from collections.abc import Hashable, Iterable, Sequence
+from itertools import islice
 from pathlib import Path
 from typing import Any, Final
 
@@ -20,11 +22,16 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.storage import attributes
+from themis_server.storage.packed import PACKED, Packed, Packer
+from themis_server.storage.references import ENDS
 
 UUID_BYTES: Final = 16
 _ALIGNED: Final = 8
 _LENGTH_BYTES: Final = 8
 _WIDTHS: Final = (1, 2, 4)
+_ENDS_FACTOR: Final = 2
+"""The ends of edges may have so many times more values: they are a gain even if no two are the same."""
+_PACKED_TOGETHER: Final = 500
 
 Numbers = npt.NDArray[np.integer[Any]]
 Texts = npt.NDArray[np.bytes_]
@@ -38,6 +45,9 @@ class _Column(msgspec.Struct, array_like=True):
     name: str
     width: int
     values_bytes: int
+    references: int
+    prefixes: Sequence[str]
+    """Those of the references; none if the column is no end of edges."""
 
 
 class _Header(msgspec.Struct, array_like=True):
@@ -102,7 +112,7 @@ class Builder:
         columns = []
         for name, known, texts in zip(self._names, self._known, self._texts(stored), strict=True):
             columns.append([known.setdefault(text, len(known)) for text in texts])
-            if len(known) > self._values_max:
+            if len(known) > self._values_max * (_ENDS_FACTOR if name in ENDS else 1):
                 raise TooVaried(name)
         return columns
 
@@ -116,14 +126,23 @@ class Builder:
         columns, parts = [], [bytes(self._uuids)]
         for name, numbers, known in zip(self._names, self._numbers, self._known, strict=True):
             width = next(width for width in _WIDTHS if len(known) <= 1 << (8 * width))
-            texts = b"[%b]" % b",".join(known)
-            columns.append(_Column(name, width, len(texts)))
-            parts += [np.concatenate(numbers).astype(f"u{width}").tobytes(), texts]
+            texts = _array_of(known)
+            members, prefixes = self._packed(name, known) if name in ENDS else Packed(np.empty(0, PACKED), ())
+            columns.append(_Column(name, width, len(texts), len(members), prefixes))
+            parts += [np.concatenate(numbers).astype(f"u{width}").tobytes(), texts, members.tobytes()]
         header = msgspec.msgpack.encode(_Header(self._shards, columns))
         with path.open("wb") as file:
             for part in (len(header).to_bytes(_LENGTH_BYTES), header, *parts):
-                file.write(part + bytes(-len(part) % _ALIGNED))
+                file.writelines([part, bytes(-len(part) % _ALIGNED)])
             return file.tell()
+
+    def _packed(self, name: str, texts: Iterable[bytes]) -> Packed:
+        """Return values as references. That takes seconds for a million, so it is not left to each reader."""
+        packer = Packer(None if self._old is None else self._old.references(name))
+        new = islice(texts, len(packer), None)
+        while some := list(islice(new, _PACKED_TOGETHER)):
+            packer.add(msgspec.json.decode(_array_of(some)))
+        return packer.packed()
 
 
 class Columns:
@@ -147,6 +166,7 @@ class Columns:
         at = _aligned(at + UUID_BYTES * self.rows)
         self._numbers: dict[str, Numbers] = {}
         self._texts: dict[str, slice] = {}
+        self._references: dict[str, Packed] = {}
         self._values: dict[str, npt.NDArray[np.object_]] = {}
         self.derived: dict[Hashable, Any] = {}
         """What was made of them, for as long as they are open."""
@@ -155,10 +175,17 @@ class Columns:
             at = _aligned(at + column.width * self.rows)
             self._texts[column.name] = slice(at, at + column.values_bytes)
             at = _aligned(at + column.values_bytes)
+            members = np.frombuffer(self._map, PACKED, column.references, at)
+            self._references[column.name] = Packed(members, column.prefixes)
+            at = _aligned(at + members.nbytes)
 
     def numbers(self, name: str) -> Numbers:
         """Return for each row the number of its value."""
         return self._numbers[name]
+
+    def references(self, name: str) -> Packed:
+        """Return the values of `_from` or `_to` by their numbers, as references."""
+        return self._references[name]
 
     def values_bytes(self, name: str) -> int:
         """Return how long the values of a column are together, as texts."""
@@ -177,6 +204,10 @@ class Columns:
             texts = msgspec.json.decode(self._map[self._texts[name]])
             found = self._values[name] = np.fromiter(texts, np.object_, len(texts))
         return found
+
+
+def _array_of(texts: Iterable[bytes]) -> bytes:
+    return b"[%b]" % b",".join(texts)
 
 
 def _aligned(at: int) -> int:

@@ -13,6 +13,7 @@ from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn
 
 ENDS: Final = ("_from", "_to")
 """The attributes of an edge that are references."""
+UUID_CHARACTERS: Final = 36
 _KEPT: Final = 65_536
 
 
@@ -28,8 +29,7 @@ def reference_of(text: str, namespace: str) -> str | None:
             prefix, uuid = split_urn(text)
         except InvalidUrn:
             return None
-        named = parse_prefix(prefix)
-        return f"{named.collection}/{uuid}" if named.namespace == namespace else prefix + uuid
+        return seen_from(prefix, namespace) + uuid
     collection, slash, key = text.partition("/")
     if not slash:
         return None
@@ -37,3 +37,11 @@ def reference_of(text: str, namespace: str) -> str | None:
         return f"{collection}/{key_of(key).uuid}"
     except InvalidName:
         return None
+
+
+def seen_from(prefix: str, namespace: str) -> str:
+    """Return the one spelling of what stands before a uuid, seen from a namespace."""
+    if not prefix.startswith("urn:"):
+        return prefix
+    named = parse_prefix(prefix)
+    return f"{named.collection}/" if named.namespace == namespace else prefix

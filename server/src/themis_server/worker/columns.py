@@ -15,7 +15,7 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.query.store import Coded, Columned, ReadStored, Since, Test
+from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, Test
 from themis_server.storage import keys
 from themis_server.storage.columns import UUID_BYTES, Builder, Columns, Numbers, Texts, TooVaried
 from themis_server.storage.vectors import Vectors
@@ -111,8 +111,6 @@ class ColumnsOf:
                 if found.makes and not self._make(found, collection, view):
                     return None
                 columns = self._files.opened(found.path)
-                for name in names:
-                    columns.values(name)
         except OSError as error:
             if found.makes:
                 channel.send(Complaint(f"columns cannot be kept: {error}"))
@@ -191,7 +189,7 @@ class CurrentColumns:
         """Yield the attributes of all entities, many at a time and in the order of a scan."""
         columns = self._columns
         numbers = [columns.numbers(name) for name in self._names]
-        values = [columns.values(name) for name in self._names]
+        values = [self._values(name) for name in self._names]
         passing = [
             (numbers[at], np.fromiter([bool(test(value)) for value in values[at]], np.bool_, len(values[at])))
             for at, test in tests
@@ -222,7 +220,7 @@ class CurrentColumns:
         rows = self.derived(("rows", entities.path), lambda: self._rows_of(entities))
         passed = []
         for name, test in tests:
-            values = columns.values(name)
+            values = self._values(name)
             if len(values) <= _TRIED_MAX:
                 tried = np.fromiter([bool(test(value)) for value in values], np.bool_, len(values))
                 passed.append((columns.numbers(name), tried))
@@ -256,7 +254,14 @@ class CurrentColumns:
 
     def coded(self, name: str) -> Coded:
         """Return an attribute as it is in the file."""
-        return Coded(self._columns.numbers(name), self._columns.values(name))
+        return Coded(self._columns.numbers(name), self._values(name))
+
+    def ends(self, name: str) -> Ends:
+        """Return `_from` or `_to` as it is in the file."""
+        return Ends(self._columns.numbers(name), self._columns.references(name))
+
+    def _values(self, name: str) -> npt.NDArray[np.object_]:
+        return self.derived(("values", name), lambda: self._columns.values(name))
 
     def uuids(self, numbers: Sequence[int]) -> Sequence[bytes]:
         """Return the uuids of some rows of the file."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, islice
 from operator import itemgetter
 from typing import Final
 
@@ -16,6 +16,7 @@ from themis_server.storage.secondary import Secondary
 _FETCHED: Final = 256
 _FIRST: Final = 16
 """So many documents come first in an order, then more and more."""
+_FIRST_OF_ENTRY: Final = 64
 _FEW: Final = 1000
 """So many documents are read by an index, however few there are."""
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
@@ -99,6 +100,25 @@ class IndexView:
 
     def _found_max(self, collection: int, part_max: float) -> int:
         return max(int(part_max * self._count(collection)), _FEW)
+
+    def with_entry(self, collection: int, index: int, entry: Span) -> Iterator[Pairs] | None:
+        """Return the documents with one entry, read as they are taken; None if the index is not complete.
+
+        Equal entries are ordered by their uuids, so shard after shard they come in the order of a scan.
+        """
+        return self._as_taken(self._keys(collection, index, entry)) if self._is_complete(collection, index) else None
+
+    def _keys(self, collection: int, index: int, span: Span) -> Iterator[bytes]:
+        for shard in self._shards:
+            prefix, before = keys.index_prefix(shard, collection, index), keys.entity_prefix(shard, collection)
+            for page in self._state.scan_keys(prefix + span.start, prefix + span.end):
+                yield from [before + key[-_UUID_BYTES:] for key in page]
+
+    def _as_taken(self, wanted: Iterator[bytes]) -> Iterator[Pairs]:
+        size = _FIRST_OF_ENTRY
+        while some := list(islice(wanted, size)):
+            yield from self.fetched(some)
+            size = _FETCHED
 
     def in_order(self, collection: int, index: int, span: Span, *, descends: bool) -> Iterator[Pairs | None] | None:
         """Return the documents of a span in the order of their entries, those with equal ones in that of a scan.

@@ -278,6 +278,15 @@ class NodeStore:
                     found.update(pairs)
             yield [(uuid, found[uuid]) for uuid in some if uuid in found]
 
+    def with_entry(
+        self, collection: Collection, index: int, entry: Span
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Read the entities with one entry of an index, as they are taken; None if that cannot be said."""
+        view = self._looked()
+        if view is None or not view.shards.issuperset(self._shards):
+            return None
+        return view.indexes.with_entry(collection.id, index, entry)
+
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:

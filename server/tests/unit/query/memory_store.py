@@ -157,6 +157,17 @@ class MemoryStore:
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries in some spans, as a scan would."""
+        found = self._in_spans(collection, index, spans)
+        return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
+
+    def with_entry(
+        self, collection: Collection, index: int, entry: Span
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Read the entities with an entry, two at a time."""
+        found = self._in_spans(collection, index, [entry])
+        return (found[start : start + 2] for start in range(0, len(found), 2))
+
+    def _in_spans(self, collection: Collection, index: int, spans: Sequence[Span]) -> list[tuple[bytes, bytes]]:
         self.asked.append(f"index {index} of {collection.name}")
         reader = Reader(collection.indexes[index - 1], self.namespace)
         found = []
@@ -164,7 +175,7 @@ class MemoryStore:
             entries = [entry + uuid for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))]
             if any(span.start <= entry < span.end for entry in entries for span in spans):
                 found.append((uuid, stored))
-        return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
+        return found
 
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool

@@ -278,6 +278,12 @@ class _Documents:
         self._take([stored for _, stored in found])
         return iter([found])
 
+    def with_entry(
+        self, collection: Collection, index: int, entry: Span
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+        """Refuse."""
+        _too_much()
+
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:

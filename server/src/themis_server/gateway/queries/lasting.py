@@ -25,7 +25,7 @@ from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, Watch
 
-FORMAT: Final = 1
+FORMAT: Final = 2
 """To be raised when one of these files is laid out differently. Those of another release are not trusted either."""
 _RENEW_S: Final = 60.0
 _REPLAY_S: Final = 5.0

@@ -1,10 +1,14 @@
 """Searches of graphs: what generated code calls for a FOR with a direction.
 
+vertices         those of a collection of edges, by numbers
+adjacency        all its edges in the order of their ends
 edges            the edges of vertices, from one collection
+kept_edges       the same from columns, for one query after the other
 indexed_edges    the same by indexes, for searches that meet few of them
 edge_documents   what rows show of them
 network          the edges that a search follows, from several collections, each in its direction
 walking          traversals: every path from one vertex on
+levels           those that only want each vertex once, breadth first
 paths            the shortest or lightest path between two vertices
 more_paths       all shortest paths, the k shortest ones, all paths of a length
 shown            documents of vertices and edges, kept while they are few

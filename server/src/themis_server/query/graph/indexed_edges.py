@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from themis_server.query.execution.documents import Documents, Fields, Pair
+from themis_server.query.graph.adjacency import Directions, Way
 from themis_server.query.graph.edge_documents import Shown, Sized
-from themis_server.query.graph.edges import Way
 from themis_server.query.graph.walking import pieces
 from themis_server.query.plan.steps import Along, Weighing
 from themis_server.query.run import Run
-from themis_server.storage.indexing import Asked, spans
+from themis_server.storage.indexing import Asked, Index, spans, spans_of
 from themis_server.storage.references import ENDS, reference_of
 
 _FEW: Final = 1000
@@ -49,12 +49,21 @@ class EdgesByIndex:
 
     def around(self, vertices: Iterable[str], *, outbound: bool) -> Iterator[Iterable[Way]]:
         """Yield the ways on from each vertex."""
-        known = self._ways[outbound]
+        known, index = self._ways[outbound], self._indexes[outbound]
+        assert index is not None, "the plan names an index for each end that its search needs"
+        # With further fields, or from other nodes, the edges of a vertex have to be all there to be put in order.
+        can_wait = len(index.fields) == 1 and self._run.store.has_all
         for some in pieces(vertices):
             missing = [vertex for vertex in dict.fromkeys(some) if vertex not in known]
-            if missing:
-                self._look_up(missing, outbound)
-            yield from [known[vertex] for vertex in some]
+            if len(missing) > (1 if can_wait else 0):
+                are_few = self._look_up(index, missing, outbound)
+                if not are_few and not can_wait:
+                    raise TooManyEdges
+            for vertex in some:
+                yield known[vertex] if vertex in known else self._as_taken(index, vertex, outbound)
+
+    def levels(self, directions: Directions) -> None:
+        """Return nothing: that takes all edges."""
 
     def documents(self, edges: Sequence[int]) -> Iterable[Sized]:
         """Yield edges as rows show them."""
@@ -67,24 +76,41 @@ class EdgesByIndex:
         make = documents.text if shown == "text" else documents.whole
         return zip([make(uuid, stored) for uuid, stored in pairs], sizes, strict=True)
 
-    def _look_up(self, vertices: Sequence[str], outbound: bool) -> None:
-        index, store = self._indexes[outbound], self._run.store
-        assert index is not None, "the plan names an index for each end that its search needs"
+    def _look_up(self, index: Index, vertices: Sequence[str], outbound: bool) -> bool:
+        """Read all edges of some vertices together; False if they are too many for that."""
         places = spans(index, Asked([vertices]))
-        pages = None if places is None else store.found(self._collection, index.number, places, _PART_MAX)
+        pages = None if places is None else self._run.store.found(self._collection, index.number, places, _PART_MAX)
         if pages is None:
-            raise TooManyEdges
+            return False
         ways: dict[str, list[Way]] = {vertex: [] for vertex in vertices}
         for page in pages:
-            self._run.stats.documents_looked_up += len(page)
-            for pair, row in zip(page, self._fields(page), strict=True):
-                begins, ends = map(self._reference, row[:2])
-                here, there = (begins, ends) if outbound else (ends, begins)
-                if here in ways and there is not None:
-                    ways[here].append((there, self._number(pair), self._weight_of(row)))
-            if len(self._edges) > self._most or self._bytes > _BYTES_MAX:
-                self._look_whether_to_go_on()
+            self._take(page, ways, outbound)
         self._ways[outbound].update(ways)
+        return True
+
+    def _as_taken(self, index: Index, vertex: str, outbound: bool) -> Iterator[Way]:
+        """Yield the ways on from one vertex, and read no further than they are taken: it may be a hub."""
+        places = spans_of(index, vertex)
+        pages = None if places is None else self._run.store.with_entry(self._collection, index.number, places[0])
+        if pages is None:
+            raise TooManyEdges
+        ways: list[Way] = []
+        for page in pages:
+            before = len(ways)
+            self._take(page, {vertex: ways}, outbound)
+            yield from ways[before:]
+        self._ways[outbound][vertex] = ways
+
+    def _take(self, page: Sequence[Pair], ways: Mapping[str, list[Way]], outbound: bool) -> None:
+        """Add edges to the ways of the vertices that have them."""
+        self._run.stats.documents_looked_up += len(page)
+        for pair, row in zip(page, self._fields(page), strict=True):
+            begins, ends = map(self._reference, row[:2])
+            here, there = (begins, ends) if outbound else (ends, begins)
+            if here is not None and here in ways and there is not None:
+                ways[here].append((there, self._number(pair), self._weight_of(row)))
+        if len(self._edges) > self._most or self._bytes > _BYTES_MAX:
+            self._look_whether_to_go_on()
 
     def _look_whether_to_go_on(self) -> None:
         self._most = max(_FEW, int(self._run.store.count(self._collection) * _PART_MAX))

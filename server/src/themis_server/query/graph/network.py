@@ -6,9 +6,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Literal, NamedTuple
 
+from themis_server.query.graph.adjacency import Way
 from themis_server.query.graph.edge_documents import Sized
-from themis_server.query.graph.edges import Edges, Way
-from themis_server.query.graph.kept_edges import KeptEdges, Level
+from themis_server.query.graph.edges import Edges
+from themis_server.query.graph.levels import Levels
 
 
 class Part(NamedTuple):
@@ -35,14 +36,12 @@ class Network:
         parts = len(self._parts)
         return found if parts == 1 else (_renumbered(ways, parts, part) for ways in found)
 
-    def levels(self, start: str) -> Iterator[Level] | None:
-        """Yield the vertices that are reached first by one edge, by two and so on; None: nobody knows at once."""
+    def levels(self) -> Levels | None:
+        """Return what searches all edges breadth first; None if they are not at hand together."""
         if len(self._parts) != 1:
             return None
         ((edges, direction),) = self._parts
-        if not isinstance(edges, KeptEdges):
-            return None
-        return edges.levels(start, {"OUTBOUND": [True], "INBOUND": [False], "ANY": [True, False]}[direction])
+        return edges.levels((True, False) if direction == "ANY" else (direction == "OUTBOUND",))
 
     def documents(self, edges: Iterable[int]) -> Iterator[tuple[int, Sized]]:
         """Yield edges as rows show them, each with its number."""

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from heapq import heappop, heappush
-from itertools import count
-from typing import NamedTuple, Protocol, TypeAlias
+from itertools import count, cycle
+from typing import Final, NamedTuple, Protocol, TypeAlias
 
-from themis_server.query.graph.edges import Way
+from themis_server.query.graph.adjacency import Way
 from themis_server.query.graph.network import Network
 from themis_server.query.graph.walking import negative_weight
 
@@ -16,6 +16,9 @@ Reached: TypeAlias = Mapping[str, Way | None]
 """How vertices were reached: the way back to the one before; None for the first."""
 
 _NOTHING: AbstractSet[object] = frozenset()
+_TURN: Final = 500
+_TURN_EACH: Final = 64
+"""A turn is so many new vertices, and so many more for each of the larger side: most depths take a single one."""
 
 
 class Path(NamedTuple):
@@ -29,6 +32,14 @@ class Path(NamedTuple):
     def weight(self) -> float:
         """What it weighs as a whole."""
         return sum(self.weights)
+
+
+class _Depth(NamedTuple):
+    """What one side of a search reaches by one more edge, until it meets the other in the `middle`."""
+
+    back: bool
+    found: Mapping[str, Way]
+    middle: str | None
 
 
 class Finder(Protocol):
@@ -55,26 +66,38 @@ def shortest(
 ) -> Path | None:
     """Return a path of the fewest edges, each of which weighs 1.
 
-    Searched from both ends, a depth of the smaller side at a time: where they meet first is half-way.
+    Searched from both ends, a depth at a time: where they meet first is half-way. The smaller side goes on, but if it
+    reaches very many, as at a hub, both take turns until one has its next depth.
     """
     if start == end:
         return Path([start], [], [])
-    from_start: dict[str, Way | None] = {start: None}
-    from_end: dict[str, Way | None] = {end: None}
+    reached: list[dict[str, Way | None]] = [{start: None}, {end: None}]
     fronts = [[start], [end]]
-    while all(fronts):
-        back = len(fronts[1]) < len(fronts[0])
-        mine, others = (from_end, from_start) if back else (from_start, from_end)
-        front: list[str] = []
-        for vertex, ways in zip(fronts[back], network.around(fronts[back], back=back), strict=True):
+
+    def further(back: bool) -> Iterator[_Depth | None]:
+        """Yield None after each turn, and at last the depth. Only new vertices count: edges may come twice or once."""
+        mine, others, front = reached[back], reached[not back], fronts[back]
+        found: dict[str, Way] = {}
+        turn = _TURN + _TURN_EACH * max(map(len, fronts))
+        for vertex, ways in zip(front, network.around(front, back=back), strict=True):
             for near, edge, weight in ways:
-                if near in mine or near in vertices or edge in edges:
+                if near in mine or near in found or near in vertices or edge in edges:
                     continue
-                mine[near] = (vertex, edge, weight)
+                found[near] = (vertex, edge, weight)
                 if near in others:
-                    return _joined(from_start, from_end, near)
-                front.append(near)
-        fronts[back] = front
+                    yield _Depth(back, {near: found[near]}, near)
+                if not len(found) % turn:
+                    yield None
+        yield _Depth(back, found, None)
+
+    while all(fronts):
+        smaller = len(fronts[1]) < len(fronts[0])
+        turns = map(next, cycle([further(smaller), further(not smaller)]))
+        back, found, middle = next(filter(None, turns))
+        reached[back].update(found)
+        if middle is not None:
+            return _joined(reached[0], reached[1], middle)
+        fronts[back] = list(found)
     return None
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import partial
+from functools import cached_property, partial
 from itertools import islice, repeat
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -12,7 +12,8 @@ from themis_server.query.graph import shown
 from themis_server.query.graph.edge_documents import Shown as EdgesShown
 from themis_server.query.graph.edges import EdgesInMemory
 from themis_server.query.graph.indexed_edges import EdgesByIndex, TooManyEdges
-from themis_server.query.graph.kept_edges import KeptEdges, Level
+from themis_server.query.graph.kept_edges import KeptEdges
+from themis_server.query.graph.levels import Levels
 from themis_server.query.graph.more_paths import all_shortest, best_first, of_length
 from themis_server.query.graph.network import Network, Part
 from themis_server.query.graph.paths import Path, lightest, shortest
@@ -147,7 +148,7 @@ class Traversing(_Searching):
             return
         if not first and not self._is_there(vertex):
             first = 1
-        levels = None if prune is not None else self._levels(vertex)
+        levels = self._levels if prune is None and last else None
         if levels is not None:
             yield from self._rows_of(vertex, levels, first, last)
             return
@@ -156,8 +157,9 @@ class Traversing(_Searching):
         for some in pieces(found for found in walk.trails(vertex) if found[0].depth >= first):
             yield from self._rows(some)
 
-    def _levels(self, start: str) -> Iterator[Level] | None:
-        """Return the vertices by how many edges lead there, where that is all that rows want and edges are kept."""
+    @cached_property
+    def _levels(self) -> Levels | None:
+        """What finds vertices by how many edges lead there, where that is all that rows want."""
         options, wants = self._options, self._wants
         if (
             (options.order, options.unique_vertices, options.within) != ("bfs", "global", ())
@@ -165,16 +167,18 @@ class Traversing(_Searching):
             or wants.path
         ):
             return None
-        return self._network.levels(start)
+        return self._network.levels()
 
-    def _rows_of(self, start: str, levels: Iterable[Level], first: int, last: int) -> Iterator[Row]:
+    def _rows_of(self, start: str, levels: Levels, first: int, last: int) -> Iterator[Row]:
         if not first:
             yield (self._vertices.of([start])[start] if self._wants.vertex else None, None, None, None)
-        for found in islice(levels, max(first - 1, 0), last):
-            if not self._wants.vertex:
-                yield from repeat((None, None, None, None), len(found.numbers))
+        for found in levels.reached(start, last):
+            if found.depth < first:
                 continue
-            for some in pieces(found.vertices()):
+            if not self._wants.vertex:
+                yield from repeat((None, None, None, None), found.size)
+                continue
+            for some in pieces(found.vertices):
                 documents = self._vertices.of(some)
                 yield from [(documents[vertex], None, None, None) for vertex in some]
 

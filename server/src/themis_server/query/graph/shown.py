@@ -12,6 +12,7 @@ from themis_server.query.execution.references import place_of
 from themis_server.query.graph.edge_documents import Sized
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.storage.references import UUID_CHARACTERS
 
 KeyT = TypeVar("KeyT")
 
@@ -19,10 +20,11 @@ Read = Callable[[Iterable[KeyT]], Iterable[tuple[KeyT, Sized]]]
 """Yields the documents with some keys, in any order."""
 
 _KEPT_BYTES_MAX: Final = 32 << 20
+_KEPT_MAX: Final = 1 << 17
+"""Small documents take ten times more as objects than they do stored."""
 _LOOK_UPS_MAX: Final = 2000
 """After so many look-ups a collection of no more than a hundred times as many documents is read as a whole."""
 _WHOLE_FACTOR: Final = 100
-_UUID_CHARACTERS: Final = 36
 
 
 class Shown(Generic[KeyT]):
@@ -36,7 +38,8 @@ class Shown(Generic[KeyT]):
     def of(self, keys: Iterable[KeyT]) -> Mapping[KeyT, Any]:
         """Return the documents of at least these keys, null for what is not there. It changes with the next call."""
         wanted = dict.fromkeys(keys)
-        if self._bytes > _KEPT_BYTES_MAX and not wanted.keys() <= self._kept.keys():
+        is_full = self._bytes > _KEPT_BYTES_MAX or len(self._kept) > _KEPT_MAX
+        if is_full and not wanted.keys() <= self._kept.keys():
             self._kept.clear()
             self._bytes = 0
         for key, (document, size) in self._read([key for key in wanted if key not in self._kept]):
@@ -59,14 +62,14 @@ class _Vertices:
     def read(self, references: Iterable[str]) -> Iterator[tuple[str, Sized]]:
         wanted: dict[str, list[str]] = {}
         for reference in references:
-            wanted.setdefault(reference[:-_UUID_CHARACTERS], []).append(reference)
+            wanted.setdefault(reference[:-UUID_CHARACTERS], []).append(reference)
         for collection, mine in wanted.items():
             stored = self._stored(collection, mine[0])
             if stored is None:
                 yield from ((reference, (None, 0)) for reference in mine)
                 continue
             make = stored.documents.text if self._as_text else stored.documents.whole
-            uuids = [uuid_to_bytes(reference[-_UUID_CHARACTERS:]) for reference in mine]
+            uuids = [uuid_to_bytes(reference[-UUID_CHARACTERS:]) for reference in mine]
             for reference, uuid, one in zip(mine, uuids, stored.of(uuids), strict=True):
                 yield reference, (None, 0) if one is None else (make(uuid, one), len(one))
 

@@ -1,7 +1,7 @@
 """Traversals: every path from one vertex on, in the order that was asked for.
 
 Paths are made as they are taken. What is kept are those that others still lead on from: in breadth the ones of a depth,
-never the last and largest; in depth the neighbours along one path.
+never the last and largest; in depth some neighbours of each vertex along one path.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from itertools import chain, count, islice, repeat
 from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.graph.edges import Way
+from themis_server.query.graph.adjacency import Way
 from themis_server.query.graph.network import Network
 from themis_server.query.plan.steps import WalkOptions
 from themis_server.query.values.casts import to_bool
@@ -80,8 +80,14 @@ class Walk:
             return iter(())
         if first.depth == self._depth_max:
             return zip(self._judged(chain([first], taken)), repeat(()), strict=False)
-        together = [first, *taken]
-        return zip(self._judged(together), self._around(together), strict=True)
+        together = [first, *islice(taken, _TOGETHER_MAX - 1)]
+        if len(together) < _TOGETHER_MAX:
+            return self._together(together)
+        further = iter(lambda: list(islice(taken, _TOGETHER_MAX)), [])
+        return chain.from_iterable(map(self._together, chain([together], further)))
+
+    def _together(self, trails: Sequence[Trail]) -> Iterator[tuple[tuple[Trail, Any], Iterable[Way]]]:
+        return zip(self._judged(trails), self._around(trails), strict=True)
 
     def _in_breadth(self, first: Trail) -> Iterator[tuple[Trail, Any]]:
         level: Iterable[Trail] = [first]
