@@ -2,13 +2,15 @@
 
 A look-up in RocksDB takes 2 to 3 us, one in a dictionary 0.1 us. Readers belong to the event loop; writes come from
 the driver's thread. A value is only kept if no write was under way or ended while it was read: otherwise a reader
-could put an old value back after the writer had removed it. The state machine never reads from here.
+could put an old value back after the writer had removed it. It is removed before the write, so nothing here is older
+than what the engine shows. The state machine never reads from here.
 """
 
 from __future__ import annotations
 
 import threading
 from collections.abc import Iterator, Sequence
+from itertools import islice
 
 from themis_server.storage.engine import Engine, Overlay
 
@@ -19,6 +21,8 @@ _KEPT = (_ENTITY, b"O")
 _VALUE_BYTES_MAX = 16 << 10
 _ENTRY_BYTES = 200
 """What an entry takes beside its value: two objects, a key, and its place in the dictionary."""
+_EVICTED_SHARE = 256
+"""One of so many entries goes at once: to find its oldest, a dictionary passes over all that have gone before."""
 
 
 class EntityCache:
@@ -51,18 +55,20 @@ class EntityCache:
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
         values = list(map(self._values.get, keys))
+        if all(values):
+            self.hits += len(values)
+            return values
         missing = [position for position, value in enumerate(values) if value is None]
         self.hits += len(values) - len(missing)
-        if missing:
-            seen = self._writes
-            wanted = [keys[position] for position in missing]
-            loaded = self._engine.multi_get(wanted)
-            for position, value in zip(missing, loaded, strict=True):
-                values[position] = value
-            self.misses += len(missing)
-            self._keep(
-                [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _KEPT], seen
-            )
+        self.misses += len(missing)
+        seen = self._writes
+        wanted = [keys[position] for position in missing]
+        loaded = self._engine.multi_get(wanted)
+        for position, value in zip(missing, loaded, strict=True):
+            values[position] = value
+        self._keep(
+            [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _KEPT], seen
+        )
         return values
 
     def _keep(self, loaded: list[tuple[bytes, bytes]], seen: int) -> None:
@@ -76,29 +82,30 @@ class EntityCache:
                     values[key] = value
                     self.size_bytes += size + _ENTRY_BYTES
             while self.size_bytes > self._bytes_max:
-                self._forget(next(iter(values)))
+                for key in list(islice(values, 1 + len(values) // _EVICTED_SHARE)):
+                    self._forget(key)
 
     def _forget(self, key: bytes) -> None:
         value = self._values.pop(key, None)
         if value is not None:
             self.size_bytes -= len(value) + _ENTRY_BYTES
 
-    def begin_write(self) -> None:
-        """A write is about to change the engine: from now on, what is read may be old."""
+    def begin_write(self, overlay: Overlay) -> None:
+        """A write is about to change the engine: forget the entities it names, and keep nothing until it has ended."""
         with self._lock:
             self._writing += 1
-
-    def end_write(self, overlay: Overlay) -> None:
-        """The write ended, well or not: forget the entities it names."""
-        with self._lock:
-            self._writing -= 1
-            self._writes += 1
             if any(start < _AFTER_ENTITIES and end > _ENTITY for start, end in overlay.ranges):
                 self._values.clear()
                 self.size_bytes = 0
             elif self._values:
                 for key in self._values.keys() & overlay.pending.keys():
                     self._forget(key)
+
+    def end_write(self) -> None:
+        """The write ended, well or not."""
+        with self._lock:
+            self._writing -= 1
+            self._writes += 1
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most."""
@@ -134,12 +141,11 @@ class CoherentEngine:
 
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected, and have the cache forget what it changes."""
-        self._cache.begin_write()
+        self._cache.begin_write(overlay)
         try:
             self._engine.write(overlay)
         finally:
-            # Also after an error, which says little about what took effect.
-            self._cache.end_write(overlay)
+            self._cache.end_write()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
         """Replace `ranges` by a load, as one long write: what is read meanwhile is not kept."""
@@ -149,9 +155,9 @@ class CoherentEngine:
     def _replace(self, ranges: Sequence[tuple[bytes, bytes]], slices: Iterator[None]) -> Iterator[None]:
         replaced = Overlay(self._engine)
         replaced.ranges.extend(ranges)
-        self._cache.begin_write()
+        self._cache.begin_write(replaced)
         try:
             yield from slices
         finally:
             # Also when nobody asks for the last slices.
-            self._cache.end_write(replaced)
+            self._cache.end_write()

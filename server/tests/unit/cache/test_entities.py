@@ -103,12 +103,12 @@ def test_a_value_that_is_replaced_while_it_is_read_is_not_kept(many: bool) -> No
 def test_a_value_that_is_read_during_a_write_is_not_kept() -> None:
     at = Fixture()
     at.put(k1=b"old")
-    at.cache.begin_write()
+    at.cache.begin_write(Overlay(at.engine))  # even one that does not name the key
     at.cache.get(key(1))
     overlay = Overlay(at.engine)
     overlay.put(key(1), b"new")
     at.engine.write(overlay)
-    at.cache.end_write(Overlay(at.engine))  # even one that does not name the key
+    at.cache.end_write()
 
     assert at.cache.get(key(1)) == b"new"
 
@@ -185,6 +185,37 @@ def test_the_oldest_go_when_the_memory_is_used_up() -> None:
     at.cache.get(key(1))
     assert at.engine.reads == reads + 1
     assert at.cache.size_bytes <= 900
+
+
+def test_a_large_cache_makes_room_for_many_at_once() -> None:
+    """One by one, each would cost a walk over the places of all that have gone before."""
+    at = Fixture(bytes_max=1024 * 300)
+    at.put(**{f"k{number}": b"x" * 100 for number in range(1025)})
+
+    for number in range(1025):
+        at.cache.get(key(number))
+
+    assert at.cache.size_bytes == 1020 * 300
+    reads = at.engine.reads
+    at.cache.multi_get([key(number) for number in range(5, 1025)])
+    assert at.engine.reads == reads
+
+
+def test_nothing_here_is_older_than_what_the_engine_shows(monkeypatch: pytest.MonkeyPatch) -> None:
+    at = Fixture()
+    at.put(k1=b"old")
+    at.cache.get(key(1))
+    write, read = at.engine.write, []
+
+    def write_and_read(overlay: Overlay) -> None:
+        write(overlay)
+        read.append(at.cache.get(key(1)))
+
+    monkeypatch.setattr(at.engine, "write", write_and_read)
+
+    at.put(k1=b"new")
+
+    assert read == [b"new"]
 
 
 @pytest.mark.parametrize(("bytes_max", "size"), [(0, 10), (1 << 20, 17 << 10)])
