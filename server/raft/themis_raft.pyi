@@ -44,6 +44,7 @@ __all__ = [
     "AttributeReader",
     "AttributeScan",
     "ConfState",
+    "DocumentWriter",
     "Group",
     "Poisoned",
     "Progress",
@@ -550,6 +551,26 @@ class AttributeScan:
 
     def columns(self, stored: Iterable[bytes]) -> tuple[list[Any], ...]:
         """Read the next ones: for each name a list of values, in the order of the entities."""
+
+@final
+class DocumentWriter:
+    """Writes stored entities as the JSON of documents, with `_key`, `_id` and `_rev` before what was stored.
+
+    A key is the uuid of an entity, or anything that ends with it. Raises `ValueError` for a document that is no object.
+    """
+
+    def __new__(cls, collection: str, opened: Callable[[bytes], tuple[int, str, int]]) -> DocumentWriter:
+        """Prepare.
+
+        Args:
+            collection: Its name, which `_id` begins with.
+            opened: Returns the version, the name, and where the JSON begins, of a stored entity that this writer does
+                not know the form of; what it raises goes on to the caller.
+        """
+    def one(self, key: bytes, stored: bytes) -> bytes:
+        """Write one entity."""
+    def joined(self, keys: Sequence[bytes], stored: Sequence[bytes]) -> bytes:
+        """Write some entities, with commas between them."""
 
 def describe_message(data: bytes) -> str:
     """One readable line for a message. Raises `StepError` when it does not decode."""

@@ -70,6 +70,7 @@ fn themis_raft(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add("CONF_CHANGE_V2", 2)?;
     module.add_class::<attributes::AttributeReader>()?;
     module.add_class::<attributes::AttributeScan>()?;
+    module.add_class::<attributes::DocumentWriter>()?;
     module.add_class::<group::Group>()?;
     module.add_class::<values::Ready>()?;
     module.add_class::<values::Advanced>()?;

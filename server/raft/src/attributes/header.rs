@@ -18,9 +18,45 @@ pub fn document_of(stored: &[u8]) -> Option<&[u8]> {
     }
 }
 
+/// What the stored form of an entity has.
+#[derive(Debug, PartialEq)]
+pub struct Entity<'s> {
+    pub version: u64,
+    /// Empty if it has none.
+    pub name: &'s [u8],
+    pub document: &'s [u8],
+}
+
+/// Return all parts; None as for `document_of`.
+pub fn entity_of(stored: &[u8]) -> Option<Entity<'_>> {
+    let document = document_of(stored)?;
+    let (header, name) = stored
+        .get(..stored.len() - document.len())?
+        .split_at_checked(HEADER_BYTES)?;
+    Some(Entity {
+        version: u64::from_be_bytes(*header.last_chunk()?),
+        name: name.get(1..).unwrap_or_default(),
+        document,
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_entity_has_a_version_and_perhaps_a_name() {
+        let entity = |name| Entity {
+            version: 263,
+            name,
+            document: b"{}",
+        };
+        assert_eq!(entity_of(b"\x01\0\0\0\0\0\0\0\0\0\x01\x07{}"), Some(entity(b"")));
+        assert_eq!(
+            entity_of(b"\x02\x01\0\0\0\0\0\0\0\0\x01\x07\x02ab{}"),
+            Some(entity(b"ab"))
+        );
+    }
 
     #[test]
     fn both_common_forms_are_known() {

@@ -15,6 +15,7 @@ mod objects;
 mod scan;
 mod search;
 mod walk;
+mod writer;
 
 use std::ops::Range;
 
@@ -26,6 +27,7 @@ use literal::Literal;
 pub use scan::AttributeScan;
 use search::Search;
 use walk::{walk, Names};
+pub use writer::DocumentWriter;
 
 /// Reads some attributes of stored entities.
 #[pyclass(frozen, module = "themis_raft")]

@@ -11,6 +11,7 @@ from themis_server.peer.identity import PeerAddress
 from themis_server.shard.host import ShardHost
 from themis_server.shard.local import LocalHost
 from themis_server.shard.remote import Calls, RemoteHost
+from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 
 METADATA: Final = "metadata"
@@ -80,7 +81,7 @@ class Routing:
                 # Until a change of the replicas is made real, the old ones serve too.
                 tuple(dict.fromkeys([place.node_id for place in (*shard.replicas, *shard.before)])),
             )
-            for shard in topology.shards
+            for shard in sorted(topology.shards, key=lambda shard: shard.shard_id)
         }
         self._metadata = Place(METADATA, 0, tuple(place.node_id for place in topology.metadata))
         self._distances = {node.node_id: self._distance(node) for node in topology.nodes}
@@ -105,7 +106,15 @@ class Routing:
     def places(self) -> list[Place]:
         """Return where every shard is, in the order of their ids."""
         self._current()
-        return [self._places[shard_id] for shard_id in sorted(self._places)]
+        return list(self._places.values())
+
+    def all_here(self) -> list[Replica] | None:
+        """Return this node's replica of every shard, in the order of their ids; None if it lacks one."""
+        self._current()
+        try:
+            return list(map(self.replicas.by_shard.__getitem__, self._places))
+        except KeyError:
+            return None
 
     def metadata(self) -> Place:
         """Return where the embedded metadata is."""

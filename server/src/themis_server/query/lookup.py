@@ -9,29 +9,29 @@ What is told apart here gives the same rows as the program of its plan, in a thi
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container
+from collections.abc import Callable, Container, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.execution.documents import Documents
 from themis_server.query.plan.steps import Block, Keep, Limit, Parameter, Result, Scan, Step, Variable, Within
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Binary, Literal, Member, Node, Object
 from themis_server.storage import attributes
 from themis_server.storage.indexing import Index
 
-Row = Callable[[bytes, bytes], Any]
-"""Makes a row of an entity: of its uuid and its stored form."""
+Rows = Callable[[Sequence[bytes], Sequence[bytes]], bytes]
+"""Makes the JSON of rows, with commas between them, of entities: of their keys or uuids, and their stored forms."""
 
-_decode: Final = msgspec.json.Decoder(dict[str, Any]).decode
+_documents: Final = msgspec.json.Decoder(list[dict[str, Any]]).decode
+_encode: Final = msgspec.json.Encoder().encode
 
 
 class ByIndex(NamedTuple):
-    """An index, and what reads the attribute that it begins with from the stored form of an entity."""
+    """An index, and what reads the attribute that it begins with from the stored forms of entities."""
 
     of: Index
-    attribute: Callable[[bytes], tuple[Any, ...]]
+    attribute: Callable[[Sequence[bytes]], Sequence[list[Any]]]
 
 
 class Lookup(NamedTuple):
@@ -40,7 +40,7 @@ class Lookup(NamedTuple):
     collection: Collection
     parameter: str
     """Whose value that is."""
-    row: Row
+    rows: Rows
     by_index: ByIndex | None = None
 
 
@@ -52,8 +52,8 @@ def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
             Keep(Binary("==", left, right)),
             Result(value, distinct=False),
         ) if name not in fixed and (_is_key(left, variable, right, name) or _is_key(right, variable, left, name)):
-            row = _row_of(value, variable, collection)
-            return None if row is None else Lookup(collection, name, row)
+            rows = _rows_of(value, variable, collection)
+            return None if rows is None else Lookup(collection, name, rows)
     match block.steps:
         case (
             Scan(variable, collection, key=None, within=Within(index=index, equal=(Parameter(name),))),
@@ -62,8 +62,10 @@ def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
             ),
             Result(value, distinct=False),
         ) if name not in fixed and _attribute(compared, variable) == index.fields[0]:
-            row, by_index = _row_of(value, variable, collection), ByIndex(index, attributes.reader([compared.name]).row)
-            return None if row is None else Lookup(collection, name, row, by_index)
+            rows = _rows_of(value, variable, collection)
+            reader = attributes.reader([compared.name])
+            by_index = ByIndex(index, lambda stored: reader.scan().columns(stored))
+            return None if rows is None else Lookup(collection, name, rows, by_index)
     return None
 
 
@@ -85,23 +87,23 @@ def _attribute(node: Node, variable: Variable) -> str | None:
     return None
 
 
-def _row_of(value: Node, variable: Variable, collection: Collection) -> Row | None:
-    """Return what makes the row: the document as it is, an attribute of it, or an object of some."""
-    text = Documents(collection).text
+def _rows_of(value: Node, variable: Variable, collection: Collection) -> Rows | None:
+    """Return what makes the rows: the documents as they are, an attribute of each, or an object of some."""
+    joined = attributes.writer(collection.name).joined
     if isinstance(value, Variable) and value.id == variable.id:
-        return text
+        return joined
+    row = _row_of(value, variable)
+    if row is None:
+        return None
+    return lambda keys, stored: _encode(list(map(row, _documents(b"[%b]" % joined(keys, stored)))))[1:-1]
+
+
+def _row_of(value: Node, variable: Variable) -> Callable[[dict[str, Any]], Any] | None:
     alone = _attribute(value, variable)
     if alone is not None:
-        return lambda uuid, stored: _decode(text(uuid, stored)).get(alone)
+        return lambda document: document.get(alone)
     taken = _taken(value, variable) if isinstance(value, Object) else None
-    if taken is None:
-        return None
-
-    def row(uuid: bytes, stored: bytes) -> dict[str, Any]:
-        document = _decode(text(uuid, stored))
-        return {name: document.get(attribute) for name, attribute in taken}
-
-    return row
+    return None if taken is None else lambda document: {name: document.get(attribute) for name, attribute in taken}
 
 
 def _taken(value: Object, variable: Variable) -> list[tuple[str, str]] | None:

@@ -1,4 +1,4 @@
-"""Reading some attributes of stored entities without decoding the rest.
+"""Stored entities without decoding them: some attributes of each, or all as the JSON of an answer.
 
 `themis_raft` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of a
 form that it does not know, which may be refused.
@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_raft import AttributeReader
+from themis_raft import AttributeReader, DocumentWriter
 from themis_server.storage import values
 
 _NULL: Final = b"null"
@@ -29,6 +29,11 @@ def reader(names: Sequence[str]) -> AttributeReader:
 def text_reader(names: Sequence[str]) -> AttributeReader:
     """Return what reads attributes as the JSON that they are written in, `null` where there is none."""
     return AttributeReader(names, None, partial(_texts_of, names))
+
+
+def writer(collection: str) -> DocumentWriter:
+    """Return what writes entities of a collection as documents; it raises `UnreadableValue`."""
+    return DocumentWriter(collection, values.opened)
 
 
 def _values_of(names: Sequence[str], stored: bytes) -> list[Any]:

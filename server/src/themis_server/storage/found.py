@@ -12,7 +12,8 @@ from themis_server.storage.indexing import Span
 
 Pairs = list[tuple[bytes, bytes]]
 """Documents: the uuid and the stored form of each."""
-_UUID_BYTES: Final = 16
+_PLACE: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
+_UUID: Final = slice(-16, None)
 
 
 def found_together(
@@ -26,7 +27,7 @@ def found_together(
     if wanted is None:
         return None
     found = engine.multi_get(wanted) if wanted else []
-    return [(key[-_UUID_BYTES:], value) for key, value in zip(wanted, found, strict=True) if value is not None]
+    return [(key[_UUID], value) for key, value in zip(wanted, found, strict=True) if value is not None]
 
 
 def entities_within(
@@ -34,14 +35,15 @@ def entities_within(
 ) -> list[bytes] | None:
     """Return the keys of the documents that `found_together` returns."""
     where, prefixes = _places(tuple(shards), collection, index)
-    if not all([_has(layout, index) for layout in set(engine.multi_get(where))]):
+    if not _is_whole(tuple(engine.multi_get(where)), index):
         return None
-    ranges = [(prefix + start, prefix + end) for prefix in prefixes for start, end in spans]
+    ranges = [(prefix + start, prefix + end) for start, end in spans for prefix in prefixes]
     entries = engine.keys_within(ranges, count_max + 1)
-    if len(entries) > count_max:
+    # Once more: the index may have been dropped meanwhile.
+    if len(entries) > count_max or not _is_whole(tuple(engine.multi_get(where)), index):
         return None
     # An entry's key begins as that of its document does, but for the letter.
-    return sorted({b"E" + entry[1 : keys.ENTITY_PREFIX_BYTES] + entry[-_UUID_BYTES:] for entry in entries})
+    return sorted({b"E%b%b" % (entry[_PLACE], entry[_UUID]) for entry in entries})
 
 
 @lru_cache(1024)
@@ -53,6 +55,9 @@ def _places(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[
 
 
 @lru_cache(1024)
-def _has(layout: bytes | None, index: int) -> bool:
-    """Whether a shard has the whole of an index."""
-    return any(built.index.number == index and built.is_complete for built in layouts.decode(layout).built)
+def _is_whole(stored: tuple[bytes | None, ...], index: int) -> bool:
+    """Whether shards have the whole of an index, given their layouts."""
+    return all(
+        any(built.index.number == index and built.is_complete for built in layouts.decode(layout).built)
+        for layout in set(stored)
+    )

@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from functools import partial
+from itertools import count
 from pathlib import Path
 
 from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
@@ -92,6 +93,8 @@ class RocksEngine:
         self._watches: tuple[Watch, ...] = ()
         self._writing = 0
         self._closed = False
+        self._in_total_order = ReadOptions()
+        self._in_total_order.set_total_order_seek(True)
         self.cut_bytes = 0
         """How much of the write-ahead log was cut when it was opened, because a power failure had torn it."""
         self._open()
@@ -141,11 +144,12 @@ class RocksEngine:
             options.set_readahead_size(_SCAN_READAHEAD_BYTES)
         cursor = self._cursor(options)
         cursor.seek(start)
-        count = 0
-        while cursor.valid() and (limit is None or count < limit):
-            yield cursor.key(), cursor.value()
-            cursor.next()
-            count += 1
+        key_now, value_now, go_on = cursor.key, cursor.value, cursor.next
+        for _ in count() if limit is None else range(limit):
+            if (key := key_now()) is None:
+                break
+            yield key, value_now()
+            go_on()
         _check(cursor)
 
     def _cursor(self, options: ReadOptions) -> RdictIter:
@@ -159,18 +163,18 @@ class RocksEngine:
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most."""
-        options = ReadOptions()
-        options.set_total_order_seek(True)
-        cursor = self._cursor(options)
+        cursor = self._cursor(self._in_total_order)
+        seek, key_now, go_on = cursor.seek, cursor.key, cursor.next
         found: list[bytes] = []
         for start, end in ranges:
+            seek(start)
+            while (key := key_now()) is not None and key < end and len(found) < limit:
+                found.append(key)
+                go_on()
+            if key is None:  # the next seek would forget an error
+                _check(cursor)
             if len(found) == limit:
                 break
-            cursor.seek(start)
-            while len(found) < limit and cursor.valid() and (key := cursor.key()) < end:
-                found.append(key)
-                cursor.next()
-        _check(cursor)
         return found
 
     def write(self, overlay: Overlay) -> None:

@@ -1,4 +1,4 @@
-"""Look-ups by key in AQL come out as the plan would: the same question is asked both ways."""
+"""Look-ups by key or by an index in AQL come out as the plan would: the same question is asked both ways."""
 
 from __future__ import annotations
 
@@ -16,8 +16,13 @@ from themis_server.gateway.queries.brief import BriefQueries
 from themis_server.gateway.queries.lookups import Lookups
 from themis_server.gateway.queries.matrices import Matrices
 from themis_server.gateway.queries.reads import Reads
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog import NOTHING, IndexRecord
+from themis_server.shard.indexing import Indexing
 from themis_server.shard.reading import Consistency, Level
 from themis_server.statemachine.command import WriteOp
+from themis_server.storage import keys, values
+from themis_server.storage.engine import Overlay
 from themis_server.worker.messages import Rows
 
 WHOLE = "FOR u IN users FILTER u._key == @key RETURN u"
@@ -203,3 +208,71 @@ async def test_another_collection_of_the_same_name_is_looked_into(asker: _Asker)
 async def test_more_rows_than_an_answer_takes_are_left_to_a_worker(asker: _Asker) -> None:
     text, params = "FOR u IN users FILTER u._key IN @keys RETURN u._key", {"keys": NAMED[:2]}
     assert [asker.at_length(text, params, rows_max=most) is None for most in (1, 2, 3)] == [True, False, False]
+
+
+# By an index
+
+BY_TEAM = "FOR p IN players FILTER p.team == @team RETURN p"
+LONG = "x" * 1100
+TEAMS: list[Any] = [7, 7, 7.0, 7, "7", "7", 1, True, f"{LONG}a", f"{LONG}b", None, *[8] * 33]
+
+
+@pytest.fixture
+async def indexed(asker: _Asker) -> _Asker:
+    for number, team in enumerate(TEAMS):
+        key = f"p{number}" if number % 2 else uuid(number + 1)
+        await asker.put(key, msgspec.json.encode({"team": team, "number": number}), "players")
+    catalog = asker.node.catalog
+    wanted = IndexRecord(number=0, name="team", type="persistent", fields=("team",), sparse=False, created_ms=0)
+    await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NOTHING)
+    indexing = Indexing(asker.node.replicas, catalog)
+    while await indexing.look():
+        pass
+    return asker
+
+
+@pytest.mark.parametrize("returned", ["p", "p.number", "{n: p.number, id: p._id, no: p.no}"])
+@pytest.mark.parametrize(("team", "count"), [(7, 4), ("7", 2), (9, 0)])
+async def test_a_look_up_by_an_index_is_answered_as_its_plan_would(
+    indexed: _Asker, returned: str, team: str | int, count: int
+) -> None:
+    text = BY_TEAM.removesuffix("p") + returned
+    expected = indexed.at_length(text, {"team": team})
+    assert expected[1] == count
+    assert indexed.shortly(text, {"team": team}) == expected
+
+
+@pytest.mark.parametrize("team", [f"{LONG}a", 8, 2**53], ids=["same entry", "many", "no exact double"])
+async def test_where_entries_do_not_say_all_the_plan_is_run(indexed: _Asker, team: str | int) -> None:
+    assert indexed.at_length(BY_TEAM, {"team": 7}) is not None
+    assert indexed.shortly(BY_TEAM, {"team": team}) is None
+
+
+@pytest.mark.parametrize("now", [b'{"team": 2}', b'{"team": true}', None])
+async def test_a_document_that_changes_after_its_entry_was_read_is_not_answered(
+    indexed: _Asker, monkeypatch: pytest.MonkeyPatch, now: bytes | None
+) -> None:
+    assert indexed.at_length(BY_TEAM, {"team": 1})[1] == 1
+    read = indexed.node.state.multi_get
+
+    def changed(wanted: list[bytes]) -> list[bytes | None]:
+        return [now and values.pack(9, now)] if wanted[0].startswith(b"E") else read(wanted)
+
+    monkeypatch.setattr(indexed.node.state, "multi_get", changed)
+    assert indexed.shortly(BY_TEAM, {"team": 1}) is None
+
+
+async def test_an_index_that_is_dropped_while_it_is_read_does_not_say_that_there_is_nothing(
+    indexed: _Asker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert indexed.at_length(BY_TEAM, {"team": 7}) is not None
+    state, collection = indexed.node.state, indexed.node.catalog.collection("app", "players").id
+
+    def dropped(*_: object) -> list[bytes]:
+        overlay = Overlay(state)
+        overlay.delete(keys.indexes(1, collection))
+        state.write(overlay)
+        return []
+
+    monkeypatch.setattr(state, "keys_within", dropped)
+    assert indexed.shortly(BY_TEAM, {"team": 7}) is None

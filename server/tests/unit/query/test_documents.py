@@ -11,7 +11,7 @@ from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import Documents, Fields, decoder
 from themis_server.query.store import Collection
-from themis_server.storage import values
+from themis_server.storage import attributes, values
 
 _PEOPLE = Documents(Collection(1, "people", "default", "document"))
 _UUID = "3f2a7b0e-9f5b-4a53-8a1f-0d9b6a1c2e47"
@@ -27,6 +27,33 @@ def test_the_text_says_what_the_document_is(key: str, text: str) -> None:
 
     assert found == _PEOPLE.whole(uuid, stored)
     assert found == {"_key": key, "_id": f"people/{key}", "_rev": "12", **msgspec.json.decode(text)}
+
+
+def test_many_are_written_at_once_whatever_their_form() -> None:
+    uuid = uuid_to_bytes(_UUID)
+    with_clear = b"\x02\x03\0\0" + (2**64 - 1).to_bytes(8) + b'\x03a\tb\0\0\0\x02{}{"a":1}'
+    stored = [values.pack(1, b"{}"), with_clear, values.pack(2, b'{"b":2}', '"' * values.NAME_BYTES_MAX)]
+    joined = attributes.writer("people").joined
+
+    found = msgspec.json.decode(b"[%b]" % joined([uuid, b"E123456" + uuid, uuid], stored))
+
+    assert found == [_PEOPLE.whole(uuid, one) for one in stored]
+    assert joined([], []) == b""
+
+
+@pytest.mark.parametrize(
+    ("stored", "error"),
+    [
+        (b"\x03\0" + bytes(10) + b"{}", values.UnreadableValue),
+        (b"\x02\x08" + bytes(10) + b"{}", values.UnreadableValue),
+        (b"\x02\x01" + bytes(10) + b"\x09ab", values.UnreadableValue),
+        (values.pack(1, b"[]"), ValueError),
+        (values.pack(1, b""), ValueError),
+    ],
+)
+def test_what_is_no_document_does_not_reach_an_answer(stored: bytes, error: type[Exception]) -> None:
+    with pytest.raises(error):
+        _PEOPLE.text(uuid_to_bytes(_UUID), stored)
 
 
 @pytest.mark.parametrize("name", ["", "alice"])

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections import OrderedDict
 from collections.abc import Mapping
-from typing import Any, Final, NamedTuple
+from functools import lru_cache
+from operator import attrgetter
+from typing import Any, Final, NamedTuple, cast
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
@@ -21,8 +23,7 @@ from themis_server.gateway.shards import Shards, is_strong
 from themis_server.query.lookup import ByIndex, Lookup
 from themis_server.query.planning import PLANS_KEPT
 from themis_server.storage import indexing, values
-from themis_server.storage.found import found_together
-from themis_server.worker.batches import encode_row
+from themis_server.storage.found import entities_within
 from themis_server.worker.messages import Rows
 
 DOCUMENTS_MAX: Final = 32
@@ -30,6 +31,11 @@ DOCUMENT_BYTES_MAX: Final = 32 << 10
 """What brief questions read together: it may have to be parsed."""
 _EXACT: Final = 1 << 53
 """Larger integers may be no values at all, which is said when the request is looked at more closely."""
+
+_installs: Final = attrgetter("view.installs")
+_lease_until_s: Final = attrgetter("view.lease_until_s")
+_group: Final = attrgetter("group")
+_seen: Final = attrgetter("shard_id", "view.version_ahead")
 
 
 class _Kept(NamedTuple):
@@ -81,30 +87,33 @@ class Lookups:
 
     def _by_index(self, lookup: Lookup, by: ByIndex, value: str | int, rows_max: int) -> tuple[Rows, str] | None:
         """Read all shards as `Replica.get_by_lease` reads one."""
-        began_s, routing = self._now_s(), self._shards.routing
-        places, here = routing.places(), routing.replicas.by_shard
-        replicas = [one for place in places if (one := here.get(place.shard_id)) and one.view.lease_until_s]
-        if len(replicas) < len(places) or (spans := indexing.spans_of(by.of, value)) is None:
+        began_s, replicas, spans = self._now_s(), self._shards.routing.all_here(), indexing.spans_of(by.of, value)
+        if replicas is None or spans is None or not all(map(_lease_until_s, replicas)):
             return None
-        installs, groups = [one.view.installs for one in replicas], [one.group for one in replicas]
-        found = found_together(replicas[0].engine, groups, lookup.collection.id, by.of.number, spans, rows_max)
+        installs, engine = list(map(_installs, replicas)), replicas[0].engine
+        keys = entities_within(
+            engine, tuple(map(_group, replicas)), lookup.collection.id, by.of.number, spans, rows_max
+        )
+        if keys is None:
+            return None
+        found = engine.multi_get(keys)
         now_s = self._now_s()
-        if found is None or installs != [one.view.installs for one in replicas if one.view.lease_until_s > now_s]:
+        if not all(found) or min(map(_lease_until_s, replicas)) <= now_s or installs != list(map(_installs, replicas)):
             return None
-        if sum([len(stored) for _, stored in found]) > DOCUMENT_BYTES_MAX:
+        stored = cast(list[bytes], found)
+        if sum(map(len, stored)) > DOCUMENT_BYTES_MAX:
             return None
         # Entries may say less than documents, and these may have been written since. To Python, true is 1.
-        row, read = lookup.row, by.attribute
-        rows = [
-            row(uuid, stored) for uuid, stored in found if (has := read(stored)[0]) == value and type(has) is not bool
-        ]
-        said = said_of_lookups(len(found), self._now_s() - began_s)
-        seen = session.render({one.shard_id: one.view.version_ahead for one in replicas})
-        return Rows(encode_row(rows)[1:-1], len(rows), False, said, len(rows)), seen
+        (has,) = by.attribute(stored)
+        if has.count(value) < len(has) or bool in map(type, has):
+            return None
+        json = lookup.rows(keys, stored)
+        rows = Rows(json, len(keys), False, said_of_lookups(len(keys), self._now_s() - began_s), len(keys))
+        return rows, _token(tuple(map(_seen, replicas)))
 
     def _by_key(self, lookup: Lookup, text: str) -> tuple[Rows, str] | None:
         began_s = self._now_s()
-        collection, _, row, _ = lookup
+        collection = lookup.collection
         try:
             uuid = key_of(text).uuid
         except InvalidName:
@@ -116,9 +125,14 @@ class Lookups:
         # A uuid finds its document however it is written, and names are not the uuids that they stand for.
         if (values.name_of(stored) or uuid) != text:
             return None
-        json = encode_row(row(raw_uuid, stored))
+        json = lookup.rows([raw_uuid], [stored])
         rows = Rows(json, 1, False, said_of_lookups(1, self._now_s() - began_s), 1)
         return rows, f"{replica.shard_id}:{replica.view.version_ahead}"
+
+
+@lru_cache(1)
+def _token(seen: tuple[tuple[str, int], ...]) -> str:
+    return session.render(dict(seen))
 
 
 def _is_plain(asked: Asked) -> bool:

@@ -110,9 +110,8 @@ class Reads:
         Raises:
             NotProven: it can, after a wait.
         """
-        places, here = self._shards.routing.places(), self._shards.routing.replicas.by_shard
-        replicas = [replica for place in places if (replica := here.get(place.shard_id)) is not None]
-        if len(replicas) < len(places):
+        replicas = self._shards.routing.all_here()
+        if replicas is None:
             return None
         begun: list[tuple[Replica, Need, Before]] = []
         same = None if self.session or self._proven else need_of("", self._asked)

@@ -21,17 +21,16 @@ Pair = tuple[bytes, bytes]
 SYSTEM: Final = ("_key", "_id", "_rev")
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 """Not orjson's, which ends the process where memory is refused to it."""
-_quoted: Final = msgspec.json.Encoder().encode
 
 
 class Documents:
     """Reads the stored entities of one collection."""
 
-    __slots__ = ("_before_key", "_id_text")
+    __slots__ = ("_before_key", "_writer")
 
     def __init__(self, collection: Collection) -> None:
         self._before_key = f"{collection.name}/"
-        self._id_text = f'"_id":{_quoted(self._before_key).decode()[:-1]}'
+        self._writer = attributes.writer(collection.name)
 
     @staticmethod
     def key(uuid: bytes, stored: bytes) -> str:
@@ -59,13 +58,7 @@ class Documents:
 
     def text(self, uuid: bytes, stored: bytes) -> msgspec.Raw:
         """Return an entity as the text of a document, for an answer: what was stored is never parsed."""
-        version, name, at = values.opened(stored)
-        key = _quoted(name).decode()[1:-1] if name else uuid_from_bytes(uuid)
-        system = f'{{"_key":"{key}",{self._id_text}{key}","_rev":"{version}",'
-        if stored.startswith(b'{"', at):
-            return msgspec.Raw(system.encode() + stored[at + 1 :])
-        rest = stored[at:].lstrip()[1:].lstrip()
-        return msgspec.Raw((system[:-1] if rest.startswith(b"}") else system).encode() + rest)
+        return msgspec.Raw(self._writer.one(uuid, stored))
 
 
 def decoder(names: Sequence[str]) -> Callable[[bytes], tuple[Any, ...]]:
