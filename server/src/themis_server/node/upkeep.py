@@ -29,8 +29,8 @@ _PACK_EVERY_S: Final = 15.0
 _INDEX_EVERY_S: Final = 0.2
 _INDEX_PAUSE_S: Final = 0.015
 """Between two rounds of a build."""
-_INDEX_STEP_S: Final = 0.028
-"""A busy node applies a step of a build, which takes about 2 ms, so often: nine tenths of its time are left."""
+_INDEX_STEP_S: Final = 0.056
+"""A busy node applies a step of a build, which takes about 3 ms, so often: a million documents in under two minutes."""
 _BUSY: Final = 0.2
 """A node is busy if it uses this part of a core while the build pauses."""
 

@@ -17,8 +17,8 @@ from themis_server.statemachine.command import Fill, SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
 from themis_server.storage.keys import METADATA_GROUP
 
-_ENTITIES: Final = 250
-"""So many are taken into an index at once: about 2 ms, in which nothing else is applied."""
+_ENTITIES: Final = 500
+"""So many are taken into an index at once: about 3 ms, in which nothing else is applied."""
 
 
 class Indexing:

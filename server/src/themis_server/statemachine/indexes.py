@@ -7,7 +7,7 @@ snapshot, another leader) finds all there is to know in the state.
 
 from __future__ import annotations
 
-from itertools import islice
+from collections.abc import Sequence
 from typing import Final
 
 import msgspec
@@ -15,7 +15,7 @@ import orjson
 
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import Fill, SetIndexes
-from themis_server.storage import keys, layouts, values
+from themis_server.storage import attributes, keys, layouts, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.indexing import Reader as EntryReader
 from themis_server.storage.layouts import COMPLETE, Built, Layout
@@ -39,6 +39,22 @@ class _Kept:
         self.excerpt = reader.excerpt if built.index.stored else None
         self.attributes = built.index.attributes
         """What its entries are made of, and nothing else."""
+
+    def rows_of(self, entities: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+        """Return the keys and values that entities have in it, given their keys and stored forms."""
+        names, prefix, entries, excerpt = self.attributes, self.prefix, self.entries, self.excerpt
+        texts = attributes.text_reader(names).scan().columns([stored for _, stored in entities])
+        # By the parser that writes use, so that both make the same of a value.
+        documents: list[dict[str, object]] = [{} for _ in entities]
+        for name, column in zip(names, texts, strict=True):
+            for document, value in zip(documents, orjson.loads(b"[%b]" % b",".join(column)), strict=True):
+                document[name] = value
+        return [
+            (prefix + entry + key[-_UUID_BYTES:], value)
+            for (key, stored), document in zip(entities, documents, strict=True)
+            for value in [excerpt(stored) if excerpt else b""]
+            for entry in entries(document)
+        ]
 
     def differ(self, one: dict[str, msgspec.Raw], other: dict[str, msgspec.Raw]) -> bool:
         """Whether two documents may have other entries."""
@@ -94,17 +110,18 @@ class Indexes:
         if kept is None or kept.built.is_complete:
             return
         start, end = keys.entity_range(self._shard, collection)
-        cursor, taken, size = kept.built.cursor, 0, 0
-        for key, stored in islice(overlay.scan(start + cursor, end), command.entities):
-            uuid = key[-_UUID_BYTES:]
-            excerpt = kept.excerpt(stored) if kept.excerpt else b""
-            for entry in kept.entries(orjson.loads(values.document_of(stored))):
-                overlay.put(kept.prefix + entry + uuid, excerpt)
-            cursor, taken, size = uuid + b"\0", taken + 1, size + len(stored)
+        taken, size = [], 0
+        for pair in overlay.scan(start + kept.built.cursor, end, command.entities):
+            taken.append(pair)
+            size += len(pair[1])
             if size >= _FILL_BYTES:
                 break
-        if taken < command.entities and size < _FILL_BYTES:
+        overlay.pending.update(kept.rows_of(taken))
+        cursor = kept.built.cursor
+        if len(taken) < command.entities and size < _FILL_BYTES:
             cursor = COMPLETE
+        elif taken:
+            cursor = taken[-1][0][-_UUID_BYTES:] + b"\0"
         layout = self._layouts[collection]
         built = tuple([Built(one.index, cursor) if one.index.number == command.index else one for one in layout.built])
         self._store(collection, msgspec.structs.replace(layout, built=built), overlay)

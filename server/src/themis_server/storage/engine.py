@@ -201,9 +201,14 @@ class Overlay:
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the pairs of a range as they will be after this write, in key order."""
-        if limit == 0:
-            return
         changed = sorted(k for k in self.pending if start <= k < end)
+        if limit == 0 or not (changed or self.ranges):
+            return self._base.scan(start, end, limit)
+        return self._merged(changed, start, end, limit)
+
+    def _merged(
+        self, changed: Sequence[bytes], start: bytes, end: bytes, limit: int | None
+    ) -> Iterator[tuple[bytes, bytes]]:
         position, count = 0, 0
         for key, value in self._base.scan(start, end):
             while position < len(changed) and changed[position] < key:

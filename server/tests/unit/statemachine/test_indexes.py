@@ -92,6 +92,28 @@ def test_a_document_with_too_many_members_has_one_entry() -> None:
     assert entries(fed, 2) == [MANY + (1).to_bytes(16)]
 
 
+@pytest.mark.parametrize(
+    "document",
+    [
+        b' { "a" : 1.50 , "tags" : [ 1, [2], {"b": null} ] } ',
+        b'{"\\u0061":"\\u00e9\\n","tags":["\\""]}',
+        b'{"a":1,"b":{"a":2},"a":3,"tags":["a"]}',
+        b'{"b":{"a":2,"tags":[1]},"c":"a"}',
+        b'{"a":9007199254740993,"tags":[-0.0,1e300,18446744073709551615]}',
+    ],
+)
+def test_a_build_makes_the_entries_that_a_write_removes(document: bytes) -> None:
+    fed = Fed()
+    fed.mutate(put(1, document))
+    fed.entry(SetIndexes(1, 5, "app", (BY_A, BY_TAG)), Fill(1, 1, 10), Fill(1, 2, 10))
+    assert entries(fed, 1)
+    is_exact(fed)
+
+    fed.mutate(delete(1))
+
+    assert entries(fed, 1) == entries(fed, 2) == []
+
+
 @pytest.mark.parametrize("seed", range(40))
 def test_it_is_exact_after_every_step_of_a_build(seed: int) -> None:
     random = Random(seed)
