@@ -20,6 +20,9 @@ PACKED: Final = np.dtype([("uuid", "V16"), ("prefix", ">u4")])
 
 _PLAIN: Final = re.compile(r"^([\w.-]+/)([\w-][\w@.-]{0,32})$", re.ASCII | re.MULTILINE)
 """A collection, and a name that is certainly one."""
+_WITH_UUID: Final = re.compile(
+    rf"^([\w.-]+/)(?!{NIL_UUID})([0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}})$", re.ASCII | re.MULTILINE
+)
 
 
 class Packed(NamedTuple):
@@ -44,8 +47,8 @@ class Packer:
 
     def add(self, ends: Collection[Any]) -> None:
         """Take whatever edges have in `_from` or `_to`, one at least."""
-        plain = _plain(ends)
-        prefixes, keys = zip(*(plain or map(_split, ends)), strict=True)
+        plain = _all_like(_PLAIN, ends)
+        prefixes, keys = zip(*(plain or _all_like(_WITH_UUID, ends) or map(_split, ends)), strict=True)
         for prefix in dict.fromkeys(prefixes):
             self._prefixes.setdefault(prefix, len(self._prefixes))
         members = np.empty(len(ends), PACKED)
@@ -71,13 +74,13 @@ def _split(end: Any) -> tuple[str, str]:
         return "", NIL_UUID
 
 
-def _plain(ends: Collection[Any]) -> list[tuple[str, str]] | None:
-    """Return the prefixes and the names of references, if all of them have plain names."""
+def _all_like(pattern: re.Pattern[str], ends: Collection[Any]) -> list[tuple[str, str]] | None:
+    """Return the prefixes and the keys of references if all are spelled in one usual way: no call is made for each."""
     try:
         lines = "\n".join(ends)
     except TypeError:
         return None
-    found = _PLAIN.findall(lines) if _PLAIN.match(lines) else []
+    found = pattern.findall(lines) if pattern.match(lines) else []
     return found if len(found) == len(ends) == lines.count("\n") + 1 else None
 
 

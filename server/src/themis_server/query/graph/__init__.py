@@ -1,6 +1,7 @@
 """Searches of graphs: what generated code calls for a FOR with a direction.
 
 vertices         those of a collection of edges, by numbers
+spellings        the same from what a scan finds
 adjacency        all its edges in the order of their ends
 edges            the edges of vertices, from one collection
 kept_edges       the same from columns, for one query after the other

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterable
 from itertools import repeat
 from typing import Any, NamedTuple, TypeAlias
 
@@ -70,13 +70,15 @@ class Adjacency:
             side = self._sides[key] = self._keep(key, lambda: self._ordered(directions, distinct=distinct))
         return side
 
-    def ways(self, side: Side, vertex: str, weights: memoryview[Any] | None) -> Iterator[Way]:
-        """Yield the ways on from a vertex, given what edges weigh; None: each 1."""
+    def ways(self, side: Side, vertex: str, weights: memoryview[Any] | None) -> Iterable[Way]:
+        """Return the ways on from a vertex, made as they are taken, given what edges weigh; None: each 1."""
         number = self.vertices.number_of(vertex)
-        here = slice(side.begins[number], side.begins[number + 1])
-        edges = side.edges[here]
+        start, end = side.begins[number], side.begins[number + 1]
+        if start == end:
+            return ()
+        edges = side.edges[start:end]
         weigh = repeat(1) if weights is None else map(weights.__getitem__, edges)
-        return zip(self.vertices.names_of(side.others[here]), edges, weigh, strict=False)
+        return zip(self.vertices.names_of(side.others[start:end]), edges, weigh, strict=False)
 
     def _ordered(self, directions: Directions, *, distinct: bool) -> Side:
         begins, ends = self.ends

@@ -13,7 +13,8 @@ from themis_server.query.execution.documents import Fields
 from themis_server.query.graph.adjacency import Adjacency, Directions, Way
 from themis_server.query.graph.edge_documents import UUID_BYTES, Shown, Sized, SomeAttributes, WholeDocuments
 from themis_server.query.graph.levels import Levels
-from themis_server.query.graph.vertices import Numbers, Spellings, numbered
+from themis_server.query.graph.spellings import Spellings
+from themis_server.query.graph.vertices import Numbers
 from themis_server.query.plan.steps import Weighing
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -96,7 +97,7 @@ class EdgesInMemory:
     def _adjacency(self) -> Adjacency:
         spellings = Spellings()
         begins, ends = self._read(spellings)
-        vertices, (numbers,) = numbered(self._run.store.namespace, [spellings.packed()])
+        vertices, numbers = spellings.vertices(self._run.store.namespace)
         order = None
         if not self._run.store.has_all:  # as an index gives them
             uuids = self._documents.uuids if isinstance(self._documents, WholeDocuments) else self._uuids

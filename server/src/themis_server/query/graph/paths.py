@@ -72,7 +72,7 @@ def shortest(
     if start == end:
         return Path([start], [], [])
     reached: list[dict[str, Way | None]] = [{start: None}, {end: None}]
-    fronts = [[start], [end]]
+    fronts, avoids = [[start], [end]], bool(vertices or edges)
 
     def further(back: bool) -> Iterator[_Depth | None]:
         """Yield None after each turn, and at last the depth. Only new vertices count: edges may come twice or once."""
@@ -81,7 +81,7 @@ def shortest(
         turn = _TURN + _TURN_EACH * max(map(len, fronts))
         for vertex, ways in zip(front, network.around(front, back=back), strict=True):
             for near, edge, weight in ways:
-                if near in mine or near in found or near in vertices or edge in edges:
+                if near in mine or near in found or (avoids and (near in vertices or edge in edges)):
                     continue
                 found[near] = (vertex, edge, weight)
                 if near in others:

@@ -69,7 +69,7 @@ class Walk:
                 continue
             (trail, verdict), ways = found
             yield trail, verdict
-            if self._goes_on(trail, verdict):
+            if ways != () and self._goes_on(trail, verdict):  # most vertices at a hub lead nowhere
                 levels.append(self._with_ways(self._behind(trail, ways)))
 
     def _with_ways(self, trails: Iterable[Trail]) -> Iterator[tuple[tuple[Trail, Any], Iterable[Way]]]:
@@ -118,7 +118,7 @@ class Walk:
     # What the orders share
 
     def _goes_on(self, trail: Trail, verdict: Any) -> bool:
-        return trail.depth < self._depth_max and not to_bool(verdict)
+        return trail.depth < self._depth_max and (verdict is None or not to_bool(verdict))
 
     def _around(self, trails: Sequence[Trail]) -> Iterator[Iterable[Way]]:
         return self._network.around([trail.vertex for trail in trails])

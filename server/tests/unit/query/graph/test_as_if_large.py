@@ -1,0 +1,108 @@
+"""What is done for hubs and for many vertices changes no row: small graphs, with limits that they exceed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from typing import Any
+from unittest import mock
+
+import networkx as nx
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from server.tests.unit.query.asking import ask
+from server.tests.unit.query.memory_store import MemoryStore
+from themis_server._generated.names import uuid_of_name
+from themis_server.query.graph import edges, levels, paths, shown, spellings, vertices, walking
+from themis_server.storage.references import ENDS
+
+# These uuids begin alike and end with zeros, which arrays of bytes would drop.
+_KEYS = ["a", "b", "c", "d", *[f"00000000-0000-4000-8000-00000000{at:02x}00" for at in (1, 2, 3)]]
+_VERTICES = st.integers(0, len(_KEYS) - 1)
+_SPELLINGS = st.integers(0, 2)
+_EDGES = st.lists(st.tuples(_VERTICES, _SPELLINGS, _VERTICES, _SPELLINGS), min_size=4, max_size=16)
+_NO_ENDS = st.lists(st.sampled_from([None, 1, ["v/a"], "a", "elsewhere/a"]), max_size=2)
+_DIRECTIONS = st.sampled_from(["OUTBOUND", "INBOUND", "ANY"])
+_SEARCHES = st.sampled_from(
+    [
+        "FOR v, e IN 0..3 {way} 'v/a' e LIMIT 200 RETURN [v.n, e._key]",
+        "FOR v, e IN 1..3 {way} 'v/a' e PRUNE v.n == 2 LIMIT 200 RETURN [v.n, e._key]",
+        "FOR v IN 1..9 {way} 'v/a' e OPTIONS {{order: 'bfs', uniqueVertices: 'global'}} RETURN v.n",
+        "FOR s IN v FOR w IN 2..3 {way} s e OPTIONS {{order: 'bfs', uniqueVertices: 'global'}} RETURN [s.n, w.n]",
+    ]
+)
+_SMALL = (
+    (edges, "_LEVELS_MIN", 0),
+    (levels, "_EDGES_MAX", 3),
+    (paths, "_TURN", 1),
+    (paths, "_TURN_EACH", 0),
+    (shown, "_KEPT_MAX", 2),
+    (spellings, "_FEW", 1),
+    (spellings, "_RECOGNISED_MAX", 2),
+    (vertices, "_MANY", 2),
+    (vertices, "_NAMES_MAX", 3),
+    (walking, "_TOGETHER_MAX", 2),
+)
+
+_Edge = tuple[int, int, int, int]
+
+
+@contextmanager
+def _small_limits() -> Iterator[None]:
+    with ExitStack() as stack:
+        for module, name, value in _SMALL:
+            stack.enter_context(mock.patch.object(module, name, value))
+        yield
+
+
+def _spelled(vertex: int, spelling: int) -> str:
+    key = _KEYS[vertex]
+    uuid = uuid_of_name(key) if len(key) == 1 else key
+    return (f"v/{key}", f"v/{uuid}", f"urn:themis:document:default:v:{uuid}")[spelling]
+
+
+def _graph(found: list[_Edge], no_ends: list[Any]) -> MemoryStore:
+    store = MemoryStore()
+    store.has_all = True
+    store.create("v", [{"_key": key, "n": at} for at, key in enumerate(_KEYS)])
+    ends = [*[(_spelled(*edge[:2]), _spelled(*edge[2:])) for edge in found], *[("v/a", end) for end in no_ends]]
+    store.create("e", [{"_key": f"e{at}", "_from": one, "_to": other} for at, (one, other) in enumerate(ends)], "graph")
+    return store
+
+
+def _in_every_way(text: str, store: MemoryStore) -> list[list[Any]]:
+    """Ask by a scan, by indexes that find little together, by columns with changes, and by current ones."""
+    with _small_limits():
+        found = [ask(text, store).rows]
+        for end in ENDS:
+            store.index("e", end)
+        store.few = 2
+        found.append(ask(text, store).rows)
+        for store.has_columns, store.has_all_in_columns in ((True, False), (True, True)):
+            found.append(ask(text, store).rows)
+    return found
+
+
+@settings(max_examples=80, deadline=None)
+@given(_EDGES, _NO_ENDS, _SEARCHES, _DIRECTIONS)
+def test_a_traversal_finds_the_same(found: list[_Edge], no_ends: list[Any], search: str, way: str) -> None:
+    store, text = _graph(found, no_ends), search.format(way=way)
+    expected = ask(text, store).rows
+    assert _in_every_way(text, store) == [expected] * 4
+
+
+@settings(max_examples=60, deadline=None)
+@given(_EDGES, _DIRECTIONS)
+def test_sides_that_take_turns_find_one_and_the_same_shortest_path(found: list[_Edge], way: str) -> None:
+    text = f"FOR v, e IN {way} SHORTEST_PATH 'v/a' TO 'v/b' e RETURN [v.n, e._key]"
+    first, *others = _in_every_way(text, _graph(found, []))
+    assert others == [first] * 3
+
+    known: nx.Graph[int] = nx.Graph() if way == "ANY" else nx.DiGraph()
+    known.add_nodes_from([0, 1])
+    known.add_edges_from([(end, begin) if way == "INBOUND" else (begin, end) for begin, _, end, _ in found])
+    if nx.has_path(known, 0, 1):
+        assert [vertex for vertex, _ in first] in nx.all_shortest_paths(known, 0, 1)
+    else:
+        assert not first
