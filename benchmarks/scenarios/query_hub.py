@@ -17,7 +17,7 @@ from benchmarks import process, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Bar, Figure, Series
 from benchmarks.load.rows import store
-from themis import uuid_of_name
+from themis.names import uuid_of_name
 
 FIRST_BAR: Final = Bar(5, at_least=False)
 BY_INDEX_BAR: Final = Bar(200, at_least=False)
