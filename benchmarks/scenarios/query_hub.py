@@ -63,13 +63,14 @@ def run(bench: Bench) -> list[Figure]:
         bench.say(f"storing {edges:,} people whom one follows")
         _fill(node.port, edges)
         process.wait_until_quiet(node.pid, timeout_s=60)
+        _ask(node.port, "FOR p IN people LIMIT 1 RETURN p")  # a worker opens the files, and reads the log of the load
         bench.say("first searches")
         by_index = {name: _ask(node.port, text, cache=False) for name, text in _FEW.items()}
         first = {name: _ask(node.port, text, cache=False, **_NO_INDEX) for name, text in _FEW.items()}
         counted = _ask(node.port, _COUNT, cache=False, **_NO_INDEX)
         _check("the neighbours", [counted], [edges])
         bench.say("the same again")
-        _have_kept(node, bench)
+        _have_kept(bench, node)
         again = {name: _again(bench, node.port, text) for name, text in _FEW.items()}
         for name, answer in first.items():
             _check(name, [by_index[name], *again[name]], answer.found if isinstance(answer.found, list) else "rows")
@@ -109,7 +110,7 @@ def _ask(port: int, text: str, **options: Any) -> _Answer:
     return _Answer(answer["results"], took_s, answer["extra"]["stats"].get("memory_bytes_max", 0))
 
 
-def _have_kept(node: servers.Running, bench: Bench) -> None:
+def _have_kept(bench: Bench, node: servers.Running) -> None:
     """Ask twice, after which the node makes columns of the ends, and wait for them."""
     for _ in range(2):
         _ask(node.port, next(iter(_FEW.values())), **_NO_INDEX)
