@@ -105,6 +105,7 @@ def _parser() -> argparse.ArgumentParser:
     demo.add_argument("--nodes", metavar="N", type=_count, default=1, help="a cluster of so many nodes (default: 1)")
     demo.add_argument("--once", action="store_true", help="stop the node after loading and exit")
     demo.add_argument("--open", action="store_true", help="open the console in a browser")
+    demo.add_argument("--uuids", action="store_true", help="store airports under uuids, not under their codes")
     demo.add_argument(
         "--data", metavar="DIR", type=_absolute, help="the node's data (default: .cache/demo in this tree)"
     )
@@ -261,7 +262,8 @@ def _demo(options: argparse.Namespace, _rest: list[str]) -> int:
     _use_current_console()
     data: Path = options.data or tree.CACHE / ("demo" if options.nodes == 1 else "demo-cluster")
     arguments = ["--data", str(data), "--port", str(options.port), "--nodes", str(options.nodes)]
-    return _module("tools.demo", [*arguments, *(f"--{flag}" for flag in ("once", "open") if getattr(options, flag))])
+    flags = [f"--{flag}" for flag in ("once", "open", "uuids") if getattr(options, flag)]
+    return _module("tools.demo", [*arguments, *flags])
 
 
 def _use_current_console() -> None:

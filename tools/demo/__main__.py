@@ -12,6 +12,8 @@ import sys
 import threading
 import time
 import webbrowser
+from collections.abc import Callable, Coroutine
+from functools import partial
 from pathlib import Path
 from types import FrameType
 
@@ -22,10 +24,11 @@ from tools.cluster import forming, state
 from tools.cluster.state import ClusterError
 from tools.demo import address, load, node, questions, report, saved
 from tools.demo.dataset import DatasetError
-from tools.demo.entities import NAMESPACE, TABLES, Ends, airport_codes
+from tools.demo.entities import AIRPORTS, NAMESPACE, TABLES, Ends, airport_codes
 from tools.progress import seconds
 
 _INTERRUPTED = 130
+_Fill = Callable[[list[str]], Coroutine[None, None, None]]
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -36,18 +39,18 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--nodes", type=int, default=1)
     parser.add_argument("--once", action="store_true")
     parser.add_argument("--open", action="store_true")
+    parser.add_argument("--uuids", action="store_true")
     parser.add_argument("--source", type=Path, help="other CSV files of the same form")
     options = parser.parse_args(arguments)
     # SIGTERM and a closed terminal are requests to stop like Ctrl-C: the node is stopped in order either way.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as under nohup
         signal.signal(signal.SIGHUP, _hang_up)
+    fill = partial(_fill, source=options.source, unnamed=options.uuids)
     try:
         if options.nodes == 1:
-            return _run(options.data, options.port, options.source, once=options.once, opens=options.open)
-        return _run_cluster(
-            options.data, options.port, options.nodes, options.source, once=options.once, opens=options.open
-        )
+            return _run(options.data, options.port, fill, once=options.once, opens=options.open)
+        return _run_cluster(options.data, options.port, options.nodes, fill, once=options.once, opens=options.open)
     except (node.NodeError, ClusterError, load.LoadError, DatasetError) as error:
         print(f"\n{error}", file=sys.stderr)
     except ThemisError as error:
@@ -58,12 +61,12 @@ def main(arguments: list[str] | None = None) -> int:
     return 1
 
 
-def _run(data: Path, port: int, source: Path | None, *, once: bool, opens: bool) -> int:
+def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     with node.running(data, port) as process:
         print(f"A node with one replica of each shard is ready after {seconds(time.monotonic() - begun)}.", flush=True)
         endpoints = [f"http://{node.HOST}:{port}"]
-        asyncio.run(_fill(endpoints, source))
+        asyncio.run(fill(endpoints))
         if once:
             print("\nStopping the node (--once) ...", flush=True)
         else:
@@ -77,7 +80,7 @@ def _run(data: Path, port: int, source: Path | None, *, once: bool, opens: bool)
     return 0
 
 
-def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once: bool, opens: bool) -> int:
+def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     plan = forming.Plan(directory=data, nodes=nodes, base_port=port, replicas=min(nodes, 3))
     try:
@@ -86,7 +89,7 @@ def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once
             f"{len(cluster.nodes)} nodes, each shard on {cluster.replicas}, after {seconds(time.monotonic() - begun)}."
         )
         endpoints = [member.endpoint for member in cluster.nodes]
-        asyncio.run(_fill(endpoints, source))
+        asyncio.run(fill(endpoints))
         if not once:
             with address.noted(endpoints), contextlib.suppress(KeyboardInterrupt):
                 _invite(endpoints, data, opens=opens)
@@ -100,21 +103,24 @@ def _run_cluster(data: Path, port: int, nodes: int, source: Path | None, *, once
     return 0
 
 
-async def _fill(endpoints: list[str], source: Path | None) -> None:
-    ends = Ends(airport_codes(data=source))
+async def _fill(endpoints: list[str], *, source: Path | None, unnamed: bool) -> None:
+    codes = airport_codes(data=source)
     async with AsyncThemisClient(endpoints, namespace=NAMESPACE, timeout=60) as db:
         if len(endpoints) == 1:  # a node wants three, and would call all its shards degraded
             await db.admin_set_replicas(1)
-        held = {table: await load.count(db, table) for table in TABLES}
-        if all(held[table] == table.count for table in TABLES):
+        airports = await load.airports_of(db, unnamed=unnamed)
+        ends, tables = Ends(codes, airports), [airports if table is AIRPORTS else table for table in TABLES]
+        if all([await load.count(db, table) == table.count for table in tables]):
             print("The data is already loaded; nothing to do.")
         else:
             print("Loading nycflights13 through the Python SDK, in batches:", flush=True)
-        results = [await load.load(db, table, ends, source=source) for table in TABLES]
+        results = [await load.load(db, table, ends, source=source) for table in tables]
         print(f"\nCounted on the server:\n{report.counts(results)}")
         if ends.unknown:
             print(f"\n{report.unknown_airports(ends.unknown)}")
-        await load.read_back(db, source=source)
+        if not airports.is_named and not unnamed:
+            print(f"\n{report.UNNAMED}")
+        await load.read_back(db, airports, source=source)
         print("\nRead back, and equal to the files. Four questions about it:", flush=True)
         async for answer in questions.answers(db):
             print(f"\n{answer}", flush=True)

@@ -1,7 +1,8 @@
 """Making rows into entities: which collection and model, which URN, which document.
 
-A URN's uuid is the UUID v5 (RFC 9562, section 5.5) of the row's natural key under a namespace of the demo's own, so
-that everybody who loads the data gets the same URNs, and a second load finds the first one's entities.
+An airport has its code as its name. The uuid of any other row is the UUID v5 (RFC 9562, section 5.5) of its natural key
+under a namespace of the demo's own. So everybody who loads the data gets the same URNs, and a second load finds the
+first one's entities.
 """
 
 from __future__ import annotations
@@ -9,11 +10,12 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 from uuid import UUID
 
+from themis.names import key_of
 from tools.demo import dataset
 from tools.demo.dataset import DatasetError
 
@@ -44,10 +46,15 @@ class Table:
     columns: dict[str, Callable[[str], _Value]]
     key: Callable[[Document], str]
     is_edge: bool = False
+    is_named: bool = False
+
+    def stored_under(self, natural_key: str) -> str:
+        """Return the name or the uuid under which the entity with this natural key is written."""
+        return natural_key if self.is_named else uuid5(f"{self.collection}/{natural_key}")
 
     def uuid(self, natural_key: str) -> str:
         """Name the entity with this natural key within its collection."""
-        return uuid5(f"{self.collection}/{natural_key}")
+        return key_of(self.stored_under(natural_key)).uuid
 
     def urn(self, natural_key: str) -> str:
         """Name the entity with this natural key."""
@@ -67,7 +74,10 @@ AIRPORTS = Table(
     count=1_458,
     columns={"faa": str, "name": str, "lat": float, "lon": float, "alt": int, "tz": int, "dst": str, "tzone": str},
     key=lambda airport: str(airport["faa"]),
+    is_named=True,
 )
+UNNAMED_AIRPORTS = replace(AIRPORTS, is_named=False)
+"""As releases before 0.3 have stored them."""
 AIRLINES = Table(
     collection="airlines",
     model="relational",
@@ -161,6 +171,7 @@ class Ends:
     """Where the edges lead: the URN of every airport met, and the edges to places that are not among the airports."""
 
     airports: frozenset[str]
+    table: Table = AIRPORTS
     unknown: Counter[str] = field(default_factory=Counter)
     _urns: dict[str, str] = field(default_factory=dict)
 
@@ -168,7 +179,7 @@ class Ends:
         """Name an airport, known or not: an edge may lead to an entity that does not exist (yet)."""
         known = self._urns.get(code)
         if known is None:
-            known = self._urns[code] = AIRPORTS.urn(code)
+            known = self._urns[code] = self.table.urn(code)
         if code not in self.airports:
             self.unknown[code] += 1
         return known
@@ -180,7 +191,7 @@ def airport_codes(*, data: Path | None = None) -> frozenset[str]:
 
 
 def entities(table: Table, ends: Ends, *, data: Path | None = None) -> Iterator[tuple[str, Document]]:
-    """Yield every row of a table as its uuid and document.
+    """Yield every row of a table as its name or uuid, and its document.
 
     Args:
         table: Which one.
@@ -209,8 +220,8 @@ def entities(table: Table, ends: Ends, *, data: Path | None = None) -> Iterator[
         if is_edge:
             values = [ends.urn(row[origin]), ends.urn(row[dest]), *values]
         document: Document = dict(zip(members, values, strict=True))
-        uuid = uuid5(f"{table.collection}/{key(document)}")
-        seen.add(uuid)
-        yield uuid, document
+        stored_under = table.stored_under(key(document))
+        seen.add(stored_under)
+        yield stored_under, document
     if len(seen) != table.count:
         raise DatasetError(f"{table.collection}.csv has {len(seen):,} different keys, expected {table.count:,}")

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from themis import AsyncThemisClient, BatchResult, WriteResult
 from themis.errors import BatchError, DiskFull, NotFound, PreconditionFailed, ThemisError
-from tools.demo.entities import FLIGHTS, PLANES, WEATHER, Document, Ends, Table, entities
+from tools.demo.entities import AIRPORTS, FLIGHTS, PLANES, UNNAMED_AIRPORTS, WEATHER, Document, Ends, Table, entities
 from tools.progress import Bar
 
 BATCH_ITEMS = 1_000
@@ -74,14 +74,29 @@ async def count(db: AsyncThemisClient, table: Table) -> int:
         return 0
 
 
-async def read_back(db: AsyncThemisClient, *, source: Path | None = None) -> None:
+async def airports_of(db: AsyncThemisClient, *, unnamed: bool) -> Table:
+    """Return how airports are stored: as those that are there, which flights may lead to; else as is asked for.
+
+    Raises:
+        LoadError: They are to be `unnamed`, and have names already.
+    """
+    if not await count(db, AIRPORTS):
+        return UNNAMED_AIRPORTS if unnamed else AIRPORTS
+    if not await db.query("FOR a IN airports FILTER a._key == a.faa LIMIT 1 RETURN true"):
+        return UNNAMED_AIRPORTS
+    if unnamed:
+        raise LoadError("The airports have names already. Choose another directory: ./themis demo --uuids --data DIR")
+    return AIRPORTS
+
+
+async def read_back(db: AsyncThemisClient, airports: Table = AIRPORTS, *, source: Path | None = None) -> None:
     """Read an entity of each kind, and the two ends of a flight, and make sure that they are what the files say.
 
     Raises:
         LoadError: The database answers something else.
     """
     for table in (PLANES, WEATHER, FLIGHTS):
-        uuid, written = next(iter(entities(table, Ends(frozenset()), data=source)))
+        uuid, written = next(iter(entities(table, Ends(frozenset(), airports), data=source)))
         found = await db.get(table.model, table.collection, uuid)
         if found != written:
             raise LoadError(f"{table.collection} {uuid}: written {written}, read {found}")

@@ -11,6 +11,11 @@ from tools.demo.entities import NAMESPACE
 from tools.demo.load import Loaded
 from tools.progress import seconds
 
+UNNAMED = (
+    "The airports in this directory have uuids and no names, so airports/JFK finds nothing here.\n"
+    "They have names in a new one: ./themis demo --data DIR"
+)
+
 
 def counts(results: Sequence[Loaded]) -> str:
     """Draw how many entities each collection holds on the server, and how fast they went in."""

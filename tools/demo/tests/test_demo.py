@@ -20,7 +20,7 @@ import pytest
 
 from tools import tree
 from tools.demo import node
-from tools.demo.entities import NAMESPACE, TABLES
+from tools.demo.entities import NAMESPACE, TABLES, uuid5
 from tools.demo.tests import aql_page
 
 _DEADLINE_S = 120.0
@@ -52,9 +52,9 @@ def wait_for(condition: Callable[[], bool]) -> None:
 
 
 @contextlib.contextmanager
-def demo_running(data: Path, port: int, output: Path) -> Iterator[subprocess.Popen[bytes]]:
+def demo_running(data: Path, port: int, output: Path, *flags: str) -> Iterator[subprocess.Popen[bytes]]:
     with output.open("wb") as stream:
-        process = subprocess.Popen(command(data, port), cwd=tree.ROOT, stdout=stream, stderr=subprocess.STDOUT)
+        process = subprocess.Popen(command(data, port, *flags), cwd=tree.ROOT, stdout=stream, stderr=subprocess.STDOUT)
     try:
         yield process
     finally:
@@ -162,9 +162,16 @@ def test_a_second_demo_beside_the_first_is_told_so(loaded: Demo, tmp_path: Path)
     assert "Traceback" not in on_its_port.stderr + on_its_data.stderr
 
 
-def test_an_interrupted_load_stops_cleanly_and_is_completed_later(tmp_path: Path) -> None:
+def test_airports_that_have_names_keep_them(loaded: Demo) -> None:
+    answer = run(loaded.data, "--once", "--uuids")
+
+    assert answer.returncode == 1
+    assert "The airports have names already" in answer.stderr
+
+
+def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_it_began_with(tmp_path: Path) -> None:
     port, output = free_port(), tmp_path / "output"
-    with demo_running(tmp_path / "data", port, output) as process:
+    with demo_running(tmp_path / "data", port, output, "--uuids") as process:
 
         def flights_are_coming() -> bool:
             with contextlib.suppress(OSError, http.client.HTTPException):
@@ -172,6 +179,7 @@ def test_an_interrupted_load_stops_cleanly_and_is_completed_later(tmp_path: Path
             return False
 
         wait_for(flights_are_coming)
+        assert node.ask(port, f"/entity/urn:themis:document:flights:airports:{uuid5('airports/JFK')}")[0] == 200
         process.send_signal(signal.SIGINT)
         assert process.wait(_DEADLINE_S) == 130
     assert "Interrupted" in output.read_text(encoding="utf-8")
@@ -182,6 +190,8 @@ def test_an_interrupted_load_stops_cleanly_and_is_completed_later(tmp_path: Path
     new = re.search(r"all +367,687 +([\d,]+) ", answer.stdout)
     assert new is not None
     assert 0 < int(new[1].replace(",", "")) < 367_687
+    assert "have uuids and no names" in answer.stdout
+    assert "finds its way among 224 edges" in answer.stdout
 
 
 def _shown(command: list[str]) -> str:
