@@ -27,12 +27,13 @@ _MEASURE_EVERY_S: Final = 10.0
 _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
 _INDEX_EVERY_S: Final = 0.2
-_INDEX_PAUSE_S: Final = 0.015
-"""Between two rounds of a build."""
-_INDEX_STEP_S: Final = 0.056
+_PAUSE_S: Final = 0.015
+"""Between two rounds of work that goes on."""
+_INDEX_STEP_S: Final = 0.055
 """A busy node applies a step of a build, which takes about 3 ms, so often: a million documents in under two minutes."""
-_BUSY: Final = 0.2
-"""A node is busy if it uses this part of a core while the build pauses."""
+_LOOK_S: Final = 0.004
+_BUSY: Final = 0.25
+"""A node is busy if it uses this part of a core while a build pauses for `_LOOK_S`."""
 
 
 class Upkeep:
@@ -92,7 +93,7 @@ class Upkeep:
         """Have documents deleted whose time is up."""
         while True:
             goes_on = await self._expiring.look(self._clock.unix_ms())
-            await asyncio.sleep(_INDEX_PAUSE_S if goes_on else _EXPIRE_EVERY_S)
+            await asyncio.sleep(_PAUSE_S if goes_on else _EXPIRE_EVERY_S)
 
     async def _pack(self) -> None:
         """Have points packed, and old ones forgotten."""
@@ -104,17 +105,21 @@ class Upkeep:
         """Have schemas go into force, and old documents checked."""
         while True:
             goes_on = await self._conforming.look(self._clock.monotonic_s())
-            await asyncio.sleep(_INDEX_PAUSE_S if goes_on else _INDEX_EVERY_S)
+            await asyncio.sleep(_PAUSE_S if goes_on else _INDEX_EVERY_S)
 
     async def _index(self) -> None:
         """Have indexes built."""
         while True:
-            began_s = self._clock.monotonic_s()
-            steps = await self._indexing.look()
-            if not steps:
-                await asyncio.sleep(_INDEX_EVERY_S)
-                continue
-            used_s = time.process_time()
-            await asyncio.sleep(_INDEX_PAUSE_S)
-            if time.process_time() - used_s > _BUSY * _INDEX_PAUSE_S:
-                await asyncio.sleep(began_s + steps * _INDEX_STEP_S - self._clock.monotonic_s())
+            began_s, rest_s = self._clock.monotonic_s(), _INDEX_EVERY_S
+            async for steps in self._indexing.steps():
+                if await _is_busy():
+                    await asyncio.sleep(began_s + steps * _INDEX_STEP_S - self._clock.monotonic_s())
+                began_s, rest_s = self._clock.monotonic_s(), 0
+            await asyncio.sleep(rest_s)
+
+
+async def _is_busy() -> bool:
+    """Pause, and return whether the node has had other work meanwhile."""
+    used_s = time.process_time()
+    await asyncio.sleep(_LOOK_S)
+    return time.process_time() - used_s > _BUSY * _LOOK_S

@@ -6,7 +6,7 @@ leads just goes on.
 
 from __future__ import annotations
 
-from contextlib import suppress
+from collections.abc import AsyncIterator
 from typing import Final
 
 from themis_server.errors import ThemisServerError
@@ -30,11 +30,10 @@ class Indexing:
         self._done: dict[tuple[int, int], int] = {}
         """Shards and collections led here whose indexes are complete, as of which revision."""
 
-    async def look(self) -> float:
-        """Do one step for each index that lacks something; return about how many this node applies meanwhile.
+    async def steps(self) -> AsyncIterator[float]:
+        """Do one step in each shard that lacks something; after each, yield about how many this node applies meanwhile.
 
-        That is 0 if nothing is to be done, and counts the shards that others lead, which go on likewise.
-        What does not work now is left for the next time.
+        That counts the shards that others lead, which go on likewise. What does not work now is left for the next time.
         """
         led = [
             replica
@@ -48,15 +47,17 @@ class Indexing:
             for replica in led
         }
         self._done = {place: revision for place, revision in self._done.items() if place in wanted}
-        steps = 0
         for place, (replica, collection, revision) in wanted.items():
-            if self._done.get(place) != revision:
-                with suppress(ThemisServerError):
-                    if await _step(replica, collection, revision):
-                        steps += 1
-                    else:
-                        self._done[place] = revision
-        return steps * len(self._replicas.by_shard) / len(led) if steps else 0
+            if self._done.get(place) == revision:
+                continue
+            try:
+                has_worked = await _step(replica, collection, revision)
+            except ThemisServerError:
+                continue
+            if has_worked:
+                yield len(self._replicas.by_shard) / len(led)
+            else:
+                self._done[place] = revision
 
 
 async def _step(replica: Replica, collection: Collection, revision: int) -> bool:

@@ -7,20 +7,20 @@ snapshot, another leader) finds all there is to know in the state.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Callable, Sequence
+from operator import itemgetter
+from typing import Any, Final, NamedTuple
 
 import msgspec
 import orjson
 
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import Fill, SetIndexes
-from themis_server.storage import attributes, keys, layouts, values
+from themis_server.storage import attributes, keys, layouts
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.indexing import Reader as EntryReader
 from themis_server.storage.layouts import COMPLETE, Built, Layout
 
-_texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _UUID_BYTES: Final = 16
 _FILL_BYTES: Final = 4 << 20
 """A `Fill` ends early with the document that brings it to this."""
@@ -29,25 +29,24 @@ _FILL_BYTES: Final = 4 << 20
 class _Kept:
     """An index while it is written to."""
 
-    __slots__ = ("attributes", "built", "entries", "excerpt", "prefix")
+    __slots__ = ("built", "entries", "excerpt", "prefix", "texts_of")
 
-    def __init__(self, prefix: bytes, built: Built, namespace: str) -> None:
+    def __init__(self, prefix: bytes, built: Built, namespace: str, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
         reader = EntryReader(built.index, namespace)
         self.entries = reader.entries
         self.excerpt = reader.excerpt if built.index.stored else None
-        self.attributes = built.index.attributes
-        """What its entries are made of, and nothing else."""
+        self.texts_of = itemgetter(*map(names.index, built.index.attributes))
+        """Picks what its entries are made of from the attributes with these `names`."""
 
     def rows_of(self, entities: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
         """Return the keys and values that entities have in it, given their keys and stored forms."""
-        names, prefix, entries, excerpt = self.attributes, self.prefix, self.entries, self.excerpt
+        names, prefix, entries, excerpt = self.built.index.attributes, self.prefix, self.entries, self.excerpt
         texts = attributes.text_reader(names).scan().columns([stored for _, stored in entities])
-        # By the parser that writes use, so that both make the same of a value.
-        documents: list[dict[str, object]] = [{} for _ in entities]
+        documents: list[dict[str, Any]] = [{} for _ in entities]
         for name, column in zip(names, texts, strict=True):
-            for document, value in zip(documents, orjson.loads(b"[%b]" % b",".join(column)), strict=True):
+            for document, value in zip(documents, _values(column), strict=True):
                 document[name] = value
         return [
             (prefix + entry + key[-_UUID_BYTES:], value)
@@ -56,12 +55,22 @@ class _Kept:
             for entry in entries(document)
         ]
 
-    def differ(self, one: dict[str, msgspec.Raw], other: dict[str, msgspec.Raw]) -> bool:
-        """Whether two documents may have other entries."""
-        for name in self.attributes:  # noqa: SIM110 - `any` takes three times as long, for each write and index
-            if one.get(name) != other.get(name):
-                return True
-        return False
+
+class _Indexed(NamedTuple):
+    """The indexes of a collection, and the attributes that they are made of: nothing else of a document is parsed."""
+
+    kept: list[_Kept]
+    names: tuple[str, ...]
+    read: Callable[[bytes], tuple[bytes, ...]]
+    """Returns their texts, given a stored entity."""
+
+
+_NO_INDEXES: Final = _Indexed([], (), lambda _: ())
+
+
+def _values(texts: Sequence[bytes]) -> list[Any]:
+    found: list[Any] = orjson.loads(b"[%b]" % b",".join(texts))
+    return found
 
 
 class Indexes:
@@ -70,16 +79,18 @@ class Indexes:
     def __init__(self, shard: int, reader: Reader) -> None:
         self._shard = shard
         self._layouts: dict[int, Layout] = {}
-        self._kept: dict[int, list[_Kept]] = {}
+        self._indexed: dict[int, _Indexed] = {}
         for key, stored in reader.scan(*keys.indexes_range(shard)):
             self._take_up(int.from_bytes(key[-4:]), layouts.decode(stored))
 
     def _take_up(self, collection: int, layout: Layout) -> None:
         self._layouts[collection] = layout
-        self._kept[collection] = [
-            _Kept(keys.index_prefix(self._shard, collection, built.index.number), built, layout.namespace)
+        names = tuple(dict.fromkeys([name for built in layout.built for name in built.index.attributes]))
+        kept = [
+            _Kept(keys.index_prefix(self._shard, collection, built.index.number), built, layout.namespace, names)
             for built in layout.built
         ]
+        self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row)
 
     def _store(self, collection: int, layout: Layout, overlay: Overlay) -> None:
         self._take_up(collection, layout)
@@ -106,7 +117,8 @@ class Indexes:
     def fill(self, command: Fill, overlay: Overlay) -> None:
         """Take the next entities into an index."""
         collection = command.collection
-        kept = next((one for one in self._kept.get(collection, ()) if one.built.index.number == command.index), None)
+        indexed = self._indexed.get(collection, _NO_INDEXES)
+        kept = next((one for one in indexed.kept if one.built.index.number == command.index), None)
         if kept is None or kept.built.is_complete:
             return
         start, end = keys.entity_range(self._shard, collection)
@@ -131,20 +143,26 @@ class Indexes:
     def take(self, change: Change, overlay: Overlay) -> None:
         """Write the entries that a document has now, and remove those that it has no more."""
         write, before, after, _ = change
-        kept = self._kept.get(write.collection)
+        kept, names, read = self._indexed.get(write.collection, _NO_INDEXES)
         if not kept:
             return
         uuid = write.uuid
         reached = [one for one in kept if uuid < one.built.cursor]
         if not reached:
             return
-        if before is not None and after is not None:
-            had_texts, has_texts = _texts(values.document_of(before)), _texts(values.document_of(after))
-            reached = [one for one in reached if one.differ(had_texts, has_texts)]
+        had_texts, has_texts = None if before is None else read(before), None if after is None else read(after)
+        if had_texts and has_texts:
+            reached = [
+                one
+                for one in reached
+                if one.texts_of(had_texts) != one.texts_of(has_texts)
+                # Those texts do not tell null from nothing.
+                or (one.excerpt and before and after and one.excerpt(before) != one.excerpt(after))
+            ]
             if not reached:
                 return
-        old = None if before is None else orjson.loads(values.document_of(before))
-        new = None if after is None else orjson.loads(values.document_of(after))
+        old = None if had_texts is None else dict(zip(names, _values(had_texts)))  # noqa: B905 - a keyword is slow
+        new = None if has_texts is None else dict(zip(names, _values(has_texts)))  # noqa: B905
         pending = overlay.pending
         for index in reached:
             had = () if old is None else index.entries(old)
@@ -166,6 +184,6 @@ class Indexes:
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Remove all indexes of a collection."""
         if self._layouts.pop(collection, None) is not None:
-            del self._kept[collection]
+            del self._indexed[collection]
             overlay.delete(keys.indexes(self._shard, collection))
             overlay.delete_range(*keys.entries_range(self._shard, collection))

@@ -52,6 +52,17 @@ def test_what_is_written_has_its_entries_at_once() -> None:
     is_exact(fed)
 
 
+def test_stored_values_tell_null_from_nothing() -> None:
+    fed = Fed()
+    fed.entry(SetIndexes(1, 5, "app", (Index(1, ("a",), stored=("b",)),)))
+
+    for document in (b'{"a":1,"b":null}', b'{"a":1}', b'{"a":1,"b":2}'):
+        fed.mutate(put(1, document))
+
+        ((_, excerpt),) = fed.engine.scan(*keys.entries_range(SHARD, 1))
+        assert values.document_of(excerpt) == document
+
+
 def test_a_failed_atomic_command_leaves_no_entries() -> None:
     fed = Fed()
     fed.entry(SetIndexes(1, 5, "app", (BY_A,)))
