@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import http.client
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -31,11 +32,15 @@ _CONNECTIONS: Final = 16
 _AQL: Final = "FOR o IN orders FILTER o.customer == @customer RETURN o"
 _SQL: Final = "SELECT doc FROM orders WHERE (doc->>'customer')::int = :i"
 _WHAT: Final = f"{_SAME} documents by an index, c={_CONNECTIONS}"
+_OURS: Final = "ThemisDB"
+_UNCACHED: Final = "ThemisDB without its entity cache"
 _BARS: Final = {"PostgreSQL, pgbench -M prepared": Bar(0.4), "MongoDB": Bar(2)}
 _BUILT_PER_S: Final = Bar(1_000_000 / 120)
 _FIELDS: Final = ("customer", "total", "day", "weight")
 _WRITTEN: Final = 10
 """So many batches are written in a round."""
+_MORE_ROUNDS: Final = 3
+"""Rates by the wall clock differ from round to round by more than the tenth that a build may take."""
 _US: Final = 1_000_000
 
 
@@ -123,11 +128,10 @@ def _beside_a_build(bench: Bench, node: servers.Running) -> list[Figure]:
         return rate
 
     bench.say("GETs with and without a build in turn")
+    effort = dataclasses.replace(bench.effort, rounds=_MORE_ROUNDS * bench.effort.rounds)
     slowed, free = [
         Series(f"GETs {name}", "requests/s", tuple(taken))
-        for name, taken in zip(
-            ("beside a build", "alone"), rounds.alternate(bench.effort, [beside, alone]), strict=True
-        )
+        for name, taken in zip(("beside a build", "alone"), rounds.alternate(effort, [beside, alone]), strict=True)
     ]
     ratio, rate = paired_ratio(slowed.rounds, free.rounds), Series("indexed beside GETs", "1/s", tuple(built[1:]))
     return [
@@ -145,17 +149,16 @@ def _looked_up(bench: Bench, node: servers.Running, orders: Rows, customers: int
         body = {"namespace": _NAMESPACE, "query": _AQL, "params": params, "options": options}
         return requests.send("POST", "/query/aql", msgspec.json.encode(body))
 
-    found = ThemisDb(node.pid, node.port, _NAMESPACE).query(_AQL, params={"customer": 1})["results"]
-    if len(found) != _SAME:
-        raise servers.ServerError(f"a look-up by index found {len(found)} documents")
     load = Load(requests.write_file(bench.scratch / "aql.requests", map(asked, range(customers))), _CONNECTIONS)
-    ours = rounds.contender(node, load)
     setting = Setting(bench.programs, bench.scratch, bench.stored)
-    contenders: dict[str, Callable[[float, int], float]] = {
-        "ThemisDB": lambda duration_s, number: ours(duration_s, number).requests_per_cpu_s
-    }
+    contenders = {_OURS: _themis(node, load, customers)}
     figures = []
     with contextlib.ExitStack() as stack:
+        bench.say(f"storing them in {_UNCACHED}")
+        bare = stack.enter_context(servers.themis(bench.scratch / "uncached", storage__entity_cache_bytes="0"))
+        fill(bare.port, [orders])
+        _built(bench, bare.port, "orders", _FIELDS[:1])
+        contenders[_UNCACHED] = _themis(bare, load, customers)
         for (name, bar), start in zip(_BARS.items(), (_postgres, _mongodb), strict=True):
             bench.say(f"storing them in {name}")
             try:
@@ -164,13 +167,28 @@ def _looked_up(bench: Bench, node: servers.Running, orders: Rows, customers: int
                 figures.append(Figure(f"{_WHAT}, of {name}", None, "ratio per CPU-s", bar, note=str(error)))
         bench.say(f"{', '.join(contenders)} in turn")
         taken = rounds.alternate(bench.effort, list(contenders.values()))
-    first, *others = [Series(name, "requests/CPU-s", tuple(some)) for name, some in zip(contenders, taken, strict=True)]
-    for series in others:
-        ratio = paired_ratio(first.rounds, series.rounds)
-        figures.append(
-            Figure(f"{_WHAT}, of {series.name}", ratio, "ratio per CPU-s", _BARS[series.name], (first, series))
-        )
+    ours, uncached, *others = [
+        Series(name, "requests/CPU-s", tuple(some)) for name, some in zip(contenders, taken, strict=True)
+    ]
+    unit = "ratio per CPU-s"
+    for other in others:
+        ratio, bare_ratio = paired_ratio(ours.rounds, other.rounds), paired_ratio(uncached.rounds, other.rounds)
+        figures += [
+            Figure(f"{_WHAT}, of {other.name}", ratio, unit, _BARS[other.name], (ours, other)),
+            Figure(f"the same without the entity cache, of {other.name}", bare_ratio, unit, None, (uncached, other)),
+        ]
     return figures
+
+
+def _themis(node: servers.Running, load: Load, customers: int) -> Contender:
+    """Ask for each customer once: the others, too, have all that is asked for in their memory."""
+    database = ThemisDb(node.pid, node.port, _NAMESPACE)
+    for customer in range(customers):
+        found = database.query(_AQL, params={"customer": customer})["results"]
+        if [order["customer"] for order in found] != [customer] * _SAME:
+            raise servers.ServerError(f"a look-up by index found {found} for customer {customer}")
+    sample = rounds.contender(node, load)
+    return lambda duration_s, number: sample(duration_s, number).requests_per_cpu_s
 
 
 def _postgres(stack: contextlib.ExitStack, setting: Setting, orders: Rows, customers: int) -> Contender:

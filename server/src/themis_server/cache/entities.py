@@ -1,9 +1,11 @@
 """Stored entities in a dictionary, in front of the engine that the state machine writes to.
 
-A look-up in RocksDB takes 2 to 3 us, one in a dictionary 0.1 us. Readers belong to the event loop; writes come from
-the driver's thread. A value is only kept if no write was under way or ended while it was read: otherwise a reader
-could put an old value back after the writer had removed it. It is removed before the write, so nothing here is older
-than what the engine shows. The state machine never reads from here.
+A look-up in RocksDB takes 2 to 3 us, one in a dictionary 0.1 us. Which entities have an entry in an index is kept, too:
+that takes a seek in every shard.
+
+Readers belong to the event loop; writes come from the driver's thread. A value is only kept if no write was under way
+or ended while it was read: otherwise a reader could put an old value back after the writer had removed it. It goes
+before the write, so nothing here is older than what the engine shows. The state machine never reads from here.
 """
 
 from __future__ import annotations
@@ -12,26 +14,34 @@ import threading
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from themis_server.storage import keys as layout
 from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.found import entities_within
+from themis_server.storage.indexing import Span
 
 _ENTITY = b"E"
-_AFTER_ENTITIES = b"F"
+_ENTRY = b"A"
+_RANGES = ((_ENTRY, b"B"), (_ENTITY, b"F"))
+"""When a range of these is deleted, everything is forgotten."""
+_KEY_BYTES = layout.ENTITY_PREFIX_BYTES + 16
 _KEPT = (_ENTITY, b"O")
 """Entities, and how far indexes are built: look-ups by them ask that each time. No range of those goes alone."""
 _VALUE_BYTES_MAX = 16 << 10
-_ENTRY_BYTES = 200
-"""What an entry takes beside its value: two objects, a key, and its place in the dictionary."""
+_OVERHEAD_BYTES = 200 - _KEY_BYTES
+"""What is taken beside a key and its value: two objects, and their place in the dictionary."""
 _EVICTED_SHARE = 256
-"""One of so many entries goes at once: to find its oldest, a dictionary passes over all that have gone before."""
+"""One of so many values goes at once: to find its oldest, a dictionary passes over all that have gone before."""
 
 
 class EntityCache:
-    """Answers point reads of entities from memory where it can; the oldest entries go first."""
+    """Answers point reads of entities from memory where it can; the oldest go first."""
 
     def __init__(self, engine: Engine, bytes_max: int) -> None:
         self._engine = engine
         self._bytes_max = bytes_max
         self._values: dict[bytes, bytes] = {}
+        self._shards: Sequence[int] = ()
+        """Those in which the entries of indexes were looked up that are kept."""
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
@@ -71,16 +81,35 @@ class EntityCache:
         )
         return values
 
+    def with_entry(
+        self, shards: Sequence[int], collection: int, index: int, entry: bytes, count_max: int
+    ) -> list[bytes] | None:
+        """Return the keys of the entities with a whole entry in an index, as `storage.found.entities_within` does."""
+        if shards != self._shards:
+            with self._lock:
+                if self._shards:
+                    self._forget_all()
+                self._shards = shards
+        place = layout.entry_anywhere(collection, index, entry)
+        kept = self._values.get(place)
+        if kept is not None:
+            found = [kept[at : at + _KEY_BYTES] for at in range(0, len(kept), _KEY_BYTES)]
+            return found if len(found) <= count_max else None
+        seen = self._writes
+        read = entities_within(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
+        if read is not None:
+            self._keep([(place, b"".join(read))], seen)
+        return read
+
     def _keep(self, loaded: list[tuple[bytes, bytes]], seen: int) -> None:
         with self._lock:
             if self._writing or self._writes != seen:
                 return
             values = self._values
             for key, value in loaded:
-                size = len(value)
-                if size <= _VALUE_BYTES_MAX and key not in values:
+                if len(value) <= _VALUE_BYTES_MAX and key not in values:
                     values[key] = value
-                    self.size_bytes += size + _ENTRY_BYTES
+                    self.size_bytes += _bytes_of(key, value)
             while self.size_bytes > self._bytes_max:
                 for key in list(islice(values, 1 + len(values) // _EVICTED_SHARE)):
                     self._forget(key)
@@ -88,17 +117,23 @@ class EntityCache:
     def _forget(self, key: bytes) -> None:
         value = self._values.pop(key, None)
         if value is not None:
-            self.size_bytes -= len(value) + _ENTRY_BYTES
+            self.size_bytes -= _bytes_of(key, value)
+
+    def _forget_all(self) -> None:
+        self._values.clear()
+        self.size_bytes = 0
 
     def begin_write(self, overlay: Overlay) -> None:
         """A write is about to change the engine: forget the entities it names, and keep nothing until it has ended."""
         with self._lock:
             self._writing += 1
-            if any(start < _AFTER_ENTITIES and end > _ENTITY for start, end in overlay.ranges):
-                self._values.clear()
-                self.size_bytes = 0
+            if any(start < high and end > low for start, end in overlay.ranges for low, high in _RANGES):
+                self._forget_all()
             elif self._values:
-                for key in self._values.keys() & overlay.pending.keys():
+                written = self._values.keys() & overlay.pending.keys()
+                if self._shards:
+                    written.update(filter(self._values.__contains__, layout.entries_anywhere(overlay.pending)))
+                for key in written:
                     self._forget(key)
 
     def end_write(self) -> None:
@@ -114,6 +149,10 @@ class EntityCache:
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the pairs of a range, from the engine."""
         return self._engine.scan(start, end, limit)
+
+
+def _bytes_of(key: bytes, value: bytes) -> int:
+    return len(key) + len(value) + _OVERHEAD_BYTES
 
 
 class CoherentEngine:

@@ -371,7 +371,7 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Memory for entities that were read lately, in front of the blocks; 0 switches it off.",
+            description="Memory for entities and entries of indexes that were read lately; 0 switches it off.",
         ),
     ] = 64 * _MIB
     write_buffer_bytes: Annotated[

@@ -446,6 +446,7 @@ class Node:
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
+                cache=self._stores.cache,
             )
         )
         self._operations: ClusterOperations = serving.operations

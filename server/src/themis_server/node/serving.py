@@ -27,6 +27,7 @@ from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.vector import VectorHandlers
+from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
 from themis_server.errors import StartRefusedError
@@ -106,6 +107,7 @@ class Parts:
     instruments: Instruments
     monitors: Monitors
     state: State
+    cache: EntityCache
 
 
 @dataclass(frozen=True)
@@ -268,6 +270,7 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         parts.shards,
         changes,
         Here(config.node.id, parts.state),
+        parts.cache,
         ColumnsKept(parts.state, kept / "columns", query.columns_bytes_max),
         {
             "vectors": ColumnsKept(parts.state, kept / "vectors", query.vectors_bytes_max, are_apart=True),

@@ -182,12 +182,15 @@ def spans(index: Index, asked: Asked) -> list[Span] | None:
     return found
 
 
+def entry_of(index: Index, value: str | int) -> bytes | None:
+    """Return the entry of all documents with a value in the first field; None if they may have different ones."""
+    return None if len(index.fields) > 1 or _STAR in index.fields[0] else sortable(value)
+
+
 def spans_of(index: Index, value: str | int) -> list[Span] | None:
     """Return what `spans` does for one value of the first field."""
-    if len(index.fields) > 1 or _STAR in index.fields[0]:
-        return spans(index, Asked([[value]]))
-    entry = sortable(value)
-    return [Span(entry, after_prefix(entry))]
+    entry = entry_of(index, value)
+    return spans(index, Asked([[value]])) if entry is None else [Span(entry, after_prefix(entry))]
 
 
 def spans_over(boxes: Iterable[cells.Box]) -> list[Span]:

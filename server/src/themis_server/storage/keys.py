@@ -40,11 +40,13 @@ Within a collection keys are in uuid order, which is the order in which a listin
 from __future__ import annotations
 
 import struct
+from collections.abc import Iterable
 
 _SHARD_COLLECTION = struct.Struct(">cHI")
 _GROUP_NUMBER = struct.Struct(">cHQ")
 _GROUP = struct.Struct(">cH")
 _INDEX = struct.Struct(">cHIH")
+_ANYWHERE = struct.Struct(">cIH")
 _POINTS = struct.Struct(">cHII16sQ")
 
 ENTITY_PREFIX_BYTES = 7
@@ -108,6 +110,17 @@ def indexes_range(shard: int) -> tuple[bytes, bytes]:
 def index_prefix(shard: int, collection: int, index: int) -> bytes:
     """Key prefix of the entries of an index; the entry and the 16 bytes of the uuid follow."""
     return _INDEX.pack(b"A", shard, collection, index)
+
+
+def entry_anywhere(collection: int, index: int, entry: bytes) -> bytes:
+    """The key of an entry without shard and uuid: never stored, it stands for all documents that have the entry."""
+    return _ANYWHERE.pack(b"A", collection, index) + entry
+
+
+def entries_anywhere(written: Iterable[bytes]) -> list[bytes]:
+    """`entry_anywhere` of each of some keys that is one of an entry."""
+    kind, between = ord("A"), slice(_GROUP.size, -16)
+    return [b"A" + key[between] for key in written if key and key[0] == kind]
 
 
 def entries_range(shard: int, collection: int) -> tuple[bytes, bytes]:

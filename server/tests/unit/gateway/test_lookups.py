@@ -10,6 +10,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.names import uuid_of_name
+from themis_server.cache.entities import EntityCache
 from themis_server.gateway import session
 from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.queries.brief import BriefQueries
@@ -34,7 +35,7 @@ class _Asker:
 
     def __init__(self, node: InProcess) -> None:
         self.node = node
-        self.lookups = Lookups(node.router, node.shards, node.clock)
+        self.lookups = Lookups(node.router, node.shards, EntityCache(node.state, 0), node.clock)
         self.brief = BriefQueries(node.catalog, node.clock, self.lookups, cast(Matrices, None))
 
     async def put(self, key: str, document: bytes, collection: str = "users", namespace: str = "app") -> None:
@@ -226,7 +227,7 @@ async def indexed(asker: _Asker) -> _Asker:
     wanted = IndexRecord(number=0, name="team", type="persistent", fields=("team",), sparse=False, created_ms=0)
     await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NOTHING)
     indexing = Indexing(asker.node.replicas, catalog)
-    while await indexing.look():
+    while [steps async for steps in indexing.steps()]:
         pass
     return asker
 

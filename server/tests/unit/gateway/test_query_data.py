@@ -11,6 +11,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
+from themis_server.cache.entities import EntityCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.queries.asked import Asked
@@ -87,6 +88,7 @@ class _Worker:
             node.shards,
             changes,
             here,
+            EntityCache(node.state, 0),
             nothing,
             {"vectors": nothing, "words": nothing},
             Asking(Reading(node.router, node.shards, Listing(node.shards, page_bytes_max=1000))),

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
+from themis_server.cache.entities import EntityCache
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.graphs import graph_of
@@ -78,6 +79,7 @@ class DataOf:
     shards: Shards
     changes: Changes
     here: Here
+    cache: EntityCache
     columns: ColumnsKept
     kept: Mapping[Kind, ColumnsKept]
     series: asking.Asking

@@ -14,6 +14,7 @@ from typing import Any, Final, NamedTuple, cast
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
+from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.gateway import session
 from themis_server.gateway.queries.asked import Asked
@@ -24,6 +25,7 @@ from themis_server.query.lookup import ByIndex, Lookup
 from themis_server.query.planning import PLANS_KEPT
 from themis_server.storage import indexing, values
 from themis_server.storage.found import entities_within
+from themis_server.storage.indexing import Index
 from themis_server.worker.messages import Rows
 
 DOCUMENTS_MAX: Final = 32
@@ -49,9 +51,10 @@ class _Kept(NamedTuple):
 class Lookups:
     """Knows the texts of look-ups, and answers them."""
 
-    def __init__(self, router: Router, shards: Shards, clock: Clock) -> None:
+    def __init__(self, router: Router, shards: Shards, cache: EntityCache, clock: Clock) -> None:
         self._router = router
         self._shards = shards
+        self._cache = cache
         self._now_s = clock.monotonic_s
         self._kept: OrderedDict[tuple[str, str], _Kept] = OrderedDict()
 
@@ -87,16 +90,14 @@ class Lookups:
 
     def _by_index(self, lookup: Lookup, by: ByIndex, value: str | int, rows_max: int) -> tuple[Rows, str] | None:
         """Read all shards as `Replica.get_by_lease` reads one."""
-        began_s, replicas, spans = self._now_s(), self._shards.routing.all_here(), indexing.spans_of(by.of, value)
-        if replicas is None or spans is None or not all(map(_lease_until_s, replicas)):
+        began_s, replicas = self._now_s(), self._shards.routing.all_here()
+        if replicas is None or not all(map(_lease_until_s, replicas)):
             return None
-        installs, engine = list(map(_installs, replicas)), replicas[0].engine
-        keys = entities_within(
-            engine, tuple(map(_group, replicas)), lookup.collection.id, by.of.number, spans, rows_max
-        )
+        installs = list(map(_installs, replicas))
+        keys = self._keys(tuple(map(_group, replicas)), lookup.collection.id, by.of, value, rows_max)
         if keys is None:
             return None
-        found = engine.multi_get(keys)
+        found = self._cache.multi_get(keys)
         now_s = self._now_s()
         if not all(found) or min(map(_lease_until_s, replicas)) <= now_s or installs != list(map(_installs, replicas)):
             return None
@@ -110,6 +111,17 @@ class Lookups:
         json = lookup.rows(keys, stored)
         rows = Rows(json, len(keys), False, said_of_lookups(len(keys), self._now_s() - began_s), len(keys))
         return rows, _token(tuple(map(_seen, replicas)))
+
+    def _keys(
+        self, shards: tuple[int, ...], collection: int, index: Index, value: str | int, count_max: int
+    ) -> list[bytes] | None:
+        entry = indexing.entry_of(index, value)
+        if entry is not None:
+            return self._cache.with_entry(shards, collection, index.number, entry, count_max)
+        spans = indexing.spans_of(index, value)
+        return (
+            None if spans is None else entities_within(self._cache, shards, collection, index.number, spans, count_max)
+        )
 
     def _by_key(self, lookup: Lookup, text: str) -> tuple[Rows, str] | None:
         began_s = self._now_s()

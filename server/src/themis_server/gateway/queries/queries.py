@@ -89,7 +89,7 @@ class Queries:
         self._living: dict[str, Query] = {}
         self._over = Over()
         self._remembered = Remembered(data.shards, limits.remembered_bytes_max)
-        self._lookups = Lookups(data.router, data.shards, clock)
+        self._lookups = Lookups(data.router, data.shards, data.cache, clock)
         self._brief = BriefQueries(
             data.freshness.catalog, clock, self._lookups, Matrices(data.kept["vectors"], data.columns)
         )

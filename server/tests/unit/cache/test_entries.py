@@ -1,0 +1,107 @@
+"""Which entities have an entry in an index: the cache says what storage says, whatever a shard applies."""
+
+from __future__ import annotations
+
+from random import Random
+
+import pytest
+
+from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
+from themis_server.cache.entities import CoherentEngine, EntityCache
+from themis_server.statemachine.command import DropCollection, Fill, SetIndexes
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay
+from themis_server.storage.found import entities_within
+from themis_server.storage.indexing import Index, Span
+from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.sortable import sortable
+
+_MANY = 6
+
+
+class _Shard:
+    """A machine that writes through the cache."""
+
+    def __init__(self, bytes_max: int = 1 << 20) -> None:
+        self.engine = MemoryEngine()
+        self.cache = EntityCache(self.engine, bytes_max)
+        self.fed = Fed(CoherentEngine(self.engine, self.cache))
+
+    def having(self, value: object, index: int = 1, shards: tuple[int, ...] = (SHARD,)) -> list[int] | None:
+        found = self.cache.with_entry(shards, 1, index, sortable(value), _MANY)
+        assert found == entities_within(
+            self.engine, shards, 1, index, [Span(sortable(value), keys.after_prefix(sortable(value)))], _MANY
+        )
+        return None if found is None else [key[-1] for key in found]
+
+
+@pytest.fixture
+def shard() -> _Shard:
+    shard = _Shard()
+    shard.fed.entry(SetIndexes(1, 1, "app", (Index(1, ("a",)),)))
+    shard.fed.mutate(put(1, b'{"a":1}'), put(2, b'{"a":1}'), put(3, b'{"a":2}'))
+    return shard
+
+
+def test_a_write_leaves_the_entries_of_other_values_in_memory(shard: _Shard, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert (shard.having(1), shard.having(9)) == ([1, 2], [])
+    shard.fed.mutate(put(4, b'{"a":2}'), put(1, b'{"a":1,"b":1}'))
+    monkeypatch.delattr(MemoryEngine, "keys_within")
+
+    kept = [shard.cache.with_entry((SHARD,), 1, 1, sortable(value), most) for value, most in ((1, 2), (9, 2), (1, 1))]
+
+    assert [found and len(found) for found in kept] == [2, [], None]
+
+
+def test_other_shards_have_other_entities(shard: _Shard) -> None:
+    assert shard.having(1) == [1, 2]
+    assert shard.having(1, shards=(SHARD, SHARD + 1)) is None
+
+
+def test_what_is_written_while_entries_are_read_is_not_missed_later(
+    shard: _Shard, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    read = shard.engine.keys_within
+
+    def read_and_write(ranges: list[tuple[bytes, bytes]], limit: int) -> list[bytes]:
+        monkeypatch.undo()
+        found = read(ranges, limit)
+        shard.fed.mutate(put(4, b'{"a":1}'))
+        return found
+
+    monkeypatch.setattr(shard.engine, "keys_within", read_and_write)
+    shard.cache.with_entry((SHARD,), 1, 1, sortable(1), _MANY)
+
+    assert shard.having(1) == [1, 2, 4]
+
+
+def test_a_write_past_the_cache_would_be_noticed(shard: _Shard) -> None:
+    shard.having(1)
+    overlay = Overlay(shard.engine)
+    shard.fed.apply_into(overlay, DropCollection(1))
+    shard.engine.write(overlay)
+
+    with pytest.raises(AssertionError):
+        shard.having(1)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_it_is_what_storage_says_after_every_step(seed: int) -> None:
+    random, number = Random(seed), 1
+    shard = _Shard(random.choice((1 << 20, 1000)))
+    shard.fed.entry(SetIndexes(1, number, "app", (Index(number, ("a",)),)))
+    texts, values = (b"1", b"1.0", b"2", b'"1"', b'"1\\u0000"', b"null"), (1, 2, "1", "1\0", None)
+    for _ in range(100):
+        what, uuid, document = random.random(), random.randrange(1, 20), b'{"a":%b}' % random.choice(texts)
+        if what < 0.05:
+            number += 1
+            shard.fed.entry(SetIndexes(1, number, "app", (Index(number, ("a",)),)))
+        elif what < 0.3:
+            shard.fed.entry(Fill(1, number, 8))
+        else:
+            shard.fed.mutate(random.choice((put(uuid, document), patch(uuid, document), delete(uuid))))
+        for value in values:
+            shard.having(value, number)
+            shard.having(value, number - 1)
+    shard.fed.entry(DropCollection(1))
+    assert [shard.having(value, number) for value in values] == [None] * len(values)
