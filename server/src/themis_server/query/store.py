@@ -344,6 +344,10 @@ class Store(Protocol):
         """Read entities by their uuids: stored forms, None where there is none."""
         ...
 
+    def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
+        """Do as `fetch` for one to whom the state that scans see will do, which may take less time."""
+        ...
+
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
         ...

@@ -10,29 +10,53 @@ All scans of a query see the same state, until it writes.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Final
 
 import msgspec
 
+from themis_server._generated.placement import TokenTable
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
 from themis_server.storage.secondary import Secondary
 from themis_server.worker.channel import Channel
 from themis_server.worker.indexes import IndexView
 from themis_server.worker.memory import Limit
-from themis_server.worker.messages import Complaint, Look, LookAgain, Sight
+from themis_server.worker.messages import Complaint, FindRing, Look, LookAgain, Ring, Sight
 
 _TRIES_MAX: Final = 3
 _sight = msgspec.msgpack.Decoder(Sight)
+_ring = msgspec.msgpack.Decoder(Ring)
+
+
+class Placement:
+    """Which shard has a key."""
+
+    def __init__(self, ring: Ring) -> None:
+        self.epoch = ring.epoch
+        self._owner_of = TokenTable(ring.tokens).shard_for_uuid
+        self._shards = ring.shards
+
+    def shards_of(self, uuids: Sequence[bytes]) -> list[int]:
+        """Return the number of the shard of each."""
+        return list(map(self._shards.__getitem__, map(self._owner_of, map(uuid_from_bytes, uuids))))
 
 
 class View:
     """Shards as they were at one moment."""
 
-    def __init__(self, state: Secondary, shards: frozenset[int], columns: Collection[int] = ()) -> None:
+    def __init__(
+        self,
+        state: Secondary,
+        shards: frozenset[int],
+        columns: Collection[int] = (),
+        placement: Callable[[], Placement | None] = lambda: None,
+    ) -> None:
         self._state = state
+        self._placement = placement
         self.indexes = IndexView(state, sorted(shards))
         self.shards = shards
         """The numbers of those that can be read here: one at least."""
@@ -54,6 +78,18 @@ class View:
         """Return the stored forms of entities by their whole keys; None where there is none."""
         return self._state.multi_get(wanted)
 
+    def fetch(self, collection: int, uuids: Sequence[bytes]) -> list[bytes | None] | None:
+        """Return the stored forms of entities by their uuids; None if that cannot be said of all of them."""
+        placement = self._placement()
+        if placement is None:
+            return None
+        shards = placement.shards_of(uuids)
+        if not self.shards.issuperset(shards):
+            return None
+        prefixes = {shard: keys.entity_prefix(shard, collection) for shard in set(shards)}
+        found = self.multi_get([prefixes[shard] + uuid for shard, uuid in zip(shards, uuids, strict=True)])
+        return None if None in found and self.is_dropped(collection) else found
+
     def is_dropped(self, collection: int) -> bool:
         """Whether a collection was dropped from one of the shards."""
         (mark,) = self._state.multi_get([keys.dropped(min(self.shards), collection)])
@@ -67,6 +103,7 @@ class Files:
         """Prepare; `data` is the directory of the node."""
         self._data = data
         self._state: Secondary | None = None
+        self._placement: Placement | None = None
 
     def view(self, channel: Channel, limit: Limit) -> View | None:
         """Return the state of the shards that may be read here; None if the files cannot be read."""
@@ -92,12 +129,17 @@ class Files:
             self._state = Secondary(self._data / "data", self._data / "queries")
         return self._state
 
-    @staticmethod
-    def _whole(state: Secondary, sight: Sight, channel: Channel) -> View | None:
+    def _placed(self, epoch: int, channel: Channel) -> Placement | None:
+        """Return where keys were when the node spoke of an epoch; None if they have moved since."""
+        if self._placement is None or self._placement.epoch < epoch:
+            self._placement = Placement(_ring.decode(channel.answer(channel.ask(FindRing(channel.next_number())))))
+        return self._placement if self._placement.epoch == epoch else None
+
+    def _whole(self, state: Secondary, sight: Sight, channel: Channel) -> View | None:
         """Return what can be read of a state. If there is more in it than what was looked at, a shard may be half
         there: a snapshot takes the place of what it had."""
         shards = frozenset(sight.installs)
         if state.sequence > sight.landmark:
             again = _sight.decode(channel.answer(channel.ask(LookAgain(channel.next_number()))))
             shards = frozenset(shard for shard, installs in again.installs.items() if installs == sight.installs[shard])
-        return View(state, shards, sight.columns) if shards else None
+        return View(state, shards, sight.columns, partial(self._placed, sight.ring, channel)) if shards else None

@@ -246,6 +246,22 @@ class Sight(msgspec.Struct, array_like=True, frozen=True):
     installs: dict[int, int]
     columns: tuple[int, ...] = ()
     """Collections that may have columns."""
+    ring: int = 0
+    """The epoch since which keys are in the shards that they are in."""
+
+
+class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):
+    """Ask which shards have which keys: `Ring`."""
+
+    number: int
+
+
+class Ring(msgspec.Struct, array_like=True, frozen=True):
+    """The tokens with the ids of their shards, as they are since an epoch, and the numbers of the shards."""
+
+    epoch: int
+    tokens: list[tuple[int, str]]
+    shards: dict[str, int]
 
 
 class Scanned(msgspec.Struct, array_like=True, frozen=True, tag=20):
@@ -385,6 +401,7 @@ Request = (
     | EndScan
     | Look
     | LookAgain
+    | FindRing
     | Scanned
     | FindColumns
     | MadeColumns

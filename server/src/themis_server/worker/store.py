@@ -347,6 +347,12 @@ class NodeStore:
             found += part
         return found
 
+    def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
+        """Read entities by their uuids: from the files, if the query reads those already."""
+        view = self._view if self._has_looked and uuids else None
+        found = None if view is None else view.fetch(collection.id, uuids)
+        return self.fetch(collection, uuids) if found is None else found
+
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
         return _number.decode(self._asked(CountEntities(self._channel.next_number(), collection)))

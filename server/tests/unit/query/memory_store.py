@@ -230,6 +230,8 @@ class MemoryStore:
         self.asked.append(f"fetch {len(uuids)} of {collection.name}")
         return [self.stored[collection.name].get(uuid) for uuid in uuids]
 
+    fetch_as_scanned = fetch
+
     def count(self, collection: Collection) -> int:
         """Count."""
         return len(self.stored[collection.name])

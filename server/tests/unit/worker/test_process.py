@@ -31,7 +31,9 @@ from themis_server.worker.messages import (
     Denied,
     EndScan,
     Failed,
+    Fetch,
     FindCollection,
+    FindRing,
     Following,
     FromWorker,
     Look,
@@ -41,6 +43,7 @@ from themis_server.worker.messages import (
     Page,
     ReadPage,
     Refused,
+    Ring,
     Rows,
     Sight,
     ToWorker,
@@ -246,6 +249,45 @@ def test_a_shard_whose_state_was_replaced_meanwhile_is_read_from_the_node(tmp_pa
         assert isinstance(end, EndScan)
         node.send(told(end.number, None))
         assert _json(node.receive()) == ["a", "b", "from the node"]
+        engine.close()
+
+
+@pytest.mark.parametrize(
+    ("ring", "is_dropped", "expected"),
+    [
+        (Ring(3, [(0, "two")], {"two": 2}), False, ["c", None]),
+        (Ring(4, [(0, "two")], {"two": 2}), False, ["from the node"] * 2),
+        (Ring(3, [(0, "far")], {"far": 3}), False, ["from the node"] * 2),
+        (Ring(3, [(0, "two")], {"two": 2}), True, ["from the node"] * 2),
+    ],
+    ids=["here", "moved since", "elsewhere", "dropped"],
+)
+def test_what_a_search_shows_is_read_from_the_files_that_have_it(
+    tmp_path: Path, ring: Ring, is_dropped: bool, expected: list[str | None]
+) -> None:
+    def make(_: Question, store: Store) -> Iterator[Any]:
+        store.columns(ITEMS, ["_from"])
+        return (stored and stored.decode() for stored in store.fetch_as_scanned(ITEMS, [b"c" * 16, b"a" * 16]))
+
+    with worker(make, tmp_path) as node:
+        engine = RocksEngine(tmp_path / "data", Role.STATE)
+        _stored(engine, 1, b"a")
+        _stored(engine, 2, b"c")
+        if is_dropped:
+            overlay = Overlay(engine)
+            overlay.put(keys.dropped(1, ITEMS.id), b"")
+            engine.write(overlay)
+        look = node.ask()
+        assert isinstance(look, Look)
+        node.send(told(look.number, Sight(engine.landmark(), {1: 0, 2: 0}, ring=3)))
+        asked = node.receive()
+        assert isinstance(asked, FindRing)
+        node.send(told(asked.number, ring))
+        said = node.receive()
+        if isinstance(said, Fetch):
+            node.send(told(said.number, [b"from the node"] * 2))
+            said = node.receive()
+        assert _json(said) == expected
         engine.close()
 
 

@@ -235,6 +235,8 @@ class _Documents:
         self._take(found)
         return found
 
+    fetch_as_scanned = fetch
+
     def _take(self, found: Sequence[bytes | None]) -> None:
         """Take documents into account."""
         self._documents_left -= len(found)

@@ -39,6 +39,7 @@ from themis_server.worker.messages import (
     FindEntries,
     FindGraph,
     FindKept,
+    FindRing,
     Gather,
     Kind,
     ListCollections,
@@ -51,6 +52,7 @@ from themis_server.worker.messages import (
     ReadPoints,
     Refused,
     Request,
+    Ring,
     Scanned,
     Sight,
     Told,
@@ -132,6 +134,7 @@ class QueryData:
             EndScan: self._end_scan,
             Look: self._look,
             LookAgain: self._look_again,
+            FindRing: self._find_ring,
             Scanned: self._scanned,
             FindColumns: self._find_columns,
             MadeColumns: self._made_columns,
@@ -235,7 +238,12 @@ class QueryData:
             for replica, installs in zip(self._seen_here, before, strict=True)
             if replica.view.installs == installs and not installs & 1 and not replica.view.removed
         }
-        return Sight(landmark, whole, tuple({place[0] for place in self._marks}))
+        ring = self._of.shards.routing.topology.table_epoch
+        return Sight(landmark, whole, tuple({place[0] for place in self._marks}), ring)
+
+    async def _find_ring(self, _: FindRing) -> Ring:
+        topology = self._of.shards.routing.topology
+        return Ring(topology.table_epoch, topology.table.items(), topology.groups)
 
     def _shards_here(self) -> tuple[tuple[int, int], ...]:
         return tuple(sorted([(replica.group, replica.view.installs) for replica in self._seen_here]))

@@ -75,6 +75,6 @@ class WholeDocuments:
             found = [self._stored[edge] for edge in edges]
         else:
             self._run.stats.documents_looked_up += len(uuids)
-            found = self._run.store.fetch(self._collection, uuids)
+            found = self._run.store.fetch_as_scanned(self._collection, uuids)
         for uuid, stored in zip(uuids, found, strict=True):
             yield (None, 0) if stored is None else (self._make(uuid, stored), len(stored))

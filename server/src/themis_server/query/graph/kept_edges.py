@@ -153,7 +153,7 @@ class KeptEdges:
         documents = Documents(self._collection)
         make = documents.text if self._shown == "text" else documents.whole
         self._run.stats.documents_looked_up += len(uuids)
-        for uuid, stored in zip(uuids, self._run.store.fetch(self._collection, uuids), strict=True):
+        for uuid, stored in zip(uuids, self._run.store.fetch_as_scanned(self._collection, uuids), strict=True):
             yield (None, 0) if stored is None else (make(uuid, stored), len(stored))
 
 

@@ -101,4 +101,4 @@ class _Stored:
             return map(self._all.get, uuids)
         self._looked_up += len(uuids)
         self._run.stats.documents_looked_up += len(uuids)
-        return self._run.store.fetch(self._collection, uuids)
+        return self._run.store.fetch_as_scanned(self._collection, uuids)
