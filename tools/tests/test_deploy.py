@@ -11,6 +11,9 @@ from typing import Any
 
 import pytest
 import yaml
+from grafana_foundation_sdk.cog.encoder import JSONEncoder
+from grafana_foundation_sdk.cog.plugins import register_default_plugins
+from grafana_foundation_sdk.models.dashboard import Dashboard
 
 from themis_server.config.settings import SETTINGS
 from themis_server.observability.catalogue import CATALOGUE
@@ -114,6 +117,29 @@ def test_the_dashboards_are_what_grafana_expects(name: str) -> None:
     assert len(numbers) == len(set(numbers)) == len(places)
     assert all(panel["gridPos"]["x"] + panel["gridPos"]["w"] <= 24 for panel in board["panels"])
     assert {variable["name"] for variable in board["templating"]["list"]} == {"datasource", "job", "instance"}
+
+
+def unknown_to_grafana(board: dict[str, Any]) -> set[str]:
+    """Return the names of the members that are lost when Grafana's own SDK reads a dashboard and writes it again."""
+
+    def lost(ours: Any, theirs: Any) -> set[str]:
+        if isinstance(ours, list):
+            return set[str]().union(*[lost(*both) for both in zip(ours, theirs, strict=True)])
+        if not isinstance(ours, dict):
+            return set()
+        return set[str]().union(*[lost(ours[name], theirs[name]) if name in theirs else {name} for name in ours])
+
+    register_default_plugins()
+    return lost(board, json.loads(JSONEncoder().encode(Dashboard.from_json(board))))
+
+
+@pytest.mark.parametrize("name", ["themis", "machines"])
+def test_the_sdk_of_grafana_knows_all_that_the_dashboards_say(name: str) -> None:
+    text = (DEPLOY / "grafana" / "dashboards" / f"{name}.json").read_text()
+
+    assert unknown_to_grafana(json.loads(text)) == set()
+    mistyped = text.replace('"legendFormat"', '"legend"').replace('"unit"', '"units"')
+    assert unknown_to_grafana(json.loads(mistyped)) == {"legend", "units"}
 
 
 @pytest.mark.parametrize("path", sorted(DEPLOY.rglob("*.yml")), ids=lambda path: path.name)
