@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import http.client
+import statistics
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
@@ -39,8 +40,8 @@ _BUILT_PER_S: Final = Bar(1_000_000 / 120)
 _FIELDS: Final = ("customer", "total", "day", "weight")
 _WRITTEN: Final = 10
 """So many batches are written in a round."""
-_MORE_ROUNDS: Final = 3
-"""Rates by the wall clock differ from round to round by more than the tenth that a build may take."""
+_MORE_ROUNDS: Final = 5
+"""What a build takes, and what an index adds, is less than the differences between rounds."""
 _US: Final = 1_000_000
 
 
@@ -58,6 +59,10 @@ def run(bench: Bench) -> list[Figure]:
             *_writes(bench, node),
             *_beside_a_build(bench, node),
         ]
+
+
+def _often(bench: Bench) -> rounds.Effort:
+    return dataclasses.replace(bench.effort, rounds=_MORE_ROUNDS * bench.effort.rounds, round_s=1)
 
 
 def _document(number: int, turn: int = 0) -> dict[str, Any]:
@@ -128,15 +133,16 @@ def _beside_a_build(bench: Bench, node: servers.Running) -> list[Figure]:
         return rate
 
     bench.say("GETs with and without a build in turn")
-    effort = dataclasses.replace(bench.effort, rounds=_MORE_ROUNDS * bench.effort.rounds)
     slowed, free = [
         Series(f"GETs {name}", "requests/s", tuple(taken))
-        for name, taken in zip(("beside a build", "alone"), rounds.alternate(effort, [beside, alone]), strict=True)
+        for name, taken in zip(
+            ("beside a build", "alone"), rounds.alternate(_often(bench), [beside, alone]), strict=True
+        )
     ]
     ratio, rate = paired_ratio(slowed.rounds, free.rounds), Series("indexed beside GETs", "1/s", tuple(built[1:]))
     return [
         Figure("GETs while an index is built, of GETs alone", ratio, "ratio per s", Bar(0.9), (slowed, free)),
-        Figure("documents indexed meanwhile", rate.median, "1/s", _BUILT_PER_S, (rate,)),
+        Figure("documents indexed meanwhile", statistics.fmean(rate.rounds), "1/s", _BUILT_PER_S, (rate,)),
     ]
 
 
@@ -241,22 +247,27 @@ def _writes(bench: Bench, node: servers.Running) -> list[Figure]:
     none, one, many = [
         Series(f"a write with {count} indexes", "CPU-us", tuple(taken))
         for count, taken in zip(
-            counts, rounds.alternate(bench.effort, [writing(count) for count in counts]), strict=True
+            counts, rounds.alternate(_often(bench), [writing(count) for count in counts]), strict=True
         )
     ]
     return [
         Figure(
             "what the first index adds to a write",
-            one.median - none.median,
+            _added(one, none),
             "CPU-us",
             Bar(18, at_least=False),
             (none, one),
         ),
         Figure(
             "what each further index adds",
-            (many.median - one.median) / (len(_FIELDS) - 1),
+            _added(many, one) / (len(_FIELDS) - 1),
             "CPU-us",
             Bar(9, at_least=False),
             (one, many),
         ),
     ]
+
+
+def _added(more: Series, less: Series) -> float:
+    """Return the median of the differences of neighbouring rounds."""
+    return statistics.median([one - other for one, other in zip(more.rounds, less.rounds, strict=True)])

@@ -10,7 +10,7 @@ from typing import Final
 from benchmarks import rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Bar, Figure, Series
-from benchmarks.peers.themisdb import ThemisDb
+from themis import ThemisClient
 from tools.demo import dataset
 
 BAR: Final = Bar(10, at_least=False)
@@ -20,22 +20,24 @@ _AQL: Final = "FOR a IN 1..2 ANY 'airports/JFK' routes RETURN [a.name, @turn]"
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Ask for the end of every path, one question after the other."""
+    """Ask for the end of every path, one question after the other, through the Python SDK."""
     routes = sorted({(row["origin"], row["dest"]) for row in _table("flights")})
     first = {end for start, end in routes if start == "JFK"}
     paths, turns = sum([end in first for _, end in routes]), count()
-    with servers.themis(bench.scratch / "node") as node:
-        db = ThemisDb(node.pid, node.port)
+    with (
+        servers.themis(bench.scratch / "node") as node,
+        ThemisClient([f"http://{servers.HOST}:{node.port}"], namespace="flights") as db,
+    ):
         airports = [{"_key": row["faa"], **row} for row in _table("airports")]
         edges = [{"_from": f"airports/{start}", "_to": f"airports/{end}"} for start, end in routes]
-        db.query("FOR a IN @all INSERT a INTO airports", params={"all": airports})
-        servers.ask(node.port, "POST", "/namespaces/flights/collections", b'{"name":"routes","model":"graph"}')
-        db.query("FOR e IN @all INSERT e INTO routes", params={"all": edges})
+        db.query("FOR a IN @all INSERT a INTO airports", all=airports)
+        db.create_collection("routes", "graph")
+        db.query("FOR e IN @all INSERT e INTO routes", all=edges)
 
         def measure(duration_s: float, _number: int) -> float:
             began_s, times = time.monotonic(), 0
             while time.monotonic() - began_s < duration_s:
-                found = db.query(_AQL, params={"turn": next(turns)})["results"]
+                found = db.query(_AQL, turn=next(turns))
                 if len(found) != paths:
                     raise servers.ServerError(f"{len(found)} paths were found, of {paths}")
                 times += 1

@@ -29,8 +29,10 @@ _PACK_EVERY_S: Final = 15.0
 _INDEX_EVERY_S: Final = 0.2
 _PAUSE_S: Final = 0.015
 """Between two rounds of work that goes on."""
-_INDEX_STEP_S: Final = 0.055
+_INDEX_STEP_S: Final = 0.056
 """A busy node applies a step of a build, which takes about 3 ms, so often: a million documents in under two minutes."""
+_SETTLE_S: Final = 0.002
+"""The time of a thread is counted when it stops: that of a step must not be taken for other work."""
 _LOOK_S: Final = 0.004
 _BUSY: Final = 0.25
 """A node is busy if it uses this part of a core while a build pauses for `_LOOK_S`."""
@@ -120,6 +122,7 @@ class Upkeep:
 
 async def _is_busy() -> bool:
     """Pause, and return whether the node has had other work meanwhile."""
+    await asyncio.sleep(_SETTLE_S)
     used_s = time.process_time()
     await asyncio.sleep(_LOOK_S)
     return time.process_time() - used_s > _BUSY * _LOOK_S
