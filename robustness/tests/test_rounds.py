@@ -14,6 +14,7 @@ from robustness.faults.catalogue import all_faults, missing
 from robustness.history import Recorder, now, read
 from robustness.timeline import Timeline
 from robustness.undo import Undo
+from tools.matrices import sample
 
 # A node that this very process has started is reaped by its process id; subprocess would rather be asked.
 pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")
@@ -32,7 +33,7 @@ async def _run(cluster: Cluster, undo: Undo, fault: Fault, directory: Path) -> r
     return found
 
 
-@pytest.mark.parametrize("name", _ALONE)
+@pytest.mark.parametrize("name", sample(_ALONE))
 async def test_a_node_survives(name: str, cluster: Cluster, undo: Undo, tmp_path: Path) -> None:
     fault = all_faults()[name]
     lacking = missing(cluster)

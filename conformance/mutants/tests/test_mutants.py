@@ -10,6 +10,7 @@ from conformance.mutants import plan
 from conformance.mutants.__main__ import main
 from conformance.mutants.judging import Breadth, failing, ran
 from conformance.mutants.plan import TARGETS, Mutant, PlanError, Target, load, load_all
+from tools.matrices import sample
 
 pytestmark = pytest.mark.timeout(600)
 
@@ -36,7 +37,7 @@ def test_the_unharmed_passes_all_cases_that_are_named(target: Target, tmp_path: 
     assert not missing, "a named case did not run"
 
 
-@pytest.mark.parametrize("mutant", MUTANTS, ids=[f"{mutant.target}:{mutant.name}" for mutant in MUTANTS])
+@pytest.mark.parametrize("mutant", sample(MUTANTS), ids=lambda mutant: f"{mutant.target}:{mutant.name}")
 def test_a_mutant_is_caught(mutant: Mutant, tmp_path: Path) -> None:
     missed = mutant.cases
     for attempt in range(ATTEMPTS):

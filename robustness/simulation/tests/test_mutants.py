@@ -10,6 +10,7 @@ import pytest
 from robustness.simulation.mutants.hunting import Catch, hunted
 from robustness.simulation.mutants.planting import Change, Mutant, PlantingError, load, planted
 from themis_server.replication.log import Log
+from tools.matrices import sample
 
 MUTANTS = load()
 
@@ -17,12 +18,12 @@ MUTANTS = load()
 @pytest.fixture(scope="module")
 def catches() -> Iterator[dict[str, Future[Catch]]]:
     """Hunt all of them at once."""
-    with hunted(MUTANTS) as found:
+    with hunted(sample(MUTANTS)) as found:
         yield found
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.name.replace(" ", "-"))
+@pytest.mark.parametrize("mutant", sample(MUTANTS), ids=lambda mutant: mutant.name.replace(" ", "-"))
 def test_a_planted_fault_is_caught_and_nothing_else(mutant: Mutant, catches: dict[str, Future[Catch]]) -> None:
     catch = catches[mutant.name].result()
 

@@ -1,0 +1,16 @@
+"""Long matrices of tests: whole, unless continuous integration asks for a fixed sample of each."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from typing import TypeVar
+
+T = TypeVar("T")
+
+_EVERY = "TEST_ONE_OF"
+
+
+def sample(cases: Sequence[T], environment: Mapping[str, str] = os.environ) -> Sequence[T]:
+    """Return one of so many cases as `TEST_ONE_OF` says, the same each time; all without it."""
+    return cases[:: int(environment.get(_EVERY, "1"))]
