@@ -29,10 +29,12 @@ _PACK_EVERY_S: Final = 15.0
 _INDEX_EVERY_S: Final = 0.2
 _PAUSE_S: Final = 0.015
 """Between two rounds of work that goes on."""
-_INDEX_STEP_S: Final = 0.056
-"""A busy node applies a step of a build, which takes about 3 ms, so often: a million documents in under two minutes."""
+_INDEX_SHARE: Final = 0.06
+"""So much of a busy node's time goes to the steps of a build. With the caches that they cool, others lose a tenth."""
+_INDEX_STEP_S_MAX: Final = 0.125
+"""Steps are never further apart: where much is written, that is taken for their work."""
 _SETTLE_S: Final = 0.002
-"""The time of a thread is counted when it stops: that of a step must not be taken for other work."""
+"""The time of a thread is counted when it stops, which that of a step does a moment after its answer."""
 _LOOK_S: Final = 0.004
 _BUSY: Final = 0.25
 """A node is busy if it uses this part of a core while a build pauses for `_LOOK_S`."""
@@ -112,17 +114,23 @@ class Upkeep:
     async def _index(self) -> None:
         """Have indexes built."""
         while True:
-            began_s, rest_s = self._clock.monotonic_s(), _INDEX_EVERY_S
+            began_s, before_s, rest_s = self._clock.monotonic_s(), _other_threads_s(), _INDEX_EVERY_S
             async for steps in self._indexing.steps():
+                await asyncio.sleep(_SETTLE_S)
+                step_s = min((_other_threads_s() - before_s) / _INDEX_SHARE, _INDEX_STEP_S_MAX)
                 if await _is_busy():
-                    await asyncio.sleep(began_s + steps * _INDEX_STEP_S - self._clock.monotonic_s())
-                began_s, rest_s = self._clock.monotonic_s(), 0
+                    await asyncio.sleep(began_s + steps * step_s - self._clock.monotonic_s())
+                began_s, before_s, rest_s = self._clock.monotonic_s(), _other_threads_s(), 0
             await asyncio.sleep(rest_s)
+
+
+def _other_threads_s() -> float:
+    """Return the CPU time of all threads but the event loop's: steps are applied by one of them."""
+    return time.process_time() - time.thread_time()
 
 
 async def _is_busy() -> bool:
     """Pause, and return whether the node has had other work meanwhile."""
-    await asyncio.sleep(_SETTLE_S)
     used_s = time.process_time()
     await asyncio.sleep(_LOOK_S)
     return time.process_time() - used_s > _BUSY * _LOOK_S
