@@ -12,6 +12,8 @@ import numpy as np
 import numpy.typing as npt
 
 from benchmarks.load.rows import Rows
+from themis_server.storage import values
+from themis_server.storage import vectors as storage
 from tools.demo.entities import uuid5
 
 DIMENSION: Final = 128
@@ -51,6 +53,15 @@ class Vectors:
             for number, document in enumerate(self._documents()):
                 lines.write(b"%b\t%b\n" % (uuid5(f"articles/{number}").encode(), msgspec.json.encode(document)))
         return rows
+
+    def matrix(self, path: Path) -> storage.Vectors:
+        """Write them as the file that a node searches, in which the row of each is its number."""
+        stored = [
+            (number.to_bytes(16), values.pack(1, msgspec.json.encode(document)))
+            for number, document in enumerate(self._documents())
+        ]
+        storage.write(path, [(1, [stored])], storage.VectorReader("embedding", DIMENSION), DIMENSION)
+        return storage.Vectors(path)
 
     def _documents(self) -> Iterator[dict[str, Any]]:
         for number, (vector, language) in enumerate(zip(self.vectors, self.languages.tolist(), strict=True)):

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 import msgspec
+import numpy as np
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
@@ -16,12 +17,23 @@ from benchmarks.databases import Ask, Cost
 from benchmarks.figures import Bar, Figure, Series, paired_ratio
 from benchmarks.load import vectors
 from benchmarks.load.rows import fill
-from benchmarks.load.vectors import NAMESPACE, NEAREST, Question, Vectors
+from benchmarks.load.vectors import DIMENSION, LANGUAGES, NAMESPACE, NEAREST, Question, Vectors
 from benchmarks.peers.peer import PeerMissingError, Setting
 from benchmarks.peers.vectors import PgVector, faiss, pgvector
+from themis_server.query.store import Near
+from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.ranking import Page
+from themis_server.storage.vectors import VectorReader
+from themis_server.worker.columns import Passing
+from themis_server.worker.matrix import Search
 
 RECALL: Final = 0.95
-_BARS: Final = {"pgvector": Bar(1, at_least=False), "faiss in process": Bar(2, at_least=False)}
+_OURS, _ALONE, _FAISS = "ThemisDB", "ThemisDB's search in process", "faiss in process"
+_COMPARED: Final = (
+    (_OURS, "pgvector", "", Bar(1, at_least=False)),
+    (_OURS, _FAISS, "", Bar(2, at_least=False)),
+    (_ALONE, _FAISS, ", the search alone", Bar(2, at_least=False)),
+)
 _CANDIDATES: Final = (40, 60, 100, 200, 400, 1000)
 _PROBES: Final = (1, 2, 4, 8, 16, 32, 64, 128)
 _MS: Final = 1000
@@ -66,10 +78,11 @@ def run(bench: Bench) -> list[Figure]:
         ours = _Ours(node)
         for question in made.questions:  # the first ones have files made
             ours.ask(question)
-        found["ThemisDB"] = (_asking(ours, made.questions), _recall(map(ours.ask, made.questions), made.questions))
+        found[_OURS] = (_asking(ours, made.questions), _recall(map(ours.ask, made.questions), made.questions))
         for name, start in (
             ("pgvector", _pgvector),
-            ("faiss in process", _faiss),
+            (_FAISS, _faiss),
+            (_ALONE, _alone),
         ):
             bench.say(f"storing them in {name}")
             try:
@@ -86,14 +99,15 @@ def run(bench: Bench) -> list[Figure]:
         name: Series(name, "CPU-ms", tuple([cost.cpu_s * _MS for cost in some]))
         for name, some in zip(found, taken, strict=True)
     }
-    figures = [
-        Figure(f"{what}, of {name}", None, "ratio of CPU time", _BARS[name], note=why) for name, why in missing.items()
-    ]
-    for name in list(found)[1:]:
-        ratio = paired_ratio(costs["ThemisDB"].rounds, costs[name].rounds)
-        note = f"found of the nearest: ThemisDB {found['ThemisDB'][1]:.3f}, {name} {found[name][1]:.3f}"
-        series = (costs["ThemisDB"], costs[name])
-        figures.append(Figure(f"{what}, of {name}", ratio, "ratio of CPU time", _BARS[name], series, note))
+    figures = []
+    for one, other, how, bar in _COMPARED:
+        name = f"{what}{how}, of {other}"
+        if other in missing:
+            figures.append(Figure(name, None, "ratio of CPU time", bar, note=missing[other]))
+            continue
+        ratio = paired_ratio(costs[one].rounds, costs[other].rounds)
+        note = f"found of the nearest: {one} {found[one][1]:.3f}, {other} {found[other][1]:.3f}"
+        figures.append(Figure(name, ratio, "ratio of CPU time", bar, (costs[one], costs[other]), note))
     return figures
 
 
@@ -145,6 +159,29 @@ def _faiss(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tupl
         return Cost(cpu_s / times, cpu_s / times)
 
     return measure, _enough(recall, _PROBES)
+
+
+def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tuple[Ask, float]:
+    """Do what faiss does: with the filter ready, and without a request or documents."""
+    matrix, asked = made.matrix(setting.scratch / "matrix"), made.questions
+    languages = made.languages[matrix.groups.order].astype(np.uint16)
+    view, reader = MemoryEngine(), VectorReader("embedding", DIMENSION)
+    searches = [
+        Search(matrix, [], 1, view, reader, passing=Passing([(languages, passes.tobytes())]))
+        for passes in np.eye(LANGUAGES, dtype=np.bool_)
+    ]
+
+    def ask(question: Question) -> Page:
+        return next(searches[question.language].ranked(Near("embedding", question.to, "cosine", NEAREST, RECALL)))
+
+    def measure(duration_s: float, _number: int) -> Cost:
+        begun_s, before_s, times = time.monotonic(), time.thread_time(), 0
+        while time.monotonic() - begun_s < duration_s:
+            times += len(list(map(ask, asked)))
+        cpu_s = (time.thread_time() - before_s) / times
+        return Cost(cpu_s, cpu_s)
+
+    return measure, _recall([matrix.groups.order[ask(question)].tolist() for question in asked], asked)
 
 
 def _enough(recall: Callable[[int], float], settings: Iterable[int]) -> float:

@@ -36,6 +36,9 @@ Errors::
 from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Any, Final, Literal, final
 
+import numpy as np
+import numpy.typing as npt
+
 __all__ = [
     "CONF_CHANGE",
     "CONF_CHANGE_V2",
@@ -46,11 +49,15 @@ __all__ = [
     "ConfState",
     "DocumentWriter",
     "Group",
+    "Matrix",
+    "Measure",
     "Poisoned",
     "Progress",
     "ProposalDropped",
     "RaftError",
+    "Ranking",
     "Ready",
+    "Sieve",
     "Snapshot",
     "Status",
     "StepError",
@@ -571,6 +578,84 @@ class DocumentWriter:
         """Write one entity."""
     def joined(self, keys: Sequence[bytes], stored: Sequence[bytes]) -> bytes:
         """Write some entities, with commas between them."""
+
+@final
+class Measure:
+    """Compares vectors with one, as exactly as floats allow: by `cosine`, `product` or `distance`."""
+
+    def __new__(cls, metric: str, to: list[float]) -> Measure:
+        """Prepare; raises `ValueError` if `to` has anything but ints and floats."""
+    def of(self, vector: list[Any]) -> float | None:
+        """Measure a vector; None if it is none of that dimension. The cosine of one without a length is NaN."""
+    def of_json(self, text: bytes) -> float | None:
+        """Do the same, given valid JSON."""
+
+@final
+class Ranking:
+    """Scores with their numbers, taken out page by page: the greatest first.
+
+    Scores that may be in the wrong order are on the same page, and a page has no order of its own. A page is
+    its numbers as unsigned integers of 4 bytes, in the byte order of the machine.
+    """
+
+    def __new__(cls, first: int) -> Ranking:
+        """Begin without any; the first page has about `first`, and each about twice as many as the one before."""
+    def add(self, scores: npt.NDArray[np.float64], doubt: float) -> None:
+        """Take scores, numbered from 0. Those that differ by no more than `doubt` may be in the wrong order."""
+    def page(self) -> bytes:
+        """Take out the next ones; none at the end. With infinite doubt they are all, also those without a score."""
+    def nulls(self) -> bytes:
+        """Take out those whose scores are NaN, unless the doubt is infinite."""
+
+@final
+class Sieve:
+    """Says which vectors of a matrix may be wanted, by the values of their entities."""
+
+    def __new__(
+        cls,
+        count: int,
+        tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]],
+        untested: Iterable[int],
+        gone: Iterable[int],
+    ) -> Sieve:
+        """Prepare.
+
+        Args:
+            count: How many vectors there are.
+            tests: For each test the number of each vector's value; and a byte for each such number, 0 if it
+                fails. A number that has none passes.
+            untested: Places of vectors that pass whatever the tests say.
+            gone: Places of vectors that never pass.
+        """
+    def part(self, tried: int) -> float:
+        """Estimate which part of the vectors passes, from about so many."""
+
+@final
+class Matrix:
+    """Vectors of one dimension, as 4 byte floats. The arrays are not copied."""
+
+    def __new__(cls, vectors: npt.NDArray[np.float32], lengths: npt.NDArray[np.float32]) -> Matrix:
+        """Prepare; a length is NaN where there is no vector, and infinite where one cannot be rounded."""
+    def rank(
+        self,
+        ranking: Ranking,
+        measure: Measure,
+        spans: Sequence[tuple[int, int]] | None = None,
+        sieve: Sieve | None = None,
+        *,
+        first: int = 0,
+        count_max: int = ...,
+    ) -> int | None:
+        """Add vectors to a ranking, the nearest with the greatest score; return how many.
+
+        Args:
+            ranking: Takes them.
+            measure: What they are compared with, and how.
+            spans: From which places up to which; None: all.
+            sieve: Leaves some of them out.
+            first: The number of a vector is this, and its place.
+            count_max: If there are more, none is added and None returned.
+        """
 
 def describe_message(data: bytes) -> str:
     """One readable line for a message. Raises `StepError` when it does not decode."""

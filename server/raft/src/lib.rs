@@ -10,8 +10,8 @@
 //!
 //! `group` is the door, `panics` the last line of defence. The API is documented in themis_raft.pyi.
 //!
-//! `attributes` has nothing to do with Raft: it reads stored documents for queries, and is here because the server has
-//! one compiled module.
+//! `attributes` and `vectors` have nothing to do with Raft: they read stored documents and compare vectors for queries,
+//! and are here because the server has one compiled module.
 
 mod attributes;
 mod errors;
@@ -25,6 +25,7 @@ mod replica;
 mod status;
 mod storage;
 mod values;
+mod vectors;
 mod wire;
 
 use pyo3::prelude::*;
@@ -71,6 +72,10 @@ fn themis_raft(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<attributes::AttributeReader>()?;
     module.add_class::<attributes::AttributeScan>()?;
     module.add_class::<attributes::DocumentWriter>()?;
+    module.add_class::<vectors::Matrix>()?;
+    module.add_class::<vectors::Measure>()?;
+    module.add_class::<vectors::Ranking>()?;
+    module.add_class::<vectors::Sieve>()?;
     module.add_class::<group::Group>()?;
     module.add_class::<values::Ready>()?;
     module.add_class::<values::Advanced>()?;

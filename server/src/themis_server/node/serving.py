@@ -218,7 +218,7 @@ def serve(parts: Parts) -> Serving:
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
         ExportHandlers(exports, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
-        VectorHandlers(VectorQuestions(parts.freshness, questions), strict_json=limits.strict_json),
+        VectorHandlers(VectorQuestions(parts.freshness, queries, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(appending, asking, clock, strict_json=limits.strict_json),
         AgentHandlers(appending, reading, clock),
         ClusterHandlers(me, config.node.cluster, operations, parts.tokens, strict_json=limits.strict_json),

@@ -54,11 +54,11 @@ def found_in(looks: Sequence[Sequence[int]], wanted: float, recall: float) -> in
     return None
 
 
-def proximity(metric: str, products: Floats, lengths: Floats, length: float) -> Floats:
-    """Return how near vectors are to one of some length, from their products with it; the nearest is the greatest."""
+def _proximity(metric: str, products: Floats, lengths: Floats) -> Floats:
+    """Return how near vectors are to one, from their products with it; the nearest is the greatest."""
     with np.errstate(all="ignore"):
         if metric == "cosine":
-            return cast(Floats, products / (lengths * np.float32(length)))
+            return cast(Floats, products / lengths)
         if metric == "distance":  # of the squared distance, what differs from vector to vector
             return cast(Floats, 2 * products - lengths * lengths)
         return products
@@ -116,7 +116,7 @@ def _looks(
         best, places = np.empty((len(asked), 0), np.float32), np.empty((len(asked), 0), np.int64)
         for at in range(0, len(vectors), 16 * _ROWS):
             some = slice(at, at + 16 * _ROWS)
-            near = proximity(metric, to @ vectors[some].T, lengths[some], 1.0)
+            near = _proximity(metric, to @ vectors[some].T, lengths[some])
             near[~np.isfinite(near)] = -np.inf
             mine = np.flatnonzero((asked >= at) & (asked < at + 16 * _ROWS))
             near[mine, asked[mine] - at] = -np.inf  # nobody looks for what is known
@@ -125,7 +125,7 @@ def _looks(
             kept = np.argpartition(-best, _WANTED[-1], axis=1)[:, : _WANTED[-1]]
             best, places = np.take_along_axis(best, kept, 1), np.take_along_axis(places, kept, 1)
         places = np.take_along_axis(places, np.argsort(-best, axis=1), 1)
-        nearest = np.argsort(-proximity(metric, to @ middles.T, middle_lengths, 1.0), axis=1)
+        nearest = np.argsort(-_proximity(metric, to @ middles.T, middle_lengths), axis=1)
         turn = np.empty_like(nearest)
         np.put_along_axis(turn, nearest, np.arange(count)[None, :], 1)
         turns = np.take_along_axis(turn, np.minimum(group[places], count - 1), 1) + 1

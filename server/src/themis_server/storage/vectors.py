@@ -6,7 +6,7 @@
     starts      4 bytes for each group: where it begins
     middles     of each group, like a vector
     lengths     of each vector, as a 4 byte float: not a number where an entity has no vector of the dimension, infinite
-                where it has one that cannot be rounded
+                where it has one that cannot be rounded, or several
     vectors     4 byte floats
 
 They are rounded, so whoever looks for the nearest takes some more and measures them exactly.
@@ -14,45 +14,38 @@ They are rounded, so whoever looks for the nearest takes some more and measures 
 
 from __future__ import annotations
 
-import math
 import mmap
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import lru_cache
+import re
+from bisect import bisect_right
+from collections.abc import Callable, Iterable, Sequence
+from functools import cached_property, lru_cache
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.storage import values
+from themis_server.storage import keys, values
 from themis_server.storage.attributes import text_reader
-from themis_server.storage.groups import Floats, Groups, grouped, proximity
+from themis_server.storage.groups import Floats, Groups, Places, grouped
+from themis_server.storage.ranking import Matrix
 
 UUID_BYTES: Final = 16
 _ALIGNED: Final = 64
 _ROWS: Final = 1024
 """So many vectors are written together."""
 _LENGTH_BYTES: Final = 8
-_FIRST: Final = 64
-"""So many rows come first in an order, then more and more."""
-_ROUNDED: Final = 1e-7
-"""What rounding and each addition may change of a sum, as a part of the greatest that it can be."""
 _LENGTHS: Final = (1e-15, 1e15)
 """Products of vectors with such lengths, squared or not, are within what 4 byte floats can say."""
 
 _FRESH_MIN: Final = 1000
 """So many vectors are kept as they were read, however few of them are in use."""
 
+_NESTED: Final = re.compile(rb"\[\s*\[")
+"""AQL compares an array of vectors with one, and sorts the array that comes of it behind all numbers."""
+
 _numbers = msgspec.json.Decoder(list[float]).decode
-
-
-class Scores(NamedTuple):
-    """How near vectors are to one, the nearest with the greatest number; not a number where there is none."""
-
-    values: npt.NDArray[Any]
-    doubt: float
-    """Scores that differ by no more may be in the wrong order; infinite: they say nothing."""
 
 
 class _Header(msgspec.Struct, array_like=True):
@@ -80,12 +73,14 @@ class VectorReader:
     def read(self, stored: Sequence[bytes]) -> tuple[Floats, Floats]:
         """Return the vectors of entities, and their lengths: not a number where there is no such vector."""
         (texts,) = self._columns(stored)
-        found, has = [], np.ones(len(texts), np.bool_)
+        found, has, has_many = [], np.ones(len(texts), np.bool_), []
         for at, text in enumerate(texts):
             try:
                 vector = _numbers(text)
             except msgspec.MsgspecError:
                 vector = []
+                if _NESTED.match(text):
+                    has_many.append(at)
             if len(vector) != self._dimension:
                 vector, has[at] = self._none, False
             found.append(vector)
@@ -96,6 +91,7 @@ class VectorReader:
             is_rounded = (greatest == 0) | ((lengths >= _LENGTHS[0]) & (lengths <= _LENGTHS[1]))
             vectors = np.where(is_rounded[:, None], exact, 0).astype(np.float32)
             measured = np.where(has, np.where(is_rounded, lengths, np.inf), np.nan).astype(np.float32)
+        measured[has_many] = np.inf
         return vectors, measured
 
 
@@ -202,63 +198,38 @@ class Vectors:
             part(np.float32, groups * dimension).reshape(groups, dimension),
             header.looks,
         )
-        self.middle_lengths = np.linalg.norm(self.groups.middles, axis=1)
-        self.lengths: Floats = part(np.float32, first)
-        """Of the vectors, in their order."""
-        self.vectors: Floats = part(np.float32, first * dimension).reshape(first, dimension)
+        self.starts: list[int] = self.groups.starts.tolist()
+        self.middles = Matrix(self.groups.middles, np.linalg.norm(self.groups.middles, axis=1))
+        lengths = part(np.float32, first)
+        self.matrix = Matrix(part(np.float32, first * dimension), lengths)
+        """The vectors, group after group."""
         self.fresh = FreshVectors(dimension)
+        self._ends = [end for _, end in self.shards.values()]
+        self._places: dict[bytes, int | None] = {}
 
+    def keys_at(self, collection: int, places: Places) -> list[bytes]:
+        """Return the keys of the entities whose vectors are at some places."""
+        rows, shards, ends = self.groups.order[places], list(self.shards), self._ends
+        return [
+            keys.entity_prefix(shards[bisect_right(ends, row)], collection) + uuid.ljust(UUID_BYTES, b"\0")
+            for row, uuid in zip(rows.tolist(), self.uuids[rows].tolist(), strict=True)
+        ]
 
-def products(vectors: Floats, to: Sequence[float]) -> Floats:
-    """Return the products of vectors with one."""
-    with np.errstate(all="ignore"):
-        return vectors @ np.array(to, np.float32)
+    def places_of(self, collection: int, written: Sequence[bytes]) -> list[int]:
+        """Return where the vectors are that entities had, given their keys. Each is looked for once."""
+        known = self._places
+        if missing := [key for key in written if key not in known]:
+            spans = {keys.entity_prefix(shard, collection): span for shard, span in self.shards.items()}
+            for key in missing:
+                known[key] = self._place_of(key[-UUID_BYTES:], *spans.get(key[:-UUID_BYTES], (0, 0)))
+        return [place for key in written if (place := known[key]) is not None]
 
+    def _place_of(self, uuid: bytes, first: int, end: int) -> int | None:
+        row = first + int(self.uuids[first:end].searchsorted(uuid))
+        return int(self._place_of_row[row]) if row < end and self.uuids[row] == uuid.rstrip(b"\0") else None
 
-def scores(metric: str, multiplied: Floats, lengths: Floats, to: Sequence[float]) -> Scores:
-    """Return how near vectors are to one by a metric: cosine, product or distance; `multiplied` are the `products`."""
-    length, most = math.hypot(*to), float(np.max(lengths, initial=0, where=~np.isnan(lengths)))
-    if math.isinf(most) or (any(to) and not _LENGTHS[0] <= length <= _LENGTHS[1]):
-        return Scores(np.zeros(len(lengths)), math.inf)
-    found = proximity(metric, multiplied, lengths, length)
-    found[np.isnan(lengths)] = np.nan
-    greatest = {"cosine": 1.0, "product": most * length, "distance": most * (most + 2 * length)}[metric]
-    return Scores(found, _ROUNDED * (len(to) + 8) * greatest)
-
-
-def in_order(
-    found: npt.NDArray[Any], doubt: float, *, nulls_first: bool, first: int = _FIRST
-) -> Iterator[npt.NDArray[np.intp]]:
-    """Yield places of scores, the greatest first, and never part those that may be in the wrong order."""
-    if math.isinf(doubt):
-        yield np.arange(len(found))
-        return
-    is_left = ~np.isnan(found)
-    nulls = np.flatnonzero(~is_left)
-    if nulls_first:
-        yield nulls
-    size = max(first, 1)
-    while len(left := np.flatnonzero(is_left)):
-        some = _first_apart(found[left], size, doubt)
-        yield left[some]
-        is_left[left[some]] = False
-        size *= 2
-    if not nulls_first:
-        yield nulls
-
-
-def _first_apart(found: npt.NDArray[Any], size: int, doubt: float) -> npt.NDArray[np.intp]:
-    """Return places of the greatest numbers in order, up to one that is apart from the next.
-
-    They are `size` or some more; fewer if otherwise they would be many, as where most are the same.
-    """
-    seen = size
-    while seen < len(found):  # all of them need not be sorted for a few
-        seen = min(4 * seen, len(found))
-        some = np.sort(np.argpartition(-found, seen - 1)[:seen])
-        order = some[np.argsort(-found[some], kind="stable")]
-        ordered = found[order]
-        apart = np.flatnonzero(ordered[:-1] - ordered[1:] > doubt) + 1
-        if len(apart):
-            return order[: int(apart[min(int(np.searchsorted(apart, size)), len(apart) - 1)])]
-    return np.argsort(-found, kind="stable")
+    @cached_property
+    def _place_of_row(self) -> Places:
+        found = np.empty_like(self.groups.order)
+        found[self.groups.order] = np.arange(len(found))
+        return found

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import nullcontext
+from functools import partial
+from itertools import chain
 from pathlib import Path
 from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
@@ -46,31 +48,11 @@ class Reading(Protocol):
         ...
 
 
-class Passing:
-    """Which entities may pass tests of their attributes."""
+class Passing(NamedTuple):
+    """Which vectors of a file are of entities that may pass tests of their attributes: see `Sieve`."""
 
-    def __init__(
-        self, rows: Numbers, passed: Sequence[tuple[Numbers, npt.NDArray[np.bool_]]], is_written: npt.NDArray[np.bool_]
-    ) -> None:
-        """Prepare.
-
-        Args:
-            rows: the row of each entity in columns, -1 if it has none.
-            passed: for each test the numbers of the values in these rows, and which values pass.
-            is_written: for each row whether it was written since.
-        """
-        self._rows = rows
-        self._passed = passed
-        self._is_written = is_written
-
-    def of(self, entities: Numbers) -> npt.NDArray[np.bool_]:
-        """Return which of some entities may pass, given their places among all."""
-        rows = self._rows[entities]
-        found = (rows < 0) | self._is_written[rows]
-        passes = np.ones(len(rows), np.bool_)
-        for numbers, passed in self._passed:
-            passes &= passed[numbers[rows]]
-        return found | passes
+    tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]] = ()
+    untested: Sequence[int] = ()
 
 
 class ColumnFiles:
@@ -216,20 +198,20 @@ class CurrentColumns:
 
     def passing(self, tests: Sequence[tuple[str, Test]], entities: Vectors) -> Passing:
         """Return what knows which of some entities may pass tests of attributes."""
-        columns = self._columns
-        rows = self.derived(("rows", entities.path), lambda: self._rows_of(entities))
         passed = []
         for name, test in tests:
             values = self._values(name)
             if len(values) <= _TRIED_MAX:
-                tried = np.fromiter([bool(test(value)) for value in values], np.bool_, len(values))
-                passed.append((columns.numbers(name), tried))
-        is_written = np.zeros(len(columns.uuids) + 1, np.bool_)  # one more, for what would stand behind the last
-        for shard, (first, end) in columns.shards.items() if self._changed else ():
-            changed = self._changed.get(keys.entity_prefix(shard, self._collection), [])
-            uuids = np.array([key[-UUID_BYTES:] for key in changed], f"S{UUID_BYTES}")
-            is_written[np.searchsorted(columns.uuids[first:end], uuids) + first] = True
-        return Passing(rows, passed, is_written)
+                numbers = self.derived(("numbers", name, entities.path), partial(self._numbers_of, name, entities))
+                passed.append((numbers, bytes([bool(test(value)) for value in values])))
+        return Passing(passed, entities.places_of(self._collection, list(chain(*self._changed.values()))))
+
+    def _numbers_of(self, name: str, entities: Vectors) -> npt.NDArray[np.uint16]:
+        """Return the numbers of the values of entities, in the order of their vectors, as a search reads them."""
+        rows = self._rows_of(entities)[entities.groups.order]
+        found = np.full(len(rows), _TRIED_MAX, np.uint16)  # that of no value
+        found[rows >= 0] = self._columns.numbers(name)[rows[rows >= 0]]
+        return found
 
     def _rows_of(self, entities: Vectors) -> Numbers:
         """Return the row of each entity, -1 if there is none."""

@@ -16,7 +16,7 @@ import numpy as np
 from themis_server.query.store import Every, Has, Some, Wanted, Worth
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
-from themis_server.storage.vectors import in_order
+from themis_server.storage.ranking import Ranking, pages
 from themis_server.storage.words import UUID_BYTES, Field, Rows, Segment, merged, opened, read, write
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import Reading
@@ -28,6 +28,8 @@ _FETCHED: Final = 256
 _OPEN_MAX: Final = 8
 _PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole."""
+_FIRST: Final = 64
+"""So many of the best come first, then more and more."""
 _ROUNDED: Final = 1e-9
 """What the order of additions may change of a score, as a part of the greatest."""
 Pairs = list[tuple[bytes, bytes]]
@@ -111,8 +113,9 @@ class CurrentWords:
         of_found = np.concatenate([added[rows] for added, rows in zip(scores, found, strict=True)])
         part = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
         rows = np.concatenate(found)
-        doubt = _ROUNDED * float(np.abs(of_found).max(initial=0))
-        for places in in_order(of_found, doubt, nulls_first=False):
+        ranking = Ranking(_FIRST)
+        ranking.add(of_found, _ROUNDED * float(np.abs(of_found).max(initial=0)))
+        for places in pages(ranking):
             some = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
             yield [pair for page in self._read(sorted(some)) for pair in page]
 

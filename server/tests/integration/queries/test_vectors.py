@@ -98,3 +98,63 @@ def test_what_cannot_be_searched_is_refused(shop: Asking, articles: dict[str, di
     refused("collection_not_found", embedding=[1], collection="nothing")
     shop.client.call("createNamespace", {"name": "empty"}, expect=201)
     refused("collection_not_found", embedding=[1], namespace="empty")
+
+
+@pytest.fixture(scope="module")
+def mixed(shop: Asking) -> None:
+    """Enough documents for columns, with values of all kinds, and vectors that are none."""
+    values = [None, False, True, 0, 1, 1.0, 2.5, "", "1", "é", [], [1], {}, {"a": 1}, {"a": [1]}]
+    documents: list[dict[str, Any]] = [
+        {"v": vector(), "x": RANDOM.choice(values), "y": RANDOM.choice(values)} for _ in range(10_500)
+    ]
+    documents += [{"v": odd} for odd in (None, [0] * 6, [1] * 5, [True] * 6, "[1,1,1,1,1,1]", [1, 0, 0, 0, 0, 0])]
+    documents += [{"_key": f'Ö "{at}"', "v": vector(), "x": "few"} for at in range(3)]
+    shop.client.call("createCollection", {"name": "mixed", "model": "document"}, namespace=NAMESPACE, expect=201)
+    shop.ask("FOR d IN @documents INSERT d INTO mixed", params={"documents": documents})
+
+
+@pytest.mark.usefixtures("mixed")
+@pytest.mark.parametrize("metric", ["cosine", "dot", "l2"])
+def test_the_node_answers_as_the_query_would(shop: Asking, metric: str) -> None:
+    filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": "nothing"}, {"x": 1, "y": {"$ne": None}}]
+    filters += [{"x": {how: value}} for how in ("$eq", "$ne", "$gt", "$gte", "$lte") for value in (None, True, 1, "1")]
+    filters += [{"x": {"$lt": 1}}, {"x": {"$in": [True, 0, "é"]}}, {"x": {"$nin": [None, 1]}}, {"y.a": None}]
+
+    def found(where: dict[str, Any], to: list[float]) -> Any:
+        asked = {"namespace": NAMESPACE, "collection": "mixed", "attribute": "v", "metric": metric, "k": 5}
+        return shop.client.call("vectorSearch", {**asked, "embedding": to, "filter": where}, expect=200).json()
+
+    for _ in range(3):  # the first ones have files made
+        found({"x": 1, "y": 1}, vector())
+    for where in filters:
+        to, before = vector(), shop.answered_by_node()
+        directly = found(where, to)
+        assert shop.answered_by_node() == before + 1, where
+        assert directly == found({**where, "_key": {"$ne": ""}}, to), where  # only a query looks at _key
+
+
+def test_the_node_answers_for_vectors_as_long_as_those_of_large_models(shop: Asking) -> None:
+    documents = [{"_key": f"d{at}", "embedding": [RANDOM.random() for _ in range(1536)]} for at in range(30)]
+    shop.client.call("createCollection", {"name": "long", "model": "document"}, namespace=NAMESPACE, expect=201)
+    shop.ask("FOR d IN @documents INSERT d INTO long", params={"documents": documents})
+    search(shop, collection="long", embedding=documents[0]["embedding"])
+    before = shop.answered_by_node()
+
+    found = search(shop, collection="long", embedding=documents[7]["embedding"])
+
+    assert (len(found), found[0]) == (10, ("d7", pytest.approx(1)))
+    assert shop.answered_by_node() == before + 1
+
+
+def test_a_document_with_several_vectors_is_not_found_but_sorted_as_aql_says(shop: Asking) -> None:
+    documents = [{"_key": f"d{at}", "embedding": [1, at]} for at in range(20)]
+    several = {"_key": "several", "embedding": [[1, 0], [0, 1]]}
+    shop.client.call("createCollection", {"name": "nested", "model": "document"}, namespace=NAMESPACE, expect=201)
+    shop.ask("FOR d IN @documents INSERT d INTO nested", params={"documents": [*documents, several]})
+    text = "FOR d IN nested SORT COSINE_SIMILARITY(d.embedding, [1, 0]) DESC LIMIT 2 RETURN d._key"
+
+    for _ in range(2):
+        assert [key for key, _ in search(shop, collection="nested", embedding=[1, 0], k=30)] == [
+            document["_key"] for document in documents
+        ]
+        assert shop.rows(text) == ["several", "d0"]

@@ -33,7 +33,8 @@ from themis_server.storage.columns import Builder
 from themis_server.storage.columns import Columns as ColumnFile
 from themis_server.storage.indexing import Index, Reader, Span
 from themis_server.storage.keys import entity_prefix
-from themis_server.storage.vectors import VectorReader, in_order, products, scores
+from themis_server.storage.ranking import Matrix, Measure, Ranking, nulls, pages
+from themis_server.storage.vectors import VectorReader
 from themis_server.storage.words import Field, read
 from themis_server.worker.columns import CurrentColumns
 from themis_server.worker.words import CurrentWords
@@ -201,8 +202,10 @@ class MemoryStore:
             if all(test(value) for (_, test), value in zip(near.tests, read(stored), strict=True))
         ]
         vectors, lengths = VectorReader(near.attribute, len(near.to)).read([stored for _, stored in pairs])
-        found = scores(near.metric, products(vectors, near.to), lengths, near.to)
-        order = in_order(*found, nulls_first=near.metric == "distance", first=3)
+        ranking = Ranking(3)
+        Matrix(vectors, lengths).rank(ranking, Measure(near.metric, list(near.to)))
+        without, found = list(nulls(ranking)), list(pages(ranking))
+        order = without + found if near.metric == "distance" else found + without
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
     def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:

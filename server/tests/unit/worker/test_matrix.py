@@ -67,7 +67,7 @@ class Data:
         else:
             self.documents[key] = document
 
-    def found(self, near: Near, *, numbers_max: float = np.inf) -> list[bytes]:
+    def found(self, near: Near, *, numbers_max: int = 1 << 40) -> list[bytes]:
         """Return whom a search finds until enough pass all tests, as a query would."""
         passing = None
         if near.tests:

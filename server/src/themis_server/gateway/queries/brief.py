@@ -210,8 +210,7 @@ class _Documents:
         """Read the entities whose vectors are nearest to one."""
 
         def read(replicas: Sequence[Replica]) -> tuple[list[Pairs], bool] | None:
-            shards = tuple(sorted([(replica.group, replica.view.installs) for replica in replicas]))
-            return self._matrices.nearest(collection.id, near, shards, replicas[0].engine, self._documents_left)
+            return self._matrices.nearest(collection.id, near, replicas, self._documents_left)
 
         found = self._reads.all_now(collection, read)
         if found is None:

@@ -7,8 +7,9 @@ from typing import Final
 
 from themis_server.gateway.queries.columns import ColumnsKept, Shards
 from themis_server.query.store import Near
+from themis_server.shard.replica import Replica
 from themis_server.storage.vectors import VectorReader
-from themis_server.worker.columns import ColumnFiles, CurrentColumns, Reading
+from themis_server.worker.columns import ColumnFiles, CurrentColumns
 from themis_server.worker.matrix import Pairs, Search, TooLong
 from themis_server.worker.nearest import VectorFiles, names_of
 
@@ -30,14 +31,14 @@ class Matrices:
         self._columns = ColumnFiles()
 
     def nearest(
-        self, collection: int, near: Near, shards: Shards, view: Reading, count_max: int
+        self, collection: int, near: Near, replicas: Sequence[Replica], count_max: int
     ) -> tuple[list[Pairs], bool] | None:
         """Return the nearest entities, as many as are wanted or some more, and whether those are all.
 
         None if a worker has to look: there is no file, too much has changed, or it takes too long.
         """
         try:
-            search = self._search(collection, near, shards, view)
+            search = self.search(collection, near, replicas)
             if search is None:
                 return None
             found, count = list[Pairs](), 0
@@ -52,7 +53,14 @@ class Matrices:
             return None
         return found, True
 
-    def _search(self, collection: int, near: Near, shards: Shards, view: Reading) -> Search | None:
+    def search(self, collection: int, near: Near, replicas: Sequence[Replica]) -> Search | None:
+        """Return a search in all shards that takes little time or raises `TooLong`; None if a worker has to look.
+
+        Raises:
+            OSError: a file cannot be opened.
+        """
+        shards = tuple(sorted([(replica.group, replica.view.installs) for replica in replicas]))
+        view = replicas[0].engine
         known = _found(self._kept_vectors, collection, names_of(near), shards)
         if known is None:
             return None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections import OrderedDict
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -20,10 +20,11 @@ from themis_server.gateway.queries.data import DataOf, QueryData
 from themis_server.gateway.queries.figures import Figures
 from themis_server.gateway.queries.lookups import Lookups
 from themis_server.gateway.queries.matrices import Matrices
+from themis_server.gateway.queries.nearby import Nearby
 from themis_server.gateway.queries.over import Over
 from themis_server.gateway.queries.parts import Runner
 from themis_server.gateway.queries.query import Means, Query
-from themis_server.gateway.queries.reads import Reads
+from themis_server.gateway.queries.reads import NotProven, Reads
 from themis_server.gateway.queries.remembered import Remembered
 from themis_server.gateway.queries.seen import Seen, seen
 from themis_server.gateway.queries.slow import SlowQueries
@@ -31,6 +32,7 @@ from themis_server.gateway.queries.turns import Turns
 from themis_server.ids import RequestIds
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.shard.reading import STRONG
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import Described, Rows
 from themis_server.worker.pool import Workers
@@ -90,9 +92,8 @@ class Queries:
         self._over = Over()
         self._remembered = Remembered(data.shards, limits.remembered_bytes_max)
         self._lookups = Lookups(data.router, data.shards, data.cache, clock)
-        self._brief = BriefQueries(
-            data.freshness.catalog, clock, self._lookups, Matrices(data.kept["vectors"], data.columns)
-        )
+        self._matrices = Matrices(data.kept["vectors"], data.columns)
+        self._brief = BriefQueries(data.freshness.catalog, clock, self._lookups, self._matrices)
         self._language: bytes | None = None
         self._ids = RequestIds()
         """For queries of which nobody asks more."""
@@ -140,6 +141,20 @@ class Queries:
             return None
         self._figures.brief()
         return self._all(asked, self._ids.next(), rows, reads)
+
+    async def nearby(self, search: Nearby) -> list[Any] | None:
+        """Return the rows of a search by a vector; None: its query has to be run. Raises `ThemisServerError`."""
+        reads, rows = Reads(self._data.router, self._data.shards, STRONG), None
+        for is_proven in () if self._closing else (False, True):
+            try:
+                rows = search.rows(self._matrices, reads)
+                break
+            except NotProven:
+                if is_proven or not await self._prove_all(reads):
+                    break
+        if rows is not None:
+            self._figures.brief()
+        return rows
 
     def _reads(self, asked: Asked) -> Reads:
         return Reads(self._data.router, self._data.shards, asked.consistency)

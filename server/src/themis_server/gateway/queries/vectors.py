@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import chain
+from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.queries.nearby import Condition, Nearby
+from themis_server.gateway.queries.queries import Queries
 from themis_server.gateway.queries.questions import Questions
+from themis_server.metadata.catalog import Collection
 from themis_server.query.execution.nearest import RECALL
+from themis_server.query.store import Near
 from themis_server.storage.analyzers import ANALYZERS
 
 __all__ = ["RECALL", "Metric", "VectorQuestions", "Words"]
@@ -16,10 +22,11 @@ __all__ = ["RECALL", "Metric", "VectorQuestions", "Words"]
 Metric = Literal["cosine", "dot", "l2"]
 
 _OF_VECTORS: Final = "vector"
+_METRICS: Final = {"cosine": "cosine", "dot": "product", "l2": "distance"}
 _MEASURES: Final = {
     "cosine": ("APPROX_NEAR_COSINE(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
-    "dot": ("APPROX_NEAR_INNER_PRODUCT(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
-    "l2": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
+    "product": ("APPROX_NEAR_INNER_PRODUCT(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
+    "distance": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
 }
 """What compares two vectors, where the nearest stand, and a score that is greater for what is nearer."""
 _COMPARISONS: Final = {
@@ -28,7 +35,7 @@ _COMPARISONS: Final = {
 _TEXT: Final = """\
 FOR d IN @@where{filters}
   LET near = {measure}
-  FILTER near != null
+  FILTER IS_NUMBER(near)
   SORT near {way}
   LIMIT @k
   RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
@@ -55,7 +62,8 @@ class Words(NamedTuple):
 class VectorQuestions:
     """Looks for what is near."""
 
-    def __init__(self, freshness: Freshness, questions: Questions) -> None:
+    def __init__(self, freshness: Freshness, queries: Queries, questions: Questions) -> None:
+        self._queries = queries
         self._freshness = freshness
         self._questions = questions
 
@@ -88,41 +96,55 @@ class VectorQuestions:
         Raises:
             ThemisServerError: the query cannot be carried out.
         """
-        filters, params = _filters(where)
-        measure, way, score = _MEASURES[metric]
-        text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
+        conditions = _conditions(where)
         if words is not None and words.analyzer not in ANALYZERS:
             detail = f"{words.analyzer!r} is no analyzer: there are {', '.join(sorted(ANALYZERS))}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/analyzer")
-        params |= {"by": attribute, "k": k if words is None else max(k, _RANKED)}
-        names = await self._collections(namespace, collection)
-        near = await self._best(text, params | {"embedding": embedding, "recall": recall}, namespace, names)
+        near = Near(attribute, embedding, _METRICS[metric], k if words is None else max(k, _RANKED), recall)
+        collections = await self._collections(namespace, collection)
+        nearest = _best([await self._near(one, near, conditions) for one in collections], near.first)
         if words is None:
-            return near
+            return nearest
+        worded = _best([await self._worded(one, near, conditions, words) for one in collections], near.first)
+        return _fused(nearest, worded)[:k]
+
+    async def _near(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> list[Any]:
+        if Nearby.takes(near, conditions):
+            found = await self._queries.nearby(Nearby(collection, near, conditions))
+            if found is not None:
+                return found
+        filters, params = _filters(conditions)
+        measure, way, score = _MEASURES[near.metric]
+        text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
+        return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
+
+    async def _worded(
+        self, collection: Collection, near: Near, conditions: Sequence[Condition], words: Words
+    ) -> list[Any]:
+        filters, params = _filters(conditions)
         text = _BY_WORDS.format(filters=filters, analyzer=words.analyzer)
-        worded = await self._best(text, params | {"within": words.attribute, "text": words.text}, namespace, names)
-        return _fused(near, worded)[:k]
+        return await self._rows(text, params | {"within": words.attribute, "text": words.text}, collection, near)
 
-    async def _best(self, text: str, params: Mapping[str, Any], namespace: str, names: Sequence[str]) -> list[Any]:
-        """Ask some collections the same; return the `k` rows with the greatest scores."""
-        found: list[Any] = []
-        for name in names:
-            found += await self._questions.rows(text, {**params, "@where": name}, namespace)
-        found.sort(key=lambda row: -row["score"])
-        return found[: params["k"]]
+    async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: Near) -> list[Any]:
+        params = {**params, "@where": collection.name, "by": near.attribute, "k": near.first}
+        return await self._questions.rows(text, params, collection.namespace)
 
-    async def _collections(self, namespace: str, name: str | None) -> list[str]:
+    async def _collections(self, namespace: str, name: str | None) -> list[Collection]:
         catalog = self._freshness.catalog
         if name is not None:
-            await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)
-            return [name]
+            return [await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)]
         await self._freshness.found(lambda: catalog.namespace(namespace), namespace)
         collections = catalog.collections.get(namespace, {})
-        found = [name for name in sorted(collections) if collections[name].record.model == _OF_VECTORS]
+        found = [collections[name] for name in sorted(collections) if collections[name].record.model == _OF_VECTORS]
         if not found:
             detail = f"the namespace {namespace!r} has no collection of model vector: say in which collection to look"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
         return found
+
+
+def _best(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
+    """Return the rows with the greatest scores, of those of several collections."""
+    return sorted(chain.from_iterable(found), key=itemgetter("score"), reverse=True)[:count]
 
 
 def _fused(*rankings: Sequence[Any]) -> list[Any]:
@@ -134,19 +156,26 @@ def _fused(*rankings: Sequence[Any]) -> list[Any]:
     return sorted(rows.values(), key=lambda row: -row["score"])
 
 
-def _filters(where: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Return conditions as operations of AQL, and the values of their parameters."""
-    text, params = "", dict[str, Any]()
-    for at, (path, wanted) in enumerate(where.items()):
+def _conditions(where: Mapping[str, Any]) -> list[Condition]:
+    """Read a filter; raises invalid_body."""
+    found = []
+    for path, wanted in where.items():
         names = path.split(".")
         if not all(names):
             raise ThemisServerError(ErrorCode.INVALID_BODY, f"{path!r} is no path of names", pointer="/filter")
-        params[f"f{at}"] = names
         compares = isinstance(wanted, dict) and any(name.startswith("$") for name in wanted)
-        for number, (name, value) in enumerate((wanted if compares else {"$eq": wanted}).items()):
+        for name, value in (wanted if compares else {"$eq": wanted}).items():
             if name not in _COMPARISONS:
                 detail = f"{name!r} is no comparison: there are {', '.join(_COMPARISONS)}"
                 raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/filter")
-            params[f"v{at}_{number}"] = value
-            text += f"\n  FILTER d.@f{at} {_COMPARISONS[name]} @v{at}_{number}"
+            found.append(Condition(names, _COMPARISONS[name], value))
+    return found
+
+
+def _filters(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
+    """Return conditions as operations of AQL, and the values of their parameters."""
+    text, params = "", dict[str, Any]()
+    for at, (names, operator, value) in enumerate(conditions):
+        params |= {f"f{at}": names, f"v{at}": value}
+        text += f"\n  FILTER d.@f{at} {operator} @v{at}"
     return text, params

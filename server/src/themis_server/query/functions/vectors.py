@@ -7,14 +7,18 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from operator import mul, sub
-from typing import Any
+from operator import sub
+from typing import Any, Final
 
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.numbers import finite
+from themis_server.storage.ranking import Measure
+
+Compare = Callable[[list[Any], list[Any]], float | None]
+"""Measures two arrays of the same length; None if they have anything but numbers."""
 
 
 @function(
@@ -35,7 +39,7 @@ def l1_distance(run: Run, x: Any, y: Any) -> Any:
 @function("L2_DISTANCE", examples={"L2_DISTANCE([1, 1], [4, 5])": "5"})
 def l2_distance(run: Run, x: Any, y: Any) -> Any:
     """Return the straight distance between two vectors (Euclidean distance)."""
-    return _compared(run, "L2_DISTANCE", math.dist, x, y)
+    return _compared(run, "L2_DISTANCE", _distance, x, y)
 
 
 @function("APPROX_NEAR_COSINE", examples={"APPROX_NEAR_COSINE([0, 1], [0, 2])": "1"})
@@ -51,13 +55,13 @@ def approx_near_cosine(run: Run, x: Any, y: Any, options: Any = None) -> Any:
 @function("APPROX_NEAR_L2", examples={"APPROX_NEAR_L2([1, 1], [4, 5])": "5"})
 def approx_near_l2(run: Run, x: Any, y: Any, options: Any = None) -> Any:
     """Return the same as L2_DISTANCE. For `options` see APPROX_NEAR_COSINE."""
-    return _compared(run, "APPROX_NEAR_L2", math.dist, x, y)
+    return _compared(run, "APPROX_NEAR_L2", _distance, x, y)
 
 
 @function("APPROX_NEAR_INNER_PRODUCT", examples={"APPROX_NEAR_INNER_PRODUCT([1, 2], [3, 4])": "11"})
 def approx_near_inner_product(run: Run, x: Any, y: Any, options: Any = None) -> Any:
     """Return the sum of the products of the numbers in the same places. For `options` see APPROX_NEAR_COSINE."""
-    return _compared(run, "APPROX_NEAR_INNER_PRODUCT", lambda one, two: float(sum(map(mul, one, two))), x, y)
+    return _compared(run, "APPROX_NEAR_INNER_PRODUCT", _product, x, y)
 
 
 @function("DECAY_GAUSS", examples={"DECAY_GAUSS(41, 40, 5, 5, 0.5)": "1", "DECAY_GAUSS(50, 40, 5, 5, 0.5)": "0.5"})
@@ -87,18 +91,26 @@ def decay_linear(run: Run, value: Any, origin: Any, scale: Any, offset: Any, dec
     return _scored(run, "DECAY_LINEAR", _linear, value, origin, scale, offset, decay)
 
 
-def _cosine(x: list[float], y: list[float]) -> float:
-    lengths = math.hypot(*x) * math.hypot(*y)
-    if not lengths:
-        return math.nan
-    return max(-1.0, min(1.0, float(sum(map(mul, x, y))) / lengths))
+def _by(metric: str) -> Compare:
+    def compare(x: list[Any], y: list[Any]) -> float | None:
+        try:
+            return Measure(metric, y).of(x)
+        except ValueError:
+            return None
+
+    return compare
 
 
-def _along_axes(x: list[float], y: list[float]) -> float:
-    return float(sum(map(abs, map(sub, x, y))))
+_cosine: Final = _by("cosine")
+_product: Final = _by("product")
+_distance: Final = _by("distance")
 
 
-def _compared(run: Run, name: str, measure: Callable[[Any, Any], float], x: Any, y: Any) -> Any:
+def _along_axes(x: list[Any], y: list[Any]) -> float | None:
+    return float(sum(map(abs, map(sub, x, y)))) if NUMBERS.issuperset(map(type, x + y)) else None
+
+
+def _compared(run: Run, name: str, measure: Compare, x: Any, y: Any) -> Any:
     if x.__class__ is not list or y.__class__ is not list:
         return refuse(run, name, "two arrays are needed")
     if x and x[0].__class__ is list:
@@ -108,12 +120,11 @@ def _compared(run: Run, name: str, measure: Callable[[Any, Any], float], x: Any,
     return _measured(run, name, measure, x, y)
 
 
-def _measured(run: Run, name: str, measure: Callable[[Any, Any], float], x: Any, y: list[Any]) -> Any:
+def _measured(run: Run, name: str, measure: Compare, x: Any, y: list[Any]) -> Any:
     if x.__class__ is not list or y.__class__ is not list or len(x) != len(y):
         return refuse(run, name, "the vectors differ in length")
-    if not (NUMBERS.issuperset(map(type, x)) and NUMBERS.issuperset(map(type, y))):
-        return refuse(run, name, "a vector has nothing but numbers")
-    return finite(run, measure(x, y), name)
+    found = measure(x, y)
+    return refuse(run, name, "a vector has nothing but numbers") if found is None else finite(run, found, name)
 
 
 def _gauss(distance: float, scale: float, decay: float) -> float:

@@ -1,0 +1,127 @@
+"""A search by a vector that the node answers without running a program: no vector becomes a list of Python's.
+
+It gives the same rows as the query that `vectors` writes. Whatever is out of the ordinary is left to that query, which
+also has the files made that are looked into here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from math import isfinite
+from operator import itemgetter
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.gateway.queries.matrices import Matrices
+from themis_server.gateway.queries.reads import Reads, as_known
+from themis_server.metadata.catalog import Collection
+from themis_server.query.store import Near, Test
+from themis_server.query.values.order import compare, equal
+from themis_server.shard.replica import Replica
+from themis_server.storage import attributes
+from themis_server.storage.ranking import Measure
+from themis_server.worker.matrix import Pairs, TooLong
+
+_DOCUMENTS_MAX: Final = 128
+_BYTES_MAX: Final = 512 << 10
+"""So much is read in about two milliseconds: ten documents with 1,536 numbers each are less."""
+_MEMBERS_MAX: Final = 16
+"""Of an array that a value has to be in."""
+_NULL: Final = b"null"
+
+_TESTS: Final[Mapping[str, Callable[[Any], Test]]] = {
+    "==": lambda other: lambda value: equal(value, other),
+    "!=": lambda other: lambda value: not equal(value, other),
+    ">": lambda other: lambda value: compare(value, other) > 0,
+    ">=": lambda other: lambda value: compare(value, other) >= 0,
+    "<": lambda other: lambda value: compare(value, other) < 0,
+    "<=": lambda other: lambda value: compare(value, other) <= 0,
+    "IN": lambda others: lambda value: any([equal(value, other) for other in others]),
+    "NOT IN": lambda others: lambda value: not any([equal(value, other) for other in others]),
+}
+
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_value: Final = msgspec.json.Decoder().decode
+
+
+class Condition(NamedTuple):
+    """What a document must have: the names that lead to a value, an operator of AQL, and what stands behind it."""
+
+    names: Sequence[str]
+    operator: str
+    value: Any
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it compares with a few simple values, and nothing that AQL treats in its own way, like `_from`."""
+        values = self.value if self.operator.endswith("IN") else [self.value]
+        return (
+            isinstance(values, list)
+            and len(values) <= _MEMBERS_MAX
+            and not any([isinstance(value, list | dict) for value in values])
+            and not any([name.startswith("_") for name in self.names])
+        )
+
+
+class Nearby:
+    """One such search in one collection."""
+
+    def __init__(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> None:
+        """Prepare; the conditions are plain."""
+        self._collection = collection
+        self._tests = [(names, _TESTS[operator](value)) for names, operator, value in conditions]
+        self._near = near._replace(tests=[(names[0], test) for names, test in self._tests if len(names) == 1])
+
+    @staticmethod
+    def takes(near: Near, conditions: Sequence[Condition]) -> bool:
+        """Whether a search may be answered in this way."""
+        is_small = near.first <= _DOCUMENTS_MAX and len(conditions) <= _MEMBERS_MAX
+        return is_small and not near.attribute.startswith("_") and all([one.is_plain for one in conditions])
+
+    def rows(self, matrices: Matrices, reads: Reads) -> list[Any] | None:
+        """Return `urn`, `score` and `doc` of the nearest; None if the query has to be run. Raises `NotProven`."""
+
+        def read(replicas: Sequence[Replica]) -> list[tuple[float, bytes, Any]] | None:
+            try:
+                search = matrices.search(self._collection.id, self._near, replicas)
+                return None if search is None else self._enough(search.pages(self._near, with_nulls=False))
+            except (TooLong, OSError):
+                return None
+
+        found = reads.all_now(as_known(self._collection), read)
+        if found is None:
+            return None
+        is_distance, prefix = self._near.metric == "distance", self._collection.prefix.text
+        found.sort(key=itemgetter(0), reverse=not is_distance)
+        return [
+            {"urn": prefix + uuid_from_bytes(uuid), "score": 1 / (1 + near) if is_distance else near, "doc": document}
+            for near, uuid, document in found[: self._near.first]
+        ]
+
+    def _enough(self, pages: Iterator[Pairs]) -> list[tuple[float, bytes, Any]] | None:
+        """Measure entities until enough meet the conditions; None if that would take long."""
+        near, write = self._near, attributes.writer(self._collection.name).one
+        measure, found = Measure(near.metric, list(near.to)).of_json, []
+        count = size = 0
+        for page in pages:
+            count, size = count + len(page), size + sum([len(stored) for _, stored in page])
+            if count > _DOCUMENTS_MAX or size > _BYTES_MAX:
+                return None
+            for uuid, stored in page:
+                document = _members(write(uuid, stored))
+                if all([test(_at(document, names)) for names, test in self._tests]):
+                    nearness = measure(bytes(document.pop(near.attribute, _NULL)))
+                    if nearness is not None and isfinite(nearness):
+                        found.append((nearness, uuid, document))
+            if len(found) >= near.first:
+                break
+        return found
+
+
+def _at(document: Mapping[str, msgspec.Raw], names: Sequence[str]) -> Any:
+    value = _value(document.get(names[0], _NULL))
+    for name in names[1:]:
+        value = value.get(name) if isinstance(value, dict) else None
+    return value
