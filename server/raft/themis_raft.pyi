@@ -48,6 +48,7 @@ __all__ = [
     "AttributeScan",
     "ConfState",
     "DocumentWriter",
+    "EntryWriter",
     "Group",
     "Matrix",
     "Measure",
@@ -578,6 +579,18 @@ class DocumentWriter:
         """Write one entity."""
     def joined(self, keys: Sequence[bytes], stored: Sequence[bytes]) -> bytes:
         """Write some entities, with commas between them."""
+
+@final
+class EntryWriter:
+    """Says what a write changes in indexes over attributes whose values are neither nested, escaped nor very large."""
+
+    def __new__(cls, reader: AttributeReader, indexes: Sequence[tuple[bytes, Sequence[int], bool]]) -> EntryWriter:
+        """Prepare; of each index: what its keys begin with, the numbers of its attributes, and whether it is sparse."""
+    def write(self, uuid: bytes, before: bytes | None, after: bytes | None, pending: dict[bytes, bytes | None]) -> bool:
+        """Note the keys that go (None) and come (empty), given an entity's stored forms.
+
+        Returns False, having noted nothing, if one of these or a value in it is of another kind.
+        """
 
 @final
 class Measure:

@@ -72,6 +72,7 @@ fn themis_raft(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<attributes::AttributeReader>()?;
     module.add_class::<attributes::AttributeScan>()?;
     module.add_class::<attributes::DocumentWriter>()?;
+    module.add_class::<attributes::EntryWriter>()?;
     module.add_class::<vectors::Matrix>()?;
     module.add_class::<vectors::Measure>()?;
     module.add_class::<vectors::Ranking>()?;

@@ -8,6 +8,7 @@
 //! ```
 
 mod eights;
+mod entries;
 mod header;
 mod known;
 mod literal;
@@ -23,6 +24,7 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyTuple};
 
+pub use entries::EntryWriter;
 use literal::Literal;
 pub use scan::AttributeScan;
 use search::Search;

@@ -26,6 +26,10 @@ _FILL_BYTES: Final = 4 << 20
 """A `Fill` ends early with the document that brings it to this."""
 
 
+_WritePlain = Callable[[bytes, bytes | None, bytes | None, dict[bytes, bytes | None]], bool]
+"""Writes entries of plain indexes, unless a value is out of the ordinary: see `themis_raft.EntryWriter`."""
+
+
 class _Kept:
     """An index while it is written to."""
 
@@ -59,13 +63,22 @@ class _Kept:
 class _Indexed(NamedTuple):
     """The indexes of a collection, and the attributes that they are made of: nothing else of a document is parsed."""
 
-    kept: list[_Kept]
+    kept: Sequence[_Kept]
     names: tuple[str, ...]
     read: Callable[[bytes], tuple[bytes, ...]]
     """Returns their texts, given a stored entity."""
+    write_plain: _WritePlain | None = None
+    """Keeps those that are plain and built: all but the `others`."""
+    others: Sequence[_Kept] = ()
 
 
 _NO_INDEXES: Final = _Indexed([], (), lambda _: ())
+
+
+def _writer(kept: Sequence[_Kept]) -> _WritePlain | None:
+    """Return what writes the entries of those indexes that are plain; None if there are none."""
+    plain = [(one.prefix, index.fields, index.sparse) for one in kept if (index := one.built.index).is_plain]
+    return attributes.entry_writer(plain).write if plain else None
 
 
 def _values(texts: Sequence[bytes]) -> list[Any]:
@@ -90,7 +103,9 @@ class Indexes:
             _Kept(keys.index_prefix(self._shard, collection, built.index.number), built, layout.namespace, names)
             for built in layout.built
         ]
-        self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row)
+        complete = [one for one in kept if one.built.is_complete]
+        others = [one for one in kept if not (one.built.is_complete and one.built.index.is_plain)]
+        self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row, _writer(complete), others)
 
     def _store(self, collection: int, layout: Layout, overlay: Overlay) -> None:
         self._take_up(collection, layout)
@@ -128,7 +143,13 @@ class Indexes:
             size += len(pair[1])
             if size >= _FILL_BYTES:
                 break
-        overlay.pending.update(kept.rows_of(taken))
+        others, pending = taken, overlay.pending
+        if (write_plain := _writer([kept])) is not None:
+            others = [
+                (key, stored) for key, stored in taken if not write_plain(key[-_UUID_BYTES:], None, stored, pending)
+            ]
+        if others:
+            pending.update(kept.rows_of(others))
         cursor = kept.built.cursor
         if len(taken) < command.entities and size < _FILL_BYTES:
             cursor = COMPLETE
@@ -143,10 +164,12 @@ class Indexes:
     def take(self, change: Change, overlay: Overlay) -> None:
         """Write the entries that a document has now, and remove those that it has no more."""
         write, before, after, _ = change
-        kept, names, read = self._indexed.get(write.collection, _NO_INDEXES)
+        kept, names, read, write_plain, others = self._indexed.get(write.collection, _NO_INDEXES)
+        uuid = write.uuid
+        if write_plain is not None and write_plain(uuid, before, after, overlay.pending):
+            kept = others
         if not kept:
             return
-        uuid = write.uuid
         reached = [one for one in kept if uuid < one.built.cursor]
         if not reached:
             return

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_raft import AttributeReader, DocumentWriter
+from themis_raft import AttributeReader, DocumentWriter, EntryWriter
 from themis_server.storage import values
 
 _NULL: Final = b"null"
@@ -34,6 +34,13 @@ def text_reader(names: Sequence[str]) -> AttributeReader:
 def writer(collection: str) -> DocumentWriter:
     """Return what writes entities of a collection as documents; it raises `UnreadableValue`."""
     return DocumentWriter(collection, values.opened)
+
+
+def entry_writer(indexes: Sequence[tuple[bytes, Sequence[str], bool]]) -> EntryWriter:
+    """Return what keeps indexes, given what their keys begin with, their attributes, and whether they are sparse."""
+    names = list(dict.fromkeys([name for _, some, _ in indexes for name in some]))
+    numbered = [(prefix, list(map(names.index, some)), is_sparse) for prefix, some, is_sparse in indexes]
+    return EntryWriter(text_reader(names), numbered)
 
 
 def _values_of(names: Sequence[str], stored: bytes) -> list[Any]:

@@ -67,6 +67,12 @@ class Index(msgspec.Struct, array_like=True, frozen=True):
         """What its entries and their values are made of."""
         return tuple(dict.fromkeys([*[field_of(field).names[0] for field in self.fields], *self.stored]))
 
+    @property
+    def is_plain(self) -> bool:
+        """Whether its entries are made of attributes as they are, and carry nothing."""
+        are_names = all([field_of(field) == Field((field,)) and field not in ENDS for field in self.fields])
+        return are_names and not (self.is_geo or self.stored)
+
     def covers(self, attributes: Iterable[str]) -> bool:
         """Whether its entries carry all of these attributes."""
         return bool(self.stored) and set(attributes) <= set(self.attributes)

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from random import Random
+from typing import Any
 
 import orjson
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
 from themis_server.statemachine.command import Command, DropCollection, Fill, Mutate, SetIndexes, Write
@@ -50,6 +53,36 @@ def test_what_is_written_has_its_entries_at_once() -> None:
     fed.mutate(patch(1, b'{"a":0}'), delete(2))
     assert [entry[-1] for entry in entries(fed, 1)] == [3, 1]
     is_exact(fed)
+
+
+_SPELLED = (
+    st.sampled_from(
+        ["null", "true", "false", "-0", "-0.0", "1.0", "1", "1E2", "5e-324", "[1]", "{}", '"\\u0000"', '""']
+    )
+    | st.integers(-(2**63), 2**63 - 1).map(str)
+    | st.integers(2**53, 2**53 + 4).map(str)
+    | st.floats(allow_nan=False, allow_infinity=False).map(repr)
+    | st.text().map(lambda text: orjson.dumps(text).decode())
+    | st.builds(lambda count, end: f'"{"x" * count}{end}"', st.integers(1019, 1025), st.sampled_from(["", "é€"]))
+)
+_MEMBERS = st.lists(st.tuples(st.sampled_from(["a", "b", "\\u0061", "_from"]), _SPELLED), max_size=3)
+
+
+@given(st.lists(st.tuples(st.integers(1, 3), st.none() | _MEMBERS), min_size=2, max_size=8))
+def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int, Any]]) -> None:
+    """Simple values are written by compiled code and the others by Python, also one over the other."""
+    indexes = (BY_A, Index(2, ("b",), True), Index(3, ("b", "a")), Index(4, ("a", "b"), True), Index(5, ("_from",)))
+    fed = Fed()
+    for turn, (number, members) in enumerate(writes):
+        text = ", ".join([f'"{name}": {value}' for name, value in members or ()])
+        fed.entry(Mutate((delete(number) if members is None else put(number, f"{{{text}}}".encode()),), 1 << 20))
+        if turn == 0:
+            fed.entry(SetIndexes(1, 5, "app", indexes))
+        elif turn == 1:
+            for index in indexes:
+                fed.entry(Fill(1, index.number, 10))
+        is_exact(fed)
+    assert all(built.is_complete for built in layout(fed).built)
 
 
 def test_stored_values_tell_null_from_nothing() -> None:
