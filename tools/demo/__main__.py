@@ -28,6 +28,7 @@ from tools.demo.entities import AIRPORTS, NAMESPACE, TABLES, Ends, airport_codes
 from tools.progress import seconds
 
 _INTERRUPTED = 130
+_UNREAD = 141
 _Fill = Callable[[list[str]], Coroutine[None, None, None]]
 
 
@@ -58,6 +59,9 @@ def main(arguments: list[str] | None = None) -> int:
     except KeyboardInterrupt:
         print("\nInterrupted; the node is stopped. What is loaded stays, and the next run goes on.", file=sys.stderr)
         return _INTERRUPTED
+    except BrokenPipeError:  # `| head` has enough; the node is stopped by now
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python would try again when it ends
+        return _UNREAD
     return 1
 
 

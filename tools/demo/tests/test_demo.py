@@ -169,6 +169,20 @@ def test_airports_that_have_names_keep_them(loaded: Demo) -> None:
     assert "The airports have names already" in answer.stderr
 
 
+def test_it_stops_quietly_when_nobody_reads_on(tmp_path: Path) -> None:
+    port = free_port()
+    line = command(tmp_path / "data", port)
+    with subprocess.Popen(line, cwd=tree.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+        assert process.stdout is not None
+        assert process.stderr is not None
+        process.stdout.readline()
+        process.stdout.close()
+
+        assert (process.stderr.read(), process.wait(_DEADLINE_S)) == (b"", 141)
+    with pytest.raises(ConnectionRefusedError):
+        node.ask(port, "/health/ready")
+
+
 def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_it_began_with(tmp_path: Path) -> None:
     port, output = free_port(), tmp_path / "output"
     with demo_running(tmp_path / "data", port, output, "--uuids") as process:
