@@ -68,6 +68,7 @@ __all__ = [
     "describe_message",
     "entry_index_term",
     "message_snapshot",
+    "read_samples",
 ]
 
 __version__: Final[str]
@@ -669,6 +670,12 @@ class Matrix:
             first: The number of a vector is this, and its place.
             count_max: If there are more, none is added and None returned.
         """
+
+def read_samples(text: bytes, count_max: int) -> tuple[list[bytes], list[int], list[tuple[str, list[Any]]]] | None:
+    """Read the valid JSON of series with one point each: the JSON of their tags, their times, and each field's values.
+
+    None if they are none or more than `count_max`, differ in their fields, or have anything that is not simple.
+    """
 
 def describe_message(data: bytes) -> str:
     """One readable line for a message. Raises `StepError` when it does not decode."""

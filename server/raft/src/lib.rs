@@ -84,6 +84,7 @@ fn themis_raft(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<values::ConfState>()?;
     module.add_class::<status::Status>()?;
     module.add_class::<status::Progress>()?;
+    module.add_function(wrap_pyfunction!(attributes::read_samples, module)?)?;
     module.add_function(wrap_pyfunction!(describe_message, module)?)?;
     module.add_function(wrap_pyfunction!(describe_entry, module)?)?;
     module.add_function(wrap_pyfunction!(message_snapshot, module)?)?;

@@ -13,6 +13,7 @@ mod header;
 mod known;
 mod literal;
 mod objects;
+mod samples;
 mod scan;
 mod search;
 mod walk;
@@ -22,10 +23,10 @@ use std::ops::Range;
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
-use pyo3::types::{PyBool, PyBytes, PyTuple};
+use pyo3::types::{PyBytes, PyTuple};
 
 pub use entries::EntryWriter;
-use literal::Literal;
+pub use samples::read_samples;
 pub use scan::AttributeScan;
 use search::Search;
 use walk::{walk, Names};
@@ -131,11 +132,7 @@ impl AttributeReader {
             return Ok(py.None());
         }
         match literal::read(text) {
-            Some(Literal::Null) => Ok(py.None()),
-            Some(Literal::Bool(value)) => Ok(PyBool::new(py, value).to_owned().into_any().unbind()),
-            Some(Literal::Integer(value)) => objects::integer(py, value),
-            Some(Literal::Float(value)) => objects::float(py, value),
-            Some(Literal::Text(value)) => objects::text(py, value),
+            Some(value) => objects::literal(py, value),
             None => decode.call1(py, (objects::bytes(py, text)?,)),
         }
     }

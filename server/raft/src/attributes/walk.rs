@@ -41,6 +41,17 @@ impl Names {
 /// Note in `found`, for each name, where its last value stands; it stays as it is where there is none.
 /// None: this document is not for this walk.
 pub fn walk(text: &[u8], names: &Names, found: &mut [Range<usize>]) -> Option<()> {
+    members(text, |name, value| {
+        if let Some(place) = names.place(name) {
+            *found.get_mut(place)? = value;
+        }
+        Some(())
+    })
+}
+
+/// Tell of each member of an object its name, and where its value stands. None, also from `take`: give up.
+#[inline(always)]
+pub fn members<'t>(text: &'t [u8], mut take: impl FnMut(&'t [u8], Range<usize>) -> Option<()>) -> Option<()> {
     let mut at = behind(text, 0, b'{')?;
     if text.get(at) == Some(&b'}') {
         return ends(text, at + 1);
@@ -56,9 +67,7 @@ pub fn walk(text: &[u8], names: &Names, found: &mut [Range<usize>]) -> Option<()
         }
         let start = behind(text, name_end + 1, b':')?;
         let end = value_end(text, start)?;
-        if let Some(place) = names.place(name) {
-            *found.get_mut(place)? = start..end;
-        }
+        take(name, start..end)?;
         at = match after_blanks(text, end) {
             comma if text.get(comma) == Some(&b',') => after_blanks(text, comma + 1),
             brace => return ends(text, behind(text, brace, b'}')?),

@@ -16,7 +16,7 @@ T = TypeVar("T")
 
 
 class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=False):
-    """`SeriesToAppend` of the specification."""
+    """`SeriesToAppend` of the specification; tags are mostly those of a series that is known, and not read again."""
 
     time: list[Any]
     values: dict[str, list[Any]]
@@ -24,10 +24,10 @@ class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=Fal
 
 
 class ToAppend(msgspec.Struct, Generic[T], forbid_unknown_fields=True):
-    """`PointsToAppend`; tags are mostly those of a series that is known, and not read again."""
+    """`PointsToAppend`, with its series as far as they are read."""
 
     collection: _Name
-    series: list[GivenPoints[T]]
+    series: T
     unit: Unit = "ms"
     namespace: _Name = "default"
 

@@ -31,7 +31,8 @@ _SLICE_OF_SAMPLES: Final = 2000
 """So many take no longer if they have a point each."""
 
 _append: Final = msgspec.json.Decoder(ToAppend[msgspec.Raw])
-_append_typed: Final = msgspec.json.Decoder(ToAppend[dict[str, str]])
+_append_series: Final = msgspec.json.Decoder(ToAppend[list[GivenPoints[msgspec.Raw]]])
+_append_typed: Final = msgspec.json.Decoder(ToAppend[list[GivenPoints[dict[str, str]]]])
 _tags: Final = msgspec.json.Decoder(dict[str, str]).decode
 _NO_TAGS: Final = msgspec.Raw(b"{}")
 _query: Final = msgspec.json.Decoder(ToFind)
@@ -56,26 +57,23 @@ class TimeSeriesHandlers:
         call.query()
         raw = await call.body()
         body = decode_body(_append, raw, strict=self._strict_json)
-        check_count(body.series, "/series", _POINTS_MAX)
-        points = sum([len(one.time) for one in body.series])
-        if points > _POINTS_MAX:
-            raise too_many_items(points, _POINTS_MAX)
+        alike = samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
-            found = await self._read_all(body)
-            body.series.clear()  # thousands of small objects, which the collector would go through during the write
+            found = await self._read_all(raw) if alike is None else GivenSamples(*alike)
             appended, sources = await self._appending.append_given(body.namespace, body.collection, found)
-        except msgspec.DecodeError:
+        except (msgspec.DecodeError, UnicodeDecodeError):
             decode_body(_append_typed, raw, strict=False)  # it says where the tags are that are none
             raise
         return Answer(200, b'{"points":%d}' % appended, head_of_many(sources, read=False))
 
     @staticmethod
-    async def _read_all(body: ToAppend[msgspec.Raw]) -> Sequence[GivenSeries] | GivenSamples:
+    async def _read_all(raw: bytes) -> Sequence[GivenSeries]:
+        body = decode_body(_append_series, raw, strict=False)
         series = body.series
-        if 1 < len(series) <= _SLICE_OF_SAMPLES:
-            alike = samples([one.time for one in series], body.unit, [one.values for one in series])
-            if alike is not None:
-                return GivenSamples([b"{}" if one.tags is msgspec.UNSET else bytes(one.tags) for one in series], alike)
+        check_count(series, "/series", _POINTS_MAX)
+        points = sum([len(one.time) for one in series])
+        if points > _POINTS_MAX:
+            raise too_many_items(points, _POINTS_MAX)
         found: list[GivenSeries] = []
         for number, one in enumerate(series):
             if number % _SLICE == _SLICE - 1:

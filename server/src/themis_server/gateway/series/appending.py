@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any, Final, NamedTuple
 
 import msgspec
+import numpy as np
+from numpy.typing import NDArray
 
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
@@ -63,8 +66,15 @@ class _Known:
         self.is_there = False
 
 
-class _Part:
+class _Going(NamedTuple):
     """What goes to a shard in one command."""
+
+    series: Mapping[bytes, _Known]
+    rows: Callable[[], list[tuple[int, bytes]]]
+
+
+class _Part:
+    """The same while it is gathered."""
 
     __slots__ = ("gathered", "series", "size_bytes", "wave")
 
@@ -79,9 +89,9 @@ class _Share(NamedTuple):
     """The samples of a request that go to one shard."""
 
     series: dict[bytes, _Known]
-    owners: list[int]
+    owners: NDArray[np.uint32]
     """Which of these series each is of."""
-    places: list[int]
+    places: NDArray[np.intp]
     """Where in the request each is."""
 
 
@@ -137,7 +147,7 @@ class Appending:
                 break
         raise outcome_unknown("some of the points were not written, as their series come and go; send them again")
 
-    async def _placed(self, collection: Collection, series: Sequence[GivenSeries]) -> list[dict[str, _Part]]:
+    async def _placed(self, collection: Collection, series: Sequence[GivenSeries]) -> list[dict[str, _Going]]:
         """Return what goes to each shard, in waves: what is too much for one command goes in several, in order."""
         waves: list[dict[str, _Part]] = [{}]
         last: dict[str, _Part] = {}
@@ -161,9 +171,9 @@ class Appending:
                 part.size_bytes += size
                 part.series[known.uuid] = known
                 part.gathered.add(known.uuid, some)
-        return waves
+        return [{shard: _Going(part.series, part.gathered.rows) for shard, part in wave.items()} for wave in waves]
 
-    def _placed_samples(self, collection: Collection, series: GivenSamples) -> dict[str, _Part]:
+    def _placed_samples(self, collection: Collection, series: GivenSamples) -> dict[str, _Going]:
         """Return what goes to each shard: they are too few for several commands."""
         key = collection.id, self._router.table_epoch, b"".join(series.tags)
         shares = self._shares.get(key)
@@ -172,12 +182,10 @@ class Appending:
                 self._shares, self._shares_bytes = {}, 0
             shares = self._shares[key] = self._shared(collection, series.tags)
             self._shares_bytes += len(key[2]) + _SHARE_BYTES * len(series.tags)
-        parts = {}
-        for shard_id, (known, owners, places) in shares.items():
-            part = parts[shard_id] = _Part(0)
-            part.series = known
-            part.gathered.add_samples(known, owners, series.samples, places)
-        return parts
+        return {
+            shard_id: _Going(known, partial(series.samples.rows, known, owners, places))
+            for shard_id, (known, owners, places) in shares.items()
+        }
 
     def _shared(self, collection: Collection, tags: Sequence[bytes]) -> dict[str, _Share]:
         known_texts, number_of, epoch = self._known_texts, collection.id, self._router.table_epoch
@@ -197,7 +205,9 @@ class Appending:
         for shard_id, (found, places) in placed.items():
             series = {known.uuid: known for known in found}
             numbers = {uuid: number for number, uuid in enumerate(series)}
-            shares[shard_id] = _Share(series, [numbers[known.uuid] for known in found], places)
+            shares[shard_id] = _Share(
+                series, np.array([numbers[known.uuid] for known in found], np.uint32), np.array(places)
+            )
         return shares
 
     def _find(self, collection: Collection, tags: Mapping[str, Any], number: int, epoch: int) -> _Known:
@@ -215,7 +225,7 @@ class Appending:
         return known
 
     async def _write(
-        self, collection: Collection, wave: Mapping[str, _Part], table_epoch: int, sources: Sources
+        self, collection: Collection, wave: Mapping[str, _Going], table_epoch: int, sources: Sources
     ) -> set[int]:
         """Write to shards side by side; return how it ended."""
         replicas = self._shards.routing.replicas.by_shard
@@ -261,7 +271,7 @@ def _count(series: Sequence[GivenSeries] | GivenSamples) -> int:
     return sum([len(one.points.times) for one in series])
 
 
-def _command(collection: Collection, part: _Part, table_epoch: int) -> Mutate:
+def _command(collection: Collection, part: _Going, table_epoch: int) -> Mutate:
     shown = collection.record.options.change_feed
     made = [
         Write(WriteOp.PUT, collection.id, known.uuid, known.document, ABSENT, shown, known.name)
@@ -269,7 +279,7 @@ def _command(collection: Collection, part: _Part, table_epoch: int) -> Mutate:
         if not known.is_there
     ]
     try:
-        rows = tuple([PointRow(collection.id, bucket, row) for bucket, row in part.gathered.rows()])
+        rows = tuple([PointRow(collection.id, bucket, row) for bucket, row in part.rows()])
     except OverflowError:
         raise ThemisServerError(
             ErrorCode.INTEGER_OUT_OF_RANGE, "a value is an integer that does not fit 64 bits with a sign"

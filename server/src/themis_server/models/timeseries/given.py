@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from themis_server.models.timeseries.columns import Kind
+import numpy as np
+
+from themis_server.models.timeseries.columns import DTYPES, Kind
 from themis_server.models.timeseries.rows import Given, Samples
 from themis_server.models.timeseries.times import NANOSECONDS, TIME_MAX, TIME_MIN, Unit, nanoseconds
+from themis_server.storage.attributes import read_samples
 
 _NAME_MAX: Final = 1000
 _KINDS: Final[dict[type, int]] = {float: Kind.FLOAT, int: Kind.INTEGER, bool: Kind.BOOLEAN, str: Kind.TEXT}
@@ -46,27 +49,26 @@ def given(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) ->
     return Given(found, tuple(fields), values, present)
 
 
-def samples(times: Sequence[Sequence[Any]], unit: Unit, columns: Sequence[Mapping[str, list[Any]]]) -> Samples | None:
-    """Return points of many series, given those of each; None if they are not alike, and have to be looked at apart."""
-    names = list(columns[0])
-    if set(map(len, times)) != {1} or set(map(len, columns)) != {len(names)}:
+def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Samples] | None:
+    """Return the tags of many series as JSON and the one point of each, given the valid JSON of them all.
+
+    None if they are too many or not alike, and have to be looked at apart.
+    """
+    found = read_samples(series, count_max)
+    if found is None:
         return None
-    factor, moments = NANOSECONDS[unit], [time for (time,) in times]
-    if set(map(type, moments)) != {int} or not TIME_MIN <= min(moments) * factor <= max(moments) * factor <= TIME_MAX:
+    (tags, moments, columns), factor = found, NANOSECONDS[unit]
+    if not TIME_MIN <= min(moments) * factor <= max(moments) * factor <= TIME_MAX:
         return None
     fields, values = [], []
-    for name in names:
-        given_values = [column.get(name, []) for column in columns]
-        if set(map(len, given_values)) != {1}:
-            return None
-        flat = [value for (value,) in given_values]
-        types = set(map(type, flat))
+    for name, column in columns:
+        types = set(map(type, column))
         kind = _KINDS.get(types.pop()) if len(types) == 1 else None
         if kind is None or not 0 < len(name) <= _NAME_MAX:
             return None
         fields.append((name, kind))
-        values.append(flat)
-    return Samples([moment * factor for moment in moments], tuple(fields), values)
+        values.append(np.array(column, DTYPES[kind]))
+    return tags, Samples(np.array(moments, np.int64) * factor, tuple(fields), values)
 
 
 def _of_one_type(name: str, values: list[Any]) -> tuple[int, list[Any], list[bool] | None] | None:

@@ -76,10 +76,19 @@ class Given(NamedTuple):
 class Samples(NamedTuple):
     """One point of each of many series, all with the same fields: what agents send most."""
 
-    times: Sequence[int]
+    times: NDArray[np.int64]
     fields: tuple[tuple[str, int], ...]
-    values: Sequence[Sequence[Any]]
+    values: Sequence[NDArray[Any]]
     """For each field a value of each series."""
+
+    def rows(self, series: Iterable[bytes], owners: NDArray[Any], places: NDArray[Any]) -> list[tuple[int, bytes]]:
+        """Return what `Gathered.rows` does, of those at some places; `owners` say which of `series` each is of."""
+        head, ones = _head(series), np.ones(len(owners), "<u4")
+        columns: list[_Values] = [
+            (name, values[places], None) for (name, _), values in zip(self.fields, self.values, strict=True)
+        ]
+        chunks = _by_bucket(owners.astype("<u4"), ones, self.times[places].astype("<i8"), columns)
+        return [(bucket, head + _encode([chunk])) for bucket, chunk in chunks]
 
 
 class UnreadablePoints(Exception):
@@ -141,15 +150,6 @@ class Gathered:
         for column, more in zip(group.values, values, strict=True):
             column += more
 
-    def add_samples(self, series: Iterable[bytes], owners: list[int], samples: Samples, places: Sequence[int]) -> None:
-        """Take the samples at some places, and nothing else; `owners` say which of `series` each of them is of."""
-        group = self._groups[samples.fields] = _Alike(len(samples.fields))
-        self._places = {uuid: number for number, uuid in enumerate(series)}
-        group.series = owners
-        group.counts = [1] * len(owners)
-        group.times = [samples.times[at] for at in places]
-        group.values = [[column[at] for at in places] for column in samples.values]
-
     def rows(self) -> list[tuple[int, bytes]]:
         """Return the bucket and the bytes of each row."""
         head = _head(self._places)
@@ -161,17 +161,24 @@ class Gathered:
                 (name, _as_array(kind, group.values[at]), np.array(group.present[at]) if at in group.present else None)
                 for at, (name, kind) in enumerate(signature)
             ]
-            first, last = (bucket_of(int(times.min())), bucket_of(int(times.max()))) if len(times) else (0, -1)
-            if first == last:
-                by_bucket.setdefault(first, []).append(_chunk(series, counts, times, columns))
-                continue
-            buckets, owners = times // DAY_NS + _FIRST_BUCKET, np.repeat(series, counts)
-            for bucket in np.unique(buckets).tolist():
-                some = buckets == bucket
-                runs, lengths = _runs(owners[some])
-                cut = [(name, all_[some], None if has is None else has[some]) for name, all_, has in columns]
-                by_bucket.setdefault(bucket, []).append(_chunk(runs, lengths, times[some], cut))
+            for bucket, chunk in _by_bucket(series, counts, times, columns):
+                by_bucket.setdefault(bucket, []).append(chunk)
         return [(bucket, head + _encode(chunks)) for bucket, chunks in by_bucket.items()]
+
+
+def _by_bucket(
+    series: NDArray[Any], counts: NDArray[Any], times: NDArray[Any], columns: list[_Values]
+) -> Iterator[tuple[int, Chunk]]:
+    first, last = (bucket_of(int(times.min())), bucket_of(int(times.max()))) if len(times) else (0, -1)
+    if first == last:
+        yield first, _chunk(series, counts, times, columns)
+        return
+    buckets, owners = times // DAY_NS + _FIRST_BUCKET, np.repeat(series, counts)
+    for bucket in np.unique(buckets).tolist():
+        some = buckets == bucket
+        runs, lengths = _runs(owners[some])
+        cut = [(name, all_[some], None if has is None else has[some]) for name, all_, has in columns]
+        yield bucket, _chunk(runs, lengths, times[some], cut)
 
 
 def _head(series: Iterable[bytes]) -> bytes:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 from random import Random
 from typing import Any
 
+import numpy as np
 import pytest
 
 from themis_server.models.timeseries.given import given, samples
@@ -130,15 +132,26 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
     random = Random(seed)
     series = random.choices([A, B, C, bytes([4] * 16)], k=9)
     times = [[random.randrange(-5, 5)] for _ in series]
-    columns: list[dict[str, list[Any]]] = [{"i": [random.randrange(9)], "t": [random.choice("ab")]} for _ in series]
-    alone, together_ = Gathered(), Gathered()
+    columns: list[dict[str, list[Any]]] = [
+        {"i": [random.randrange(9)], "t": [random.choice("a]é")], "f": [random.random()], "b": [random.random() < 0.5]}
+        for _ in series
+    ]
+    alone = Gathered()
     for uuid, time, values in zip(series, times, columns, strict=True):
         alone.add(uuid, given(time, "s", values))
-    alike = samples(times, "s", columns)
-    assert alike is not None
+    tags = [{"host": f'"}}]{at}'} for at in range(len(series))]
+    sent = [
+        {"values": dict(random.sample(list(values.items()), 4)) if at else values, "time": times[at], "tags": tags[at]}
+        for at, values in enumerate(columns)
+    ]
+
+    found = samples(json.dumps(sent, indent=seed % 2 or None, ensure_ascii=False).encode(), "s", len(series))
+
+    assert found is not None
     known = list(dict.fromkeys(series))
-    together_.add_samples(known, [known.index(uuid) for uuid in series], alike, range(len(series)))
-    assert together_.rows() == alone.rows()
+    owners = np.array([known.index(uuid) for uuid in series])
+    assert found[1].rows(known, owners, np.arange(len(series))) == alone.rows()
+    assert list(map(json.loads, found[0])) == tags
 
 
 @pytest.mark.parametrize(
@@ -156,7 +169,35 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
     ],
 )
 def test_series_that_are_not_alike_are_looked_at_apart(times: list[list[Any]], columns: list[dict[str, Any]]) -> None:
-    assert samples(times, "ms", columns) is None
+    sent = [{"time": time, "values": values} for time, values in zip(times, columns, strict=True)]
+    assert samples(json.dumps(sent).encode(), "ms", 9) is None
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        b"[]",
+        b"{}",
+        b"[1]",
+        b"[[]]",
+        b'[{"time":[1]}]',
+        b'[{"values":{"a":[1]}}]',
+        b'[{"time":1,"values":{"a":[1]}}]',
+        b'[{"time":[1],"values":[1]}]',
+        b'[{"time":[1],"values":{"a":1}}]',
+        b'[{"time":[1],"values":{"a":["x","y"]}}]',
+        b'[{"time":[1],"values":{"a":["\xff"]}}]',
+        b'[{"time":[1],"values":{"a":[1]},"more":1}]',
+        b'[{"time":[1],"time":[2],"values":{"a":[1]}}]',
+        b'[{"time":[1],"values":{"a":[1],"a":[2]}}]',
+        b'[{"time":[1],"values":{"a":[1],"b":[2]}},{"time":[1],"values":{"a":[1],"a":[2]}}]',
+        b'[{"time":[1],"values":{"a":[1],"b":[2]}},{"time":[1],"values":{"a":[1]}}]',
+        b'[{"time":[1],"values":{}},{"time":[1],"values":{}},{"time":[1],"values":{}}]',
+    ],
+)
+def test_what_is_odd_or_too_much_is_left_to_the_decoder(text: bytes) -> None:
+    assert samples(b'[{"time":[1],"values":{"a":[1]}}]', "ms", 2) is not None
+    assert samples(text, "ms", 2) is None
 
 
 def test_readings_take_little_room() -> None:
