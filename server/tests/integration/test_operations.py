@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import re
 import signal
 import threading
 import time
@@ -526,3 +527,21 @@ def test_listings_page_through_everything_once(stage: Stage) -> None:
 def test_the_openapi_document_is_the_bundled_one(stage: Stage) -> None:
     served = stage.client.call("getOpenapi", expect=200).json()
     assert set(served["paths"]) == {operation.path for operation in operations().values()}
+
+
+def _texts_of(sent: bytes) -> Iterator[bytes]:
+    """Yield JSON once for each of its first texts, with a byte in that which is no UTF-8."""
+    for found in itertools.islice(re.finditer(rb'"(?:[^"\\]|\\.)*"', sent), 30):
+        yield sent[: found.start() + 1] + b"\xff" + sent[found.start() + 1 :]
+
+
+@pytest.mark.parametrize("operation_id", BODIES)
+def test_a_byte_that_is_no_utf_8_is_the_callers_fault_wherever_it_stands(stage: Stage, operation_id: str) -> None:
+    """Parts of a body that are kept as they came are read later, and elsewhere."""
+    made = [case.make(stage) for case in CASES if case.operation_id == operation_id and case.expect in (200, 201, 202)]
+    body, at = BODIES[operation_id]
+    for call in [cases.call(body, **at), *[call for call in made if isinstance(call.body, dict)]]:
+        for damaged in _texts_of(json.dumps(call.body).encode()):
+            reply = stage.client.call(operation_id, damaged, query=call.query, headers=call.headers, at=call.parameters)
+            assert reply.status < 500, damaged
+            assert reply.status >= 400 or operation_id == "batchPut", damaged

@@ -147,9 +147,14 @@ def _check_closely(raw: bytes, *, strict: bool, integers: bool = True) -> None:
     json.loads(raw, parse_int=integer, object_pairs_hook=members)
 
 
-def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool) -> _T:
-    """Return the typed body, or raise invalid_json or invalid_body with the place; `strict`: also duplicate_key."""
+def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, by_item: bool = False) -> _T:
+    """Return the typed body, or raise invalid_json or invalid_body with the place; `strict`: also duplicate_key.
+
+    `by_item`: what is kept as it came is checked by the caller, who refuses no more than that.
+    """
     try:
+        if not by_item and not raw.isascii():
+            raw.decode()  # msgspec does not look into what it keeps as it came
         if strict:
             with contextlib.suppress(ValueError):  # what is no JSON at all is reported with its place below
                 _check_closely(raw, strict=True, integers=False)

@@ -71,7 +71,7 @@ class BatchHandlers:
         """Write many entities."""
         call.query()
         key = call.idempotency_key()
-        request = decode_body(_put_decoder, await call.body(), strict=self._rules.strict)
+        request = decode_body(_put_decoder, await call.body(), strict=self._rules.strict, by_item=True)
         self._check_count(request.items)
         writes: list[WriteItem] = []
         for start in range(0, len(request.items), SLICE):

@@ -61,7 +61,7 @@ class TimeSeriesHandlers:
         try:
             found = await self._read_all(raw) if alike is None else GivenSamples(*alike)
             appended, sources = await self._appending.append_given(body.namespace, body.collection, found)
-        except (msgspec.DecodeError, UnicodeDecodeError):
+        except msgspec.DecodeError:
             decode_body(_append_typed, raw, strict=False)  # it says where the tags are that are none
             raise
         return Answer(200, b'{"points":%d}' % appended, head_of_many(sources, read=False))
