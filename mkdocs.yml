@@ -194,6 +194,6 @@ nav:
       - 0035 Real nodes behind a proxy: adr/0035-real-nodes-behind-a-proxy.md
       - 0036 Each query has a process, which reads the files of its node: adr/0036-a-process-for-each-query.md
       - 0037 The server is one package: adr/0037-the-server-is-one-package.md
-      - 0038 Vectors are searched in groups: adr/0038-vectors-in-groups-by-numpy.md
+      - 0038 Vectors are searched in groups: adr/0038-vectors-in-groups.md
       - 0039 Files are read in a child process: adr/0039-files-are-read-by-the-sdk-in-a-child.md
       - 0040 The console is committed as it is built: adr/0040-the-console-is-committed-built.md

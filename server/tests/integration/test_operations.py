@@ -540,7 +540,7 @@ def test_a_byte_that_is_no_utf_8_is_the_callers_fault_wherever_it_stands(stage: 
     """Parts of a body that are kept as they came are read later, and elsewhere."""
     made = [case.make(stage) for case in CASES if case.operation_id == operation_id and case.expect in (200, 201, 202)]
     body, at = BODIES[operation_id]
-    for call in [cases.call(body, **at), *[call for call in made if isinstance(call.body, dict)]]:
+    for call in [cases.Call(body, parameters=at), *[call for call in made if isinstance(call.body, dict)]]:
         for damaged in _texts_of(json.dumps(call.body).encode()):
             reply = stage.client.call(operation_id, damaged, query=call.query, headers=call.headers, at=call.parameters)
             assert reply.status < 500, damaged
