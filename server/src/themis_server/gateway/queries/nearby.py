@@ -7,6 +7,7 @@ also has the files made that are looked into here.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from math import isfinite
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
@@ -18,7 +19,7 @@ from themis_server.gateway.queries.matrices import Matrices
 from themis_server.gateway.queries.reads import Reads, as_known
 from themis_server.metadata.catalog import Collection
 from themis_server.query.store import Near, Test
-from themis_server.query.values.order import compare, equal
+from themis_server.query.values.order import compare, equal, sort_key
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.ranking import Measure
@@ -27,7 +28,8 @@ from themis_server.worker.matrix import Pairs, TooLong
 _DOCUMENTS_MAX: Final = 128
 _BYTES_MAX: Final = 512 << 10
 """So much is read in about two milliseconds: ten documents with 1,536 numbers each are less."""
-_MEMBERS_MAX: Final = 16
+_CONDITIONS_MAX: Final = 8
+_MEMBERS_MAX: Final = 256
 """Of an array that a value has to be in."""
 _NULL: Final = b"null"
 
@@ -38,8 +40,8 @@ _TESTS: Final[Mapping[str, Callable[[Any], Test]]] = {
     ">=": lambda other: lambda value: compare(value, other) >= 0,
     "<": lambda other: lambda value: compare(value, other) < 0,
     "<=": lambda other: lambda value: compare(value, other) <= 0,
-    "IN": lambda others: lambda value: any([equal(value, other) for other in others]),
-    "NOT IN": lambda others: lambda value: not any([equal(value, other) for other in others]),
+    "IN": lambda others: partial(_is_among, frozenset(map(sort_key, others)), True),
+    "NOT IN": lambda others: partial(_is_among, frozenset(map(sort_key, others)), False),
 }
 
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -77,7 +79,7 @@ class Nearby:
     @staticmethod
     def takes(near: Near, conditions: Sequence[Condition]) -> bool:
         """Whether a search may be answered in this way."""
-        is_small = near.first <= _DOCUMENTS_MAX and len(conditions) <= _MEMBERS_MAX
+        is_small = near.first <= _DOCUMENTS_MAX and len(conditions) <= _CONDITIONS_MAX
         return is_small and not near.attribute.startswith("_") and all([one.is_plain for one in conditions])
 
     def rows(self, matrices: Matrices, reads: Reads) -> list[Any] | None:
@@ -118,6 +120,10 @@ class Nearby:
             if len(found) >= near.first:
                 break
         return found
+
+
+def _is_among(keys: frozenset[Any], wanted: bool, value: Any) -> bool:
+    return (sort_key(value) in keys) is wanted
 
 
 def _at(document: Mapping[str, msgspec.Raw], names: Sequence[str]) -> Any:

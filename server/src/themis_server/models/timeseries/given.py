@@ -52,10 +52,10 @@ def given(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) ->
 def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Samples] | None:
     """Return the tags of many series as JSON and the one point of each, given the valid JSON of them all.
 
-    None if they are too many or not alike, and have to be looked at apart.
+    None if it is only one, or they are too many or not alike, and have to be looked at apart.
     """
     found = read_samples(series, count_max)
-    if found is None:
+    if found is None or len(found[0]) == 1:
         return None
     (tags, moments, columns), factor = found, NANOSECONDS[unit]
     if not TIME_MIN <= min(moments) * factor <= max(moments) * factor <= TIME_MAX:

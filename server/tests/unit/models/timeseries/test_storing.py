@@ -173,31 +173,34 @@ def test_series_that_are_not_alike_are_looked_at_apart(times: list[list[Any]], c
     assert samples(json.dumps(sent).encode(), "ms", 9) is None
 
 
+_SAMPLE = b'{"time":[1],"values":{"a":[1],"b":[2]}}'
+
+
 @pytest.mark.parametrize(
-    "text",
+    "odd",
     [
+        b"1",
         b"[]",
-        b"{}",
-        b"[1]",
-        b"[[]]",
-        b'[{"time":[1]}]',
-        b'[{"values":{"a":[1]}}]',
-        b'[{"time":1,"values":{"a":[1]}}]',
-        b'[{"time":[1],"values":[1]}]',
-        b'[{"time":[1],"values":{"a":1}}]',
-        b'[{"time":[1],"values":{"a":["x","y"]}}]',
-        b'[{"time":[1],"values":{"a":["\xff"]}}]',
-        b'[{"time":[1],"values":{"a":[1]},"more":1}]',
-        b'[{"time":[1],"time":[2],"values":{"a":[1]}}]',
-        b'[{"time":[1],"values":{"a":[1],"a":[2]}}]',
-        b'[{"time":[1],"values":{"a":[1],"b":[2]}},{"time":[1],"values":{"a":[1],"a":[2]}}]',
-        b'[{"time":[1],"values":{"a":[1],"b":[2]}},{"time":[1],"values":{"a":[1]}}]',
-        b'[{"time":[1],"values":{}},{"time":[1],"values":{}},{"time":[1],"values":{}}]',
+        b'{"time":[1]}',
+        b'{"values":{"a":[1],"b":[2]}}',
+        _SAMPLE.replace(b'"time":[1]', b'"time":1'),
+        _SAMPLE.replace(b'"time"', b'"time":[2],"time"'),
+        _SAMPLE.replace(b'"time"', b'"more":1,"time"'),
+        _SAMPLE.replace(b"[2]", b"2"),
+        _SAMPLE.replace(b"[2]", b'["x","y"]'),
+        _SAMPLE.replace(b"[2]", b'["\xff"]'),
+        _SAMPLE.replace(b'"b"', b'"a"'),
+        b'{"time":[1],"values":[1]}',
     ],
 )
-def test_what_is_odd_or_too_much_is_left_to_the_decoder(text: bytes) -> None:
-    assert samples(b'[{"time":[1],"values":{"a":[1]}}]', "ms", 2) is not None
-    assert samples(text, "ms", 2) is None
+def test_what_is_odd_is_left_to_the_decoder(odd: bytes) -> None:
+    for pair in ((_SAMPLE, odd), (odd, _SAMPLE), (odd, odd)):
+        assert samples(b"[%b,%b]" % pair, "ms", 2) is None
+
+
+@pytest.mark.parametrize(("count", "are_read"), [(0, False), (1, False), (2, True), (3, True), (4, False)])
+def test_a_few_are_read_together(count: int, are_read: bool) -> None:
+    assert (samples(b"[%b]" % b",".join([_SAMPLE] * count), "ms", 3) is not None) is are_read
 
 
 def test_readings_take_little_room() -> None:
