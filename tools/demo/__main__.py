@@ -60,7 +60,6 @@ def main(arguments: list[str] | None = None) -> int:
         print("\nInterrupted; the node is stopped. What is loaded stays, and the next run goes on.", file=sys.stderr)
         return _INTERRUPTED
     except BrokenPipeError:  # `| head` has enough; the node is stopped by now
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python would try again when it ends
         return _UNREAD
     return 1
 
@@ -161,4 +160,7 @@ if __name__ == "__main__":
     # A closed pipe (| head) ends the output, not the node's orderly stop.
     signal.signal(signal.SIGPIPE, signal.SIG_IGN)
     os.chdir(tree.ROOT)
-    sys.exit(main())
+    status = main()
+    if status == _UNREAD:  # Python would try again to write what is left
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    sys.exit(status)

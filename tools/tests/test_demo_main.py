@@ -76,8 +76,7 @@ def test_a_cluster_is_stopped_although_nobody_reads_the_output(tmp_path: Path, m
     monkeypatch.setattr(forming, "stop_all", lambda cluster: stopped.append(cluster.dir))
     monkeypatch.setattr(sys, "stdout", ClosedPipe())
 
-    with pytest.raises(BrokenPipeError):
-        demo.main(["--data", str(tmp_path), "--port", "1", "--nodes", "3"])
+    assert demo.main(["--data", str(tmp_path), "--port", "1", "--nodes", "3"]) == 141
 
     assert stopped == [str(tmp_path)]
 

@@ -19,6 +19,7 @@ mod group;
 mod guard;
 mod membership;
 mod message;
+mod objects;
 mod panics;
 mod refusal;
 mod replica;

@@ -2,6 +2,11 @@
 
 use std::str::from_utf8;
 
+use pyo3::prelude::*;
+use pyo3::types::PyBool;
+
+use crate::objects;
+
 /// What a value says; borrowed from the text that it stands in.
 #[derive(Debug, PartialEq)]
 pub enum Literal<'t> {
@@ -11,6 +16,19 @@ pub enum Literal<'t> {
     Float(f64),
     /// What stands between the quotes, which may not be UTF-8.
     Text(&'t [u8]),
+}
+
+impl Literal<'_> {
+    #[inline(always)]
+    pub fn object(self, py: Python<'_>) -> PyResult<Py<PyAny>> {
+        match self {
+            Literal::Null => Ok(py.None()),
+            Literal::Bool(value) => Ok(PyBool::new(py, value).to_owned().into_any().unbind()),
+            Literal::Integer(value) => objects::integer(py, value),
+            Literal::Float(value) => objects::float(py, value),
+            Literal::Text(value) => objects::text(py, value),
+        }
+    }
 }
 
 /// Digits that fit into 64 bits whatever they are.

@@ -12,7 +12,6 @@ mod entries;
 mod header;
 mod known;
 mod literal;
-mod objects;
 mod samples;
 mod scan;
 mod search;
@@ -25,6 +24,7 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
+use crate::objects;
 pub use entries::EntryWriter;
 pub use samples::read_samples;
 pub use scan::AttributeScan;
@@ -74,11 +74,11 @@ impl AttributeReader {
         let text = self.open(stored.as_bytes(), &mut document);
         for attribute in 0..self.names.count() {
             let Some(text) = text.and_then(|text| text.get(self.place(text, &mut document, attribute)?)) else {
-                return PyTuple::new(py, self.read_otherwise(stored)?);
+                return objects::tuple(py, self.read_otherwise(stored)?);
             };
             values.push(self.make(py, text)?);
         }
-        PyTuple::new(py, values)
+        objects::tuple(py, values)
     }
 
     /// Begin to read many.
@@ -132,7 +132,7 @@ impl AttributeReader {
             return Ok(py.None());
         }
         match literal::read(text) {
-            Some(value) => objects::literal(py, value),
+            Some(value) => value.object(py),
             None => decode.call1(py, (objects::bytes(py, text)?,)),
         }
     }

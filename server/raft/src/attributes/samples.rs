@@ -10,7 +10,6 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
 use super::literal::{self, Literal};
-use super::objects;
 use super::walk::{after_blanks, behind, members, value_end};
 
 const FIELDS_MAX: usize = 1000;
@@ -32,7 +31,7 @@ pub fn read_samples<'py>(py: Python<'py>, text: &[u8], count_max: usize) -> PyRe
     };
     let tags = found.tags.iter().map(|text| PyBytes::new(py, text)).collect();
     let fields = found.fields.into_iter().map(|(name, values)| {
-        let values = values.into_iter().map(|value| objects::literal(py, value));
+        let values = values.into_iter().map(|value| value.object(py));
         Ok((name.to_owned(), values.collect::<PyResult<_>>()?))
     });
     Ok(Some((tags, found.times, fields.collect::<PyResult<_>>()?)))

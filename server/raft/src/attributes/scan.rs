@@ -10,6 +10,7 @@ use pyo3::types::{PyBytes, PyList, PyTuple};
 
 use super::known::{Key, Memory, Verdict};
 use super::{AttributeReader, Document};
+use crate::objects;
 
 /// From so many entities on it pays to remember values.
 const MANY: usize = 256;
@@ -38,7 +39,7 @@ impl AttributeScan {
         let py = stored.py();
         let reader = self.reader.clone_ref(py);
         let mut document = Document::default();
-        let columns: Vec<_> = self.order.iter().map(|_| PyList::empty(py)).collect();
+        let columns: Vec<_> = self.order.iter().map(|_| objects::list(py)).collect::<PyResult<_>>()?;
         for entity in stored.try_iter()? {
             let entity = entity?;
             let entity = entity.cast::<PyBytes>()?;
@@ -53,7 +54,7 @@ impl AttributeScan {
                 }
             }
         }
-        PyTuple::new(py, columns)
+        objects::tuple(py, columns.into_iter().map(Bound::unbind).collect())
     }
 }
 

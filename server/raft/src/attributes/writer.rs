@@ -11,8 +11,8 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
 use super::header::{self, Entity};
-use super::objects;
 use super::walk::after_blanks;
+use crate::objects;
 
 const UUID_BYTES: usize = 16;
 const DIGITS: &[u8; 16] = b"0123456789abcdef";

@@ -6,6 +6,7 @@ use pyo3::prelude::*;
 
 use super::measure::Metric;
 use super::{numbers_in, reserve, with_room, Measure, Ranking, Sieve};
+use crate::objects;
 
 /// What rounding and each addition may change of a sum, as a part of the greatest that it can be.
 const ROUNDED: f64 = 1e-7;
@@ -38,7 +39,7 @@ impl Matrix {
         sieve: Option<&Sieve>,
         first: usize,
         count_max: usize,
-    ) -> PyResult<Option<usize>> {
+    ) -> PyResult<Option<Py<PyAny>>> {
         let py = ranking.py();
         let (vectors, lengths) = (numbers_in(py, &self.vectors)?, numbers_in(py, &self.lengths)?);
         let (count, dimension) = (lengths.len(), measure.to.len());
@@ -71,7 +72,7 @@ impl Matrix {
             ranking.push(f64::from(score), (first + place) as u32)?;
         }
         ranking.doubt_by(doubt(measure, f64::from(most)));
-        Ok(Some(places.len()))
+        objects::integer(py, places.len() as i64).map(Some)
     }
 }
 

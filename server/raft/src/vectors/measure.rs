@@ -7,6 +7,7 @@ use pyo3::prelude::*;
 use pyo3::types::{PyFloat, PyInt, PyList};
 
 use super::with_room;
+use crate::objects;
 
 /// Squares of numbers between these, and what rounding takes of them, are within the range of floats.
 const ORDINARY: (f64, f64) = (1e-100, 1e100);
@@ -46,8 +47,9 @@ impl Measure {
     }
 
     /// Measure a list.
-    fn of(&self, vector: &Bound<'_, PyList>) -> PyResult<Option<f64>> {
-        Ok(numbers_of(vector)?.and_then(|numbers| self.measured(&numbers)))
+    fn of(&self, vector: &Bound<'_, PyList>) -> PyResult<Option<Py<PyAny>>> {
+        let found = numbers_of(vector)?.and_then(|numbers| self.measured(&numbers));
+        found.map(|found| objects::float(vector.py(), found)).transpose()
     }
 
     /// Measure the text of an array.

@@ -6,6 +6,7 @@ use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 
 use super::{numbers_in, with_room};
+use crate::objects;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Since {
@@ -52,13 +53,14 @@ impl Sieve {
     }
 
     /// Estimate which part is left.
-    fn part(&self, py: Python<'_>, tried: usize) -> PyResult<f64> {
+    fn part(&self, py: Python<'_>, tried: usize) -> PyResult<Py<PyAny>> {
         if self.tests.is_empty() && self.since.is_empty() {
-            return Ok(1.0);
+            return objects::float(py, 1.0);
         }
         let places = (0..self.count).step_by((self.count / tried.max(1)).max(1));
         let holds = self.holding(py)?;
-        Ok(places.clone().filter(|&place| holds(place)).count() as f64 / places.len().max(1) as f64)
+        let left = places.clone().filter(|&place| holds(place)).count();
+        objects::float(py, left as f64 / places.len().max(1) as f64)
     }
 }
 

@@ -167,12 +167,13 @@ import resource
 from themis_server.storage import attributes, values
 from themis_server.worker.memory import Own
 
-reader, page, kept = attributes.READER(["a"]), [values.pack(1, b'{"a":FORM}')] * 200, []
+reader, page, kept = attributes.READER(["a"]), [values.pack(1, b'{"a":FORM}')] * COUNT, []
 resource.setrlimit(resource.RLIMIT_DATA, (Own().taken().data + (16 << 20), resource.RLIM_INFINITY))
 try:
     while True:
         kept.append(reader.scan().columns(page))
 except MemoryError:
+    kept.clear()
     print("refused")
 """
 
@@ -180,7 +181,8 @@ except MemoryError:
 @pytest.mark.parametrize(
     ("reader", "form"), [("reader", "1000"), ("reader", "0.5"), ("reader", '"xyz"'), ("text_reader", "1")]
 )
-def test_a_query_that_has_taken_its_memory_is_told(reader: str, form: str) -> None:
-    program = _EATER.replace("FORM", form).replace("READER", reader)
+@pytest.mark.parametrize("count", [0, 200])  # without any, it is the list or the tuple that finds no room
+def test_a_query_that_has_taken_its_memory_is_told(reader: str, form: str, count: int) -> None:
+    program = _EATER.replace("FORM", form).replace("READER", reader).replace("COUNT", str(count))
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False, timeout=60)
     assert (done.returncode, done.stdout, done.stderr) == (0, "refused\n", "")
