@@ -1,8 +1,14 @@
 //! Python objects, or MemoryError: a query may have used up what it is allowed, and PyO3 panics where it can.
 
+use pyo3::exceptions::PyMemoryError;
 use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList, PyString, PyTuple};
+
+/// Make room: a `Vec` that cannot grow ends the process.
+pub fn reserve<T>(some: &mut Vec<T>, more: usize) -> PyResult<()> {
+    some.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
+}
 
 pub fn integer(py: Python<'_>, value: i64) -> PyResult<Py<PyAny>> {
     // SAFETY: the call returns a new reference, or null with an exception set.

@@ -6,13 +6,13 @@
 
 use std::io::Write;
 
-use pyo3::exceptions::{PyMemoryError, PyValueError};
+use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
 use super::header::{self, Entity};
 use super::walk::after_blanks;
-use crate::objects;
+use crate::objects::{self, reserve};
 
 const UUID_BYTES: usize = 16;
 const DIGITS: &[u8; 16] = b"0123456789abcdef";
@@ -113,11 +113,6 @@ fn write(collection: &[u8], uuid: &[u8; UUID_BYTES], entity: &Entity<'_>, text: 
     }
     text.extend_from_slice(members);
     Ok(())
-}
-
-/// A query may have used up its memory, and a `Vec` that cannot grow ends the process.
-fn reserve(text: &mut Vec<u8>, more: usize) -> PyResult<()> {
-    text.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
 }
 
 fn spell(uuid: &[u8; UUID_BYTES], text: &mut Vec<u8>) {

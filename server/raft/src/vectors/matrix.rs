@@ -12,7 +12,7 @@ use crate::objects;
 const ROUNDED: f64 = 1e-7;
 /// Products of vectors with such lengths, squared or not, are within what 4 byte floats can say.
 const LENGTHS: std::ops::RangeInclusive<f64> = 1e-15..=1e15;
-/// So many sums side by side, which the compiler makes few instructions of. Wider ones gain nothing: memory is slower.
+/// So many sums side by side, which the compiler makes few instructions of.
 const LANES: usize = 8;
 
 /// Vectors of one dimension.

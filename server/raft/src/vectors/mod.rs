@@ -10,18 +10,14 @@ mod ranking;
 mod sieve;
 
 use pyo3::buffer::{Element, PyBuffer};
-use pyo3::exceptions::{PyMemoryError, PyValueError};
+use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
+use crate::objects::reserve;
 pub use matrix::Matrix;
 pub use measure::Measure;
 pub use ranking::Ranking;
 pub use sieve::Sieve;
-
-/// A query may have used up its memory, and a `Vec` that cannot grow ends the process.
-fn reserve<T>(some: &mut Vec<T>, more: usize) -> PyResult<()> {
-    some.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
-}
 
 fn with_room<T>(count: usize) -> PyResult<Vec<T>> {
     let mut some = Vec::new();

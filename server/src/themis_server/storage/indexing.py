@@ -131,15 +131,15 @@ class Reader:
         return set(map(b"".join, product(*[[sortable(value) for value in values] for values in found])))
 
     def _places(self, document: dict[str, Any]) -> set[bytes]:
-        found = [_at(document, field.names) for field in self._fields]
+        found = [value_at(document, field.names) for field in self._fields]
         if self._sparse and any(value is None for value in found):
             return set()
         return cells.entries_of(found[0] if len(found) == 1 else found[::-1])
 
     def _values(self, field: Field, document: dict[str, Any]) -> list[Any]:
-        value = _at(document, field.names)
+        value = value_at(document, field.names)
         if field.each:
-            return [_at(member, field.inside) for member in value] if value.__class__ is list else []
+            return [value_at(member, field.inside) for member in value] if value.__class__ is list else []
         if value.__class__ is str and len(field.names) == 1 and field.names[0] in ENDS:
             return [reference_of(value, self._namespace) or value]
         return [value]
@@ -147,10 +147,11 @@ class Reader:
 
 def value_of(document: dict[str, Any], field: str) -> Any:
     """Return what a document has in a field without a star."""
-    return _at(document, field_of(field).names)
+    return value_at(document, field_of(field).names)
 
 
-def _at(value: Any, names: tuple[str, ...]) -> Any:
+def value_at(value: Any, names: Sequence[str]) -> Any:
+    """Return what some names lead to in a value; None if there is nothing."""
     for name in names:
         if value.__class__ is not dict:
             return None

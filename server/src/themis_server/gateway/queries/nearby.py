@@ -22,12 +22,13 @@ from themis_server.query.store import Near, Test
 from themis_server.query.values.order import compare, equal, sort_key
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
+from themis_server.storage.indexing import value_at
 from themis_server.storage.ranking import Measure
 from themis_server.worker.matrix import Pairs, TooLong
 
 _DOCUMENTS_MAX: Final = 128
 _BYTES_MAX: Final = 512 << 10
-"""So much is read in about two milliseconds: ten documents with 1,536 numbers each are less."""
+"""Others wait while they are read. Ten documents with 1,536 numbers each are less."""
 _CONDITIONS_MAX: Final = 8
 _MEMBERS_MAX: Final = 256
 """Of an array that a value has to be in."""
@@ -127,7 +128,4 @@ def _is_among(keys: frozenset[Any], wanted: bool, value: Any) -> bool:
 
 
 def _at(document: Mapping[str, msgspec.Raw], names: Sequence[str]) -> Any:
-    value = _value(document.get(names[0], _NULL))
-    for name in names[1:]:
-        value = value.get(name) if isinstance(value, dict) else None
-    return value
+    return value_at(_value(document.get(names[0], _NULL)), names[1:])
