@@ -1,4 +1,4 @@
-"""An answer: status, headers, body, written to the socket in one piece.
+"""An answer: status, headers, body, written to the socket at once.
 
 aiohttp's own Response spends more time on a header dictionary than a read of an entity takes in all. Ours keeps the
 head as text that is put together once.
@@ -21,6 +21,7 @@ PROBLEM_JSON: Final = "application/problem+json"
 Stream: TypeAlias = Callable[[Callable[[bytes], Awaitable[None]]], Awaitable[bool]]
 """Sends a body piece by piece through what it is given, and returns whether that was all of it."""
 
+_LARGE_BYTES: Final = 256 << 10
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
@@ -49,13 +50,22 @@ class Answer:
 
     def to(self, request: Request) -> bytes:
         """Return the bytes that answer a request."""
+        head = self._head_to(request)
+        return head if request.method == "HEAD" or self.status in (304, 204) else head + self.body
+
+    def pieces_to(self, request: Request) -> tuple[bytes, ...]:
+        """Return the same without copying a large body."""
+        if len(self.body) < _LARGE_BYTES or request.method == "HEAD":
+            return (self.to(request),)
+        return self._head_to(request), self.body
+
+    def _head_to(self, request: Request) -> bytes:
         connection = ""
         if self.closes or not request.keep_alive:
             connection = "Connection: close\r\n"
         elif request.version < HttpVersion11:
             connection = "Connection: keep-alive\r\n"
-        head = self._head(connection)
-        return head if request.method == "HEAD" or self.status in (304, 204) else head + self.body
+        return self._head(connection)
 
     def alone(self) -> bytes:
         """Return the whole answer, for a connection that is closed after it and has no request to answer."""

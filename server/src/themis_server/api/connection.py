@@ -175,7 +175,7 @@ class Connection(RequestHandler):
             answer = await self._edge.handle(request)
             if not content.is_eof() or (self._astray and not self._messages):
                 answer.closes = True
-            self._write(answer.to(request))
+            self._write(*answer.pieces_to(request))
             if answer.stream is not None and request.method != "HEAD":
                 answer.closes |= not await self._write_chunks(request, answer.stream)
             if self._paused:
@@ -201,11 +201,12 @@ class Connection(RequestHandler):
             self._keepalive_handle = self._loop.call_at(self._next_keepalive_close_time, self._process_keepalive)
         return True
 
-    def _write(self, data: bytes) -> None:
+    def _write(self, *pieces: bytes) -> None:
         """Write to a client that may have gone away, which is no error."""
         transport = self.transport
-        if transport is not None and not transport.is_closing():
-            transport.write(data)
+        for data in pieces:
+            if transport is not None and not transport.is_closing():
+                transport.write(data)
 
     async def _write_chunks(self, request: Request, stream: Stream) -> bool:
         """Write a body as fast as the client takes it; return whether it is whole. Only then it gets its last chunk."""

@@ -80,3 +80,13 @@ def test_an_answer_without_a_request_closes_its_connection() -> None:
     line, headers, body = parts(Answer(429, b"{}").alone())
 
     assert (line, headers["Connection"], body) == ("HTTP/1.1 429 Too Many Requests", "close", b"{}")
+
+
+def test_a_large_body_is_not_copied_and_a_head_gets_none_of_it() -> None:
+    answer = Answer(200, bytes(1 << 20))
+
+    head, body = answer.pieces_to(request())
+    assert body is answer.body
+    assert parts(head)[1]["Content-Length"] == str(1 << 20)
+    assert [parts(piece)[2] for piece in (head, *answer.pieces_to(request("HEAD")))] == [b"", b""]
+    assert len(Answer(200, b"{}").pieces_to(request())) == 1

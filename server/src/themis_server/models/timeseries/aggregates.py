@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from functools import cached_property
+from functools import cached_property, reduce
 from typing import Any, Final
 
 import numpy as np
@@ -15,6 +15,7 @@ from themis_server.models.timeseries.steps import BadWindows
 _PERCENTILE: Final = re.compile(r"p([0-9]{1,2}(?:\.[0-9]{1,6})?|100)")
 _INT_MAX: Final = (1 << 63) - 1
 _FEW: Final = 24
+_SHORT: Final = 8
 
 
 class Parts:
@@ -27,7 +28,10 @@ class Parts:
     @cached_property
     def counts(self) -> NDArray[np.int64]:
         """How many values each part has."""
-        return np.diff(self.starts, append=len(self.values)).astype(np.int64, copy=False)
+        counts = np.empty(len(self.starts), np.int64)
+        np.subtract(self.starts[1:], self.starts[:-1], counts[:-1])
+        counts[-1] = len(self.values) - self.starts[-1]
+        return counts
 
     @cached_property
     def sums(self) -> NDArray[Any]:
@@ -54,6 +58,10 @@ def sums(values: NDArray[Any], starts: NDArray[np.intp], counts: NDArray[np.int6
             exact = np.add.reduceat(values.astype(object), starts)
             fits = all(-_INT_MAX <= number <= _INT_MAX for number in exact)
             return exact.astype(np.int64 if fits else np.float64)
+    length = len(values) // max(len(starts), 1)
+    if 1 < length <= _SHORT and (counts == length).all():
+        # numpy spends more on each part than on so few values. The order is its own, and so is the rounding.
+        return np.asarray(values[::length] + reduce(np.add, [values[at::length] for at in range(1, length)]))
     return np.asarray(np.add.reduceat(values, starts))
 
 

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import lru_cache
-from typing import Any
+from typing import Any, Final
 
 import numpy as np
 import orjson
@@ -12,24 +11,19 @@ import orjson
 from themis_server.models.timeseries.points import Column, Series
 from themis_server.models.timeseries.times import NANOSECONDS, Unit
 
+_NUMPY: Final = orjson.OPT_SERIALIZE_NUMPY
+
 
 def as_json(found: Sequence[Series], unit: Unit) -> bytes:
     """Return series as JSON."""
     factor = NANOSECONDS[unit]
-
-    @lru_cache(1)  # windows are mostly those of the series before
-    def times(raw: bytes) -> orjson.Fragment:
-        return orjson.Fragment(orjson.dumps(np.frombuffer(raw, np.int64) // factor, option=orjson.OPT_SERIALIZE_NUMPY))
-
-    series = [
-        {
-            "tags": one.tags,
-            "time": times(one.points.times.tobytes()),
-            "values": {name: _shown(column) for name, column in one.points.fields.items()},
-        }
-        for one in found
-    ]
-    return orjson.dumps({"series": series}, option=orjson.OPT_SERIALIZE_NUMPY)
+    series, before, times = [], b"", orjson.Fragment(b"[]")
+    for one in found:
+        if (raw := one.points.times.tobytes()) != before:  # windows are mostly those of the series before
+            before, times = raw, orjson.Fragment(orjson.dumps(one.points.times // factor, option=_NUMPY))
+        values = {name: _shown(column) for name, column in one.points.fields.items()}
+        series.append({"tags": one.tags, "time": times, "values": values})
+    return orjson.dumps({"series": series}, option=_NUMPY)
 
 
 def _shown(column: Column) -> Any:

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Any
 
+import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class Column:
+class Column(msgspec.Struct, frozen=True, eq=False, gc=False):
     """The values of one field, as many as there are points."""
 
     values: NDArray[Any]
@@ -20,8 +19,7 @@ class Column:
     """Which points have the field; None: all. What `values` says of the others means nothing."""
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class Points:
+class Points(msgspec.Struct, frozen=True, eq=False, gc=False):
     """Points of one series."""
 
     times: NDArray[np.int64]
@@ -29,8 +27,7 @@ class Points:
     fields: Mapping[str, Column]
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class Series:
+class Series(msgspec.Struct, frozen=True, eq=False, gc=False):
     """What tells a series from the others of its collection, and points of it."""
 
     tags: Mapping[str, str]

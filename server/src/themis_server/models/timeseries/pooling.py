@@ -1,11 +1,13 @@
-"""One field of many series as one column, cut into parts: a part for each group and window that has values."""
+"""One field of many series as columns, cut into parts: a part for each group and window that has values."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
+import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
@@ -15,11 +17,12 @@ from themis_server.models.timeseries.steps import Grid
 
 _INT_MAX = (1 << 63) - 1
 _LONG = 500
-"""Series with so many points are cut one by one: what is reckoned of each then stays in the cache of the CPU."""
+"""Series with so many points are cut one by one."""
+_POOL = 32_000
+"""And pooled until there are so many values: what is reckoned of them then stays in the cache of the CPU."""
 
 
-@dataclass(frozen=True, slots=True)
-class Member:
+class Member(msgspec.Struct, frozen=True, gc=False):
     """A series that has points between the two times asked for."""
 
     group: int
@@ -38,8 +41,8 @@ class Pool:
     parts: Parts
 
 
-def pooled(members: Sequence[Member], field: str, grid: Grid) -> Pool | None:
-    """Return the values of a field by group and window, each part in the order of time; None if there are none."""
+def pools(members: Sequence[Member], field: str, grid: Grid) -> Iterator[Pool]:
+    """Yield the values of a field by group and window, each part in the order of time; nothing if there are none."""
     times, values, groups = [], [], []
     for member in members:
         column = member.points.fields.get(field)
@@ -51,10 +54,12 @@ def pooled(members: Sequence[Member], field: str, grid: Grid) -> Pool | None:
             values.append(what)
             groups.append(member.group)
     if not times:
-        return None
-    what, are_apart = _joined(_alike(values)), len(set(groups)) == len(groups)
-    if are_apart and len(what) >= _LONG * len(groups):
-        return _one_by_one(times, what, groups, grid)
+        return
+    are_apart = len(set(groups)) == len(groups)
+    if are_apart and sum(map(len, times)) >= _LONG * len(groups):
+        yield from _one_by_one(times, _alike(values), groups, grid)
+        return
+    what = _joined(_alike(values))
     when = _joined(times)
     places = grid.of(when)
     if any(groups):
@@ -63,22 +68,32 @@ def pooled(members: Sequence[Member], field: str, grid: Grid) -> Pool | None:
         order = np.lexsort((when, places))
         places, what = places[order], what[order]
     starts = _starts(places)
-    return Pool(places[starts], Parts(what, starts))
+    yield Pool(places[starts], Parts(what, starts))
 
 
-def _one_by_one(times: Sequence[NDArray[np.int64]], values: NDArray[Any], groups: Sequence[int], grid: Grid) -> Pool:
+def _one_by_one(
+    times: Sequence[NDArray[np.int64]], values: Sequence[NDArray[Any]], groups: Sequence[int], grid: Grid
+) -> Iterator[Pool]:
     """Cut series that are each a group; neighbours that were measured at the same times are cut at the same places."""
-    places, starts = [], []
-    before, passed = b"", 0
-    for when, group in zip(times, groups, strict=True):
-        if (raw := when.tobytes()) != before:
-            windows = grid.of(when)
-            cuts = _starts(windows)
-            before, windows = raw, windows[cuts]
-        places.append(windows + group * grid.count)
-        starts.append(cuts + passed)
-        passed += len(when)
-    return Pool(_joined(places), Parts(values, _joined(starts)))
+    for first, end in _neighbours(times):
+        windows, length = grid.of(times[first]), len(times[first])
+        cuts = _starts(windows)
+        windows, at_once = windows[cuts], min(-(-_POOL // length), end - first)
+        starts = np.add.outer(np.arange(at_once) * length, cuts).ravel()
+        for low in range(first, end, at_once):
+            high = min(low + at_once, end)
+            places = np.add.outer(np.array(groups[low:high]) * grid.count, windows).ravel()
+            yield Pool(places, Parts(_joined(values[low:high]), starts[: len(places)]))
+
+
+def _neighbours(times: Sequence[NDArray[np.int64]]) -> Iterator[tuple[int, int]]:
+    """Yield from which series up to which the times are the same."""
+    first = 0
+    for number, (one, other) in enumerate(pairwise(times), 1):
+        if one is not other and one.tobytes() != other.tobytes():
+            yield first, number
+            first = number
+    yield first, len(times)
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -134,8 +149,9 @@ def growth(members: Sequence[Member], field: str, grid: Grid, name: str) -> Grow
 
 def _known(times: NDArray[np.int64], column: Column, low: int, high: int) -> tuple[NDArray[np.int64], NDArray[Any]]:
     """Return the values that are there, and their times: NaN is none, and so is Prometheus' stale marker."""
-    times, values = times[low:high], column.values[low:high]
-    present = None if column.present is None else column.present[low:high]
+    values, present = column.values, column.present
+    if high - low < len(times):
+        times, values, present = times[low:high], values[low:high], None if present is None else present[low:high]
     if values.dtype.kind == "f":
         unknown = np.isnan(values)
         if np.count_nonzero(unknown):
@@ -144,9 +160,11 @@ def _known(times: NDArray[np.int64], column: Column, low: int, high: int) -> tup
 
 
 def _alike(values: Sequence[NDArray[Any]]) -> Sequence[NDArray[Any]]:
-    """Return columns that can be joined: numpy would make numbers of booleans, and texts of numbers."""
+    """Return columns of one type: numpy would make numbers of booleans, and texts of numbers."""
     kinds = {part.dtype.kind for part in values}
-    return values if len(kinds) == 1 or kinds == {"i", "f"} else [part.astype(object) for part in values]
+    if len(kinds) == 1:
+        return values
+    return [part.astype(np.float64 if kinds == {"i", "f"} else object, copy=False) for part in values]
 
 
 def _joined(parts: Sequence[NDArray[Any]]) -> NDArray[Any]:

@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 from themis_server.models.timeseries import aggregates
 from themis_server.models.timeseries.fills import Fill, filled
 from themis_server.models.timeseries.points import Column, Points, Series
-from themis_server.models.timeseries.pooling import Growth, Member, Pool, growth, pooled
+from themis_server.models.timeseries.pooling import Growth, Member, growth, pools
 from themis_server.models.timeseries.steps import WINDOWS_MAX, BadWindows, Every, Grid
 
 _PLACES_MAX: Final = 1 << 62
@@ -137,7 +137,7 @@ def _columns(
 ) -> dict[str, tuple[NDArray[np.int64], NDArray[Any]]]:
     """Return each aggregate, with the places of its values; what aggregates of one field share is done once."""
     nothing = np.empty(0, np.int64), np.empty(0)
-    pools: dict[str, Pool | None] = {}
+    pooled: dict[str, tuple[NDArray[np.int64], dict[str, NDArray[Any]]] | None] = {}
     grown: dict[tuple[str, bool], Growth | None] = {}
     columns: dict[str, tuple[NDArray[np.int64], NDArray[Any]]] = {}
     for title, (name, field) in wanted.items():
@@ -151,14 +151,28 @@ def _columns(
             else:
                 columns[title] = more.places, more.per_second if name == "rate" else more.amounts
             continue
-        if field not in pools:
-            pools[field] = pooled(members, field, grid)
-        pool = pools[field]
-        if pool is None:
+        if field not in pooled:
+            names = [one.function for one in wanted.values() if one.field == field]
+            pooled[field] = _aggregated(members, grid, field, [one for one in names if one not in aggregates.GROWTH])
+        found = pooled[field]
+        if found is None:
             columns[title] = nothing[0], nothing[0] if name == "count" else nothing[1]
         else:
-            columns[title] = pool.places, aggregates.function(name, field, pool.parts.values)(pool.parts)
+            columns[title] = found[0], found[1][name]
     return columns
+
+
+def _aggregated(
+    members: list[Member], grid: Grid, field: str, names: list[str]
+) -> tuple[NDArray[np.int64], dict[str, NDArray[Any]]] | None:
+    """Return the places where a field has values, and what each function makes of them; None if there are none."""
+    places = []
+    made: dict[str, list[NDArray[Any]]] = {name: [] for name in names}
+    for pool in pools(members, field, grid):
+        places.append(pool.places)
+        for name, some in made.items():
+            some.append(aggregates.function(name, field, pool.parts.values)(pool.parts))
+    return (np.concatenate(places), {name: np.concatenate(some) for name, some in made.items()}) if places else None
 
 
 def _union(places: list[NDArray[np.int64]]) -> NDArray[np.int64]:

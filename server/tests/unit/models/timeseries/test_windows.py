@@ -116,6 +116,25 @@ def test_long_series_have_what_pandas_finds_whether_their_times_are_alike_or_not
     assert found == [list(column.groupby(column.index // 25 * 25).sum().items()) for column in columns]
 
 
+@pytest.mark.parametrize("every", [1, 2, 5, 8, 9, 7 * 11])
+def test_many_long_series_have_to_the_last_bit_what_each_has_alone(every: int) -> None:
+    random = np.random.default_rng(every)
+    shared = np.arange(1440)
+    some = [Series({}, Points(shared, {"v": Column(random.normal(size=1440))})) for _ in range(60)]
+    some[30].points.fields["v"].values[7] = math.nan
+    # Series that are taken together are pooled the other way; one point more keeps the windows from being alike.
+    longer = [series([*range(1440), 10**6], v=[*one.points.fields["v"].values.tolist(), 0.0]) for one in some]
+    alone = [ask([one, series([-1], v=[0.0])], every, *NUMBERS, by=())[0][1:-1] for one in longer]
+    assert ask(some, every, *NUMBERS) == alone
+
+
+def test_integers_beside_floats_are_floats_however_many_series_lie_between() -> None:
+    times = list(range(1000))
+    some = [*(series(times, v=[2**53 + 1] * 1000) for _ in range(40)), series(times, v=[0.5] * 1000)]
+    assert ask(some, None, "last") == [*[[(0, float(2**53))]] * 40, [(0, 0.5)]]
+    assert ask([*some[:40], series(times, v=[True] * 1000)], None, "last")[-1][0][1] is True
+
+
 def test_a_window_has_its_start_and_not_its_end() -> None:
     points = series([0, 9, 10, 19, 20], v=[1, 2, 3, 4, 5])
     assert ask(points, 10, "sum") == [[(0, 3), (10, 7), (20, 5)]]
