@@ -112,7 +112,7 @@ def suites(cases: Path) -> list[Suite]:
     ]
     for layer in ("scenarios", "live", "protocol"):
         for path in sorted((cases / layer).glob("*.yaml")):
-            content = yaml.safe_load(path.read_text(encoding="utf-8"))
+            content = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
             found.append(Suite(layer, content["suite"], _first_sentence(content["about"])))
     return found
 

@@ -7,6 +7,7 @@ emitter has to guess.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Literal, TypeAlias
 
 __all__ = [
@@ -255,7 +256,7 @@ class ErrorCodeInfo:
     peer_only: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Api:
     """Everything an emitter may need."""
 
@@ -273,18 +274,18 @@ class Api:
         """The error codes that a client may meet."""
         return tuple(entry for entry in self.errors if not entry.peer_only)
 
-    @property
+    @cached_property
     def codes_of_every_operation(self) -> frozenset[str]:
         """The error codes that any operation may answer."""
         each = [{code for answer in operation.responses for code in answer.codes} for operation in self.operations]
         return frozenset(set.intersection(*each))
 
-    @property
+    @cached_property
     def parameters_of_every_operation(self) -> frozenset[str]:
         """Names of the parameters that all operations take."""
         return frozenset(set.intersection(*({each.name for each in one.parameters} for one in self.operations)))
 
-    @property
+    @cached_property
     def headers_of_every_answer(self) -> frozenset[str]:
         """Names of the headers that all answers of all operations carry."""
         answers = [answer for operation in self.operations for answer in operation.responses]

@@ -353,4 +353,4 @@ class _Emitter:
 
 def _mentions(body: str, name: str) -> bool:
     code = "\n".join(line for line in body.splitlines() if not line.lstrip().startswith(("*", "/**")))
-    return any(part == name for part in "".join(c if c.isalnum() else " " for c in code).split())
+    return name in re.findall(r"[^\W_]+", code)

@@ -47,6 +47,7 @@ def python_pattern(pattern: str | None) -> str | None:
 
 
 @cache
+@cache
 def format_python(text: str, name: str) -> str:
     """Format with the repository's formatter, independent of any configuration file."""
     command = [sys.executable, "-m", "ruff", "format", "--isolated", f"--line-length={LINE_LENGTH}"]

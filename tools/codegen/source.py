@@ -19,7 +19,7 @@ class SpecError(Exception):
     """The specification breaks a rule of this project; the message says where and which."""
 
 
-class _Loader(yaml.SafeLoader):
+class _Loader(yaml.CSafeLoader):
     """A SafeLoader with the implicit types of YAML 1.2's core schema, refusing duplicate keys."""
 
     yaml_implicit_resolvers: dict[str, list[tuple[str, re.Pattern[str]]]] = {}  # noqa: RUF012 - PyYAML's own attribute
