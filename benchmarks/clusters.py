@@ -12,6 +12,7 @@ from pathlib import Path
 from benchmarks import process, rounds, servers
 from benchmarks.load import requests, wrk
 from themis.placement import TokenTable
+from tools import ports
 from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import ClusterError, ClusterState, NodeState
@@ -157,7 +158,7 @@ def running(
     plan = forming.Plan(
         directory=directory,
         nodes=count,
-        base_port=forming.free_base_port(count),
+        base_port=ports.block(),
         shards=shards,
         replicas=replicas,
         settings={name.replace("__", "."): value for name, value in settings.items()},

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import tree
+from tools import ports, tree
 
 HOST = "127.0.0.1"
 _POLL_S = 0.01
@@ -37,14 +37,6 @@ class Running:
     def pid(self) -> int:
         """The process whose tree is measured."""
         return self.process.pid
-
-
-def free_port() -> int:
-    """Find a port that nobody listens on now."""
-    with socket.socket() as probe:
-        probe.bind((HOST, 0))
-        port: int = probe.getsockname()[1]
-        return port
 
 
 def answers(path: str, status: int = http.client.OK) -> Callable[[int], bool]:
@@ -128,7 +120,7 @@ def themis(data: Path, **settings: str) -> Iterator[Running]:
         data: The directory of its data.
         settings: What differs from the defaults, `section__key="value"`.
     """
-    port = free_port()
+    port = ports.single()
     command = [str(tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
     for name, value in settings.items():
         command += ["--set", f"{name.replace('__', '.')}={value}"]

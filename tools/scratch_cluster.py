@@ -9,7 +9,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from tools import tree
+from tools import ports, tree
 from tools.cluster import forming, process, state
 
 _NODES = 3
@@ -29,7 +29,7 @@ def running(purpose: str) -> Iterator[Path]:
     folder = Path(tempfile.mkdtemp(prefix=f"{purpose}-cluster-", dir=tree.CACHE))
     directory = folder / "cluster"
     try:
-        base = forming.free_base_port(_NODES)
+        base = ports.block()
         settings = {"cluster.node_lease_s": "3"}
         forming.form(
             forming.Plan(directory=directory, nodes=_NODES, base_port=base, settings=settings), lambda line: None

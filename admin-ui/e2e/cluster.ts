@@ -19,8 +19,8 @@ export class Cluster {
   ) {}
 
   /** A folder and free ports for one. */
-  static async planned(nodes: number): Promise<Cluster> {
-    const port = await python("-c", `from tools.cluster import forming; print(forming.free_base_port(${nodes}))`);
+  static async planned(): Promise<Cluster> {
+    const port = await python("-c", "from tools import ports; print(ports.block())");
     return new Cluster(mkdtempSync(join(ROOT, ".cache/console-cluster-")), Number(port));
   }
 

@@ -7,7 +7,7 @@ import { Cluster, PYTHON, ROOT } from "./cluster";
 
 export default async function startDemo() {
   if (process.env.CONSOLE_LINK) return undefined;
-  const cluster = await Cluster.planned(3);
+  const cluster = await Cluster.planned();
   const words = ["-m", "tools.demo", "--nodes", "3", "--data", cluster.data, "--port", String(cluster.port)];
   const demo = spawn(PYTHON, words, { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(demo, "exit");

@@ -9,7 +9,7 @@ const DOCUMENTS = Number(process.env.CONSOLE_DOCUMENTS ?? STEP);
 
 const test = base.extend({
   cluster: async ({}, use) => {
-    const cluster = await Cluster.planned(4);
+    const cluster = await Cluster.planned();
     await cluster.do("up", "--nodes", "4", "--shards", "200", "--port", String(cluster.port));
     await use(cluster);
     await cluster.remove();

@@ -21,7 +21,7 @@ from benchmarks import rounds, servers
 from benchmarks.load import documents, requests
 from benchmarks.load.wrk import Load
 from benchmarks.peers.peer import Contender, Setting, install
-from tools import tree
+from tools import ports, tree
 
 _PACKAGE = "arcadedb-embedded==26.10.2.post1"
 _SERVER = Path(__file__).with_name("arcadedb_server.py")
@@ -56,7 +56,7 @@ class Server:
 def arcadedb(setting: Setting) -> Iterator[Server]:
     """Install it into a virtual environment of its own, once, and run it."""
     python = _installed(setting.programs)
-    port, password = servers.free_port(), secrets.token_hex(16)
+    port, password = ports.single(), secrets.token_hex(16)
     folder = setting.scratch / "arcadedb"
     folder.mkdir()
     with servers.running(

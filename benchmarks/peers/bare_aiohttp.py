@@ -15,13 +15,13 @@ import uvloop
 from aiohttp import web
 
 from benchmarks import servers
-from tools import tree
+from tools import ports, tree
 
 
 @contextlib.contextmanager
 def bare_aiohttp(body: bytes, scratch: Path) -> Iterator[servers.Running]:
     """Run it in a process of its own, with the interpreter and event loop that ThemisDB uses."""
-    port = servers.free_port()
+    port = ports.single()
     file = scratch / "body.json"
     file.write_bytes(body)
     command = [str(tree.PYTHON), "-m", __name__, str(port), str(file)]

@@ -15,6 +15,7 @@ from benchmarks import rounds, servers
 from benchmarks.load import documents, requests
 from benchmarks.load.wrk import Load
 from benchmarks.peers.peer import Contender, PeerMissingError, Setting, install
+from tools import ports
 
 _SOURCE = Path(__file__).with_name("etcd_source")
 _CONNECTIONS = 16
@@ -32,7 +33,7 @@ class Etcd:
     def running(self, setting: Setting) -> Iterator[Contender]:
         """Build it from its Go module, once, and run it."""
         program = built(setting.programs)
-        port, peer_port = servers.free_port(), servers.free_port()
+        port, peer_port = ports.single(), ports.single()
         own, peers = f"http://{servers.HOST}:{port}", f"http://{servers.HOST}:{peer_port}"
         command = [str(program), "--data-dir", str(setting.scratch / "etcd"), "--log-level", "error"]
         command += ["--listen-client-urls", own, "--advertise-client-urls", own]

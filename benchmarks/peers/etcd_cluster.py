@@ -18,6 +18,7 @@ import msgspec
 from benchmarks import rounds, servers
 from benchmarks.load import documents, requests, wrk
 from benchmarks.peers.etcd import built, go_program
+from tools import ports
 
 MEMBERS = 3
 GRPC_CONNECTIONS = 8
@@ -78,11 +79,11 @@ def etcd_cluster(programs: Path, scratch: Path) -> Iterator[EtcdCluster]:
         PeerMissingError: It cannot be built here.
     """
     program = built(programs)
-    ports = [(servers.free_port(), servers.free_port()) for _ in range(MEMBERS)]
-    whole = ",".join(f"member{n}={_url(peer)}" for n, (_, peer) in enumerate(ports))
+    pairs = [(ports.single(), ports.single()) for _ in range(MEMBERS)]
+    whole = ",".join(f"member{n}={_url(peer)}" for n, (_, peer) in enumerate(pairs))
     with contextlib.ExitStack() as stack:
         waiting = []
-        for n, (port, peer) in enumerate(ports):
+        for n, (port, peer) in enumerate(pairs):
             command = [str(program), "--name", f"member{n}", "--data-dir", str(scratch / f"etcd-{n}")]
             command += ["--log-level", "error", "--initial-cluster", whole, "--initial-cluster-state", "new"]
             command += ["--listen-client-urls", _url(port), "--advertise-client-urls", _url(port)]
@@ -90,7 +91,7 @@ def etcd_cluster(programs: Path, scratch: Path) -> Iterator[EtcdCluster]:
             # None is ready before a majority runs: what is waited for here is only that it listens.
             log = scratch / f"etcd-{n}.log"
             waiting.append(stack.enter_context(servers.running(command, peer, servers.listens, log=log)))
-        members = [servers.Running(run.process, port, 0.0) for run, (port, _) in zip(waiting, ports, strict=True)]
+        members = [servers.Running(run.process, port, 0.0) for run, (port, _) in zip(waiting, pairs, strict=True)]
         yield EtcdCluster(members, _leader(members))
 
 

@@ -15,6 +15,7 @@ from benchmarks.load.rows import Rows
 from benchmarks.peers.conda import installed
 from benchmarks.peers.database import Client, client
 from benchmarks.peers.peer import Setting
+from tools import ports
 
 _PACKAGES = ("mongodb=8.3", "pymongo=4")
 _INDEX = ("planes", "tailnum")
@@ -43,7 +44,7 @@ def mongodb(setting: Setting, tables: list[Rows], index: tuple[str, str] = _INDE
     `index` is a collection with one of its attributes.
     """
     programs = installed(setting.programs, "mongodb", _PACKAGES)
-    home, port = setting.scratch / "mongodb", servers.free_port()
+    home, port = setting.scratch / "mongodb", ports.single()
     home.mkdir()
     command = [str(programs / "mongod"), "--dbpath", str(home), "--port", str(port), "--bind_ip", servers.HOST]
     with (

@@ -24,6 +24,7 @@ from benchmarks.load.questions import Question
 from benchmarks.load.rows import Rows
 from benchmarks.peers.database import END, Client, client
 from benchmarks.peers.peer import Contender, PeerMissingError, Setting, install
+from tools import ports
 
 _CONNECTIONS = 16
 _GRACE_S = 60.0
@@ -133,7 +134,7 @@ def started(scratch: Path, programs: Path | None = None) -> Iterator[Server]:
     if user is not None:
         scratch.chmod(0o711)
         shutil.chown(home, user)
-    data, port = home / "data", servers.free_port()
+    data, port = home / "data", ports.single()
     wrap = ["setpriv", f"--reuid={user}", f"--regid={_group(user)}", "--clear-groups"] if user else []
     initdb = [
         _program("initdb", programs),

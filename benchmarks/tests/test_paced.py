@@ -12,6 +12,7 @@ import pytest
 from benchmarks import servers
 from benchmarks.load import mixed, paced, requests
 from benchmarks.load.paced import Aim, Plan, Stream, quantile
+from tools import ports
 
 _OK = b"HTTP/1.1 200 OK\r\nThemis-Lag-Ms: 7\r\nContent-Length: 2\r\n\r\n{}"
 _BUSY = b"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n"
@@ -91,7 +92,7 @@ async def test_an_error_is_no_fast_answer(tmp_path: Path) -> None:
 
 
 async def test_nobody_there_is_no_fast_answer_either(tmp_path: Path) -> None:
-    account = await paced.send(plan(tmp_path, servers.free_port(), duration_s=0.1))
+    account = await paced.send(plan(tmp_path, ports.single(), duration_s=0.1))
 
     assert account.failed == {"connect": 20}
     assert account.latency_ms(0.99) == float("inf")

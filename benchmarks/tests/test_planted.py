@@ -16,6 +16,7 @@ from benchmarks.load.wrk import Load, StandstillError, WrkError
 from benchmarks.peers.bare_aiohttp import bare_aiohttp
 from benchmarks.rounds import Effort
 from benchmarks.scenarios import get
+from tools import ports
 
 _answers = servers.answers("/")
 _EFFORT = Effort(rounds=1, round_s=1, warm_up_s=1)
@@ -32,7 +33,7 @@ def load(tmp_path: Path) -> Load:
 
 @contextlib.contextmanager
 def slow(scratch: Path, burn_us: int, ready: Callable[[int], bool] = _answers) -> Iterator[servers.Running]:
-    port = servers.free_port()
+    port = ports.single()
     command = [sys.executable, "-m", "benchmarks.tests.slow_server", str(port), str(burn_us)]
     with servers.running(command, port, ready, log=scratch / "slow.log") as server:
         yield server
@@ -70,7 +71,7 @@ def test_a_server_that_does_not_start_is_named_with_the_end_of_its_log(tmp_path:
 
     with (
         pytest.raises(servers.ServerError, match=r"ended with 3:\nno licence"),
-        servers.running(command, servers.free_port(), servers.answers("/"), log=tmp_path / "log"),
+        servers.running(command, ports.single(), servers.answers("/"), log=tmp_path / "log"),
     ):
         pass
 

@@ -19,11 +19,11 @@ from typing import Final, Literal
 
 import pytest
 
-from benchmarks import servers
 from benchmarks.peers.etcd import built
 from benchmarks.peers.peer import PeerMissingError
 from server.tests.integration.certificates import Authority
 from themis_server.metadata.etcd import EtcdSettings
+from tools import ports
 
 Release = Literal["3.4", "3.6"]
 
@@ -52,7 +52,7 @@ class EtcdMember:
     def __init__(self, program: Path, directory: Path, name: str, authority: Authority) -> None:
         self.name = name
         self.data = directory / name
-        self.port, self.peer_port = servers.free_port(), servers.free_port()
+        self.port, self.peer_port = ports.single(), ports.single()
         self.cluster = ""
         self._program = program
         self._log = directory / f"{name}.log"

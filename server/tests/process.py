@@ -6,12 +6,9 @@ test did, and says at the end whether a node logged an error that the test had n
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
-import random
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -33,14 +30,6 @@ class StartFailed(Exception):
         super().__init__(f"exit code {code}\n{output}")
         self.code = code
         self.output = output
-
-
-def free_port() -> int:
-    """Return a port that no connection is given meanwhile: those that the system hands out by itself are higher."""
-    while True:
-        port = random.randrange(20_000, 32_000)
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
-            return port
 
 
 def wait_for(probe: Callable[[], _T], what: str, timeout_s: float = 15.0, every_s: float = _POLL_S) -> _T:

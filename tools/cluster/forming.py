@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import secrets
 import shutil
 import signal
 import socket
@@ -23,7 +22,7 @@ from tools.cluster import etcd, process
 from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, NodeState, Program, load
 
 _SETTLED_TIMEOUT_S = 120.0
-_PEER_OFFSET = 1000
+PEER_OFFSET = 1000
 _TOKEN_TTL_S = 3600
 _CLUSTER = "themis"
 
@@ -234,7 +233,7 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
             "http.port": str(port),
             "http.allow_insecure": "true",
             "peer.host": host,
-            "peer.port": str(port + _PEER_OFFSET),
+            "peer.port": str(port + PEER_OFFSET),
             "peer.tls_ca": str(certs / "ca.pem"),
             "peer.tls_cert": str(certs / f"{name}.pem"),
             "peer.tls_key": str(certs / f"{name}-key.pem"),
@@ -251,7 +250,7 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
             NodeState(
                 id=name,
                 endpoint=f"http://{host}:{port}",
-                peer=f"{host}:{port + _PEER_OFFSET}",
+                peer=f"{host}:{port + PEER_OFFSET}",
                 data=str(home),
                 log=str(plan.directory / f"{name}.log"),
                 settings=settings,
@@ -300,19 +299,6 @@ def _require_port(host: str, port: int) -> None:
 def _address(text: str) -> tuple[str, int]:
     host, _, port = text.rpartition(":")
     return host, int(port)
-
-
-def free_base_port(nodes: int) -> int:
-    """Return a client port from which on `nodes` ports of each kind (client, peer, those of etcd) are free just now."""
-    while True:
-        port = 20_000 + secrets.randbelow(9_000)  # with the offsets still below those that the system gives away
-        try:
-            for offset in range(nodes):
-                for kind in (0, _PEER_OFFSET, etcd.CLIENT_OFFSET, etcd.PEER_OFFSET):
-                    _require_port("127.0.0.1", port + offset + kind)
-        except ClusterError:
-            continue
-        return port
 
 
 def delete(state: ClusterState) -> None:

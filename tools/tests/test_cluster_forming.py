@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tools import ports
 from tools.cluster import forming, process
 from tools.cluster.__main__ import main, parser
 from tools.cluster.state import ClusterError, NodeState
@@ -16,7 +17,7 @@ from tools.cluster.state import ClusterError, NodeState
 
 @pytest.fixture
 def plan(tmp_path: Path) -> forming.Plan:
-    return forming.Plan(directory=tmp_path / "cluster", nodes=1, base_port=forming.free_base_port(1))
+    return forming.Plan(directory=tmp_path / "cluster", nodes=1, base_port=ports.block())
 
 
 @pytest.fixture(autouse=True)

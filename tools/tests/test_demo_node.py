@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import tree
+from tools import ports, tree
 from tools.demo import node
 from tools.demo.node import NodeError
 
@@ -42,10 +42,7 @@ http.server.HTTPServer(("127.0.0.1", port), Handler).serve_forever()
 
 @pytest.fixture
 def port() -> int:
-    with socket.socket() as probe:
-        probe.bind((node.HOST, 0))
-        number: int = probe.getsockname()[1]
-        return number
+    return ports.single()
 
 
 @pytest.fixture(autouse=True)

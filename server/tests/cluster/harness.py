@@ -21,7 +21,7 @@ import httpx
 
 from robustness import processes
 from themis_server.security import certificates
-from tools import previous
+from tools import ports, previous
 from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
 
@@ -67,7 +67,7 @@ class Cluster:
     def formed(cls, directory: Path, *, nodes: int = 3, **plan: Any) -> Iterator[Cluster]:
         """Form a cluster in `directory`; end every process of it afterwards."""
         settings = {"cluster.node_lease_s": "3", "log.level": "info", **plan.pop("settings", {})}
-        base = forming.free_base_port(nodes + plan.get("read_replicas", 0) + 2)
+        base = ports.block()
         state = forming.form(
             forming.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan), lambda line: None
         )

@@ -279,7 +279,7 @@ def test_a_node_that_was_stopped_while_it_joined_gets_the_metadata_of_a_newcomer
 def test_a_node_that_comes_back_with_another_address_is_taken_in(own_cluster: Cluster) -> None:
     cluster = own_cluster
     moved = cluster.nodes[2]
-    port = str(int(moved.peer.rpartition(":")[2]) + 50)
+    port = str(int(moved.peer.rpartition(":")[2]) + 10)
     cluster.stop(moved)
     moved.settings["peer.port"] = port
     cluster.start(moved)

@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
-from tools import sdks, tree
-from tools.cluster import forming, state
+from tools import ports, sdks, tree
+from tools.cluster import state
 
 # Seconds of the samples: the leader is killed after the first ones, and is back before the last ones.
 _SAMPLE_S = 12
@@ -68,7 +68,7 @@ _COMMANDS = {"java": _java, "javascript": _javascript, "python": _python}
 def _brought_up(folder: Path) -> Iterator[Cluster]:
     """A cluster, by the command that the README names."""
     data = folder / "cluster"
-    base_port = forming.free_base_port(5)
+    base_port = ports.block()
     subprocess.run(
         [tree.ROOT / "themis", "cluster", "up", "--nodes", "3", "--data", data, "--base-port", str(base_port)],
         check=True,

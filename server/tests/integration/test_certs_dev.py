@@ -9,7 +9,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from server.tests.process import SERVER, Fleet, free_port
+from server.tests.process import SERVER, Fleet
+from tools import ports
 
 QUERY = "RETURN 6 * 7"
 
@@ -26,7 +27,7 @@ def run(folder: Path, *command: str, given: str = "") -> str:
 
 
 def test_the_lines_to_paste_work(fleet: Fleet, tmp_path: Path) -> None:
-    port = free_port()
+    port = ports.single()
     printed = run(tmp_path, "themis-server", "certs", "dev", "--host", "localhost", "--port", str(port))
     settings = re.search(r"themis-server start --config (\S+)", printed)
     assert settings is not None

@@ -21,8 +21,9 @@ from typing import Any
 import pytest
 import yaml
 
-from server.tests.process import SERVER, free_port, wait_for
+from server.tests.process import SERVER, wait_for
 from themis_server.config import Limits
+from tools import ports
 
 DEPLOY = Path(__file__).parents[3] / "deploy"
 HOME = "/var/lib/themis"
@@ -64,7 +65,7 @@ class Place:
             self.at(name).mkdir(parents=True)
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("THEMIS_")}
         self.variables = inherited | {name: self.inside(value) for name, value in variables.items() if name != "PATH"}
-        self.variables["THEMIS_HTTP_PORT"] = str(free_port())
+        self.variables["THEMIS_HTTP_PORT"] = str(ports.single())
 
     def at(self, path: str) -> Path:
         return self.folder / path.lstrip("/")
@@ -168,7 +169,7 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
     services: dict[str, Any] = yaml.safe_load((DEPLOY / "compose" / "compose.yml").read_text())["services"]
     node, made = services["node-1"], image()
     variables = assigned(made["ENV"]) | {name: str(value) for name, value in node["environment"].items()}
-    place = Place(tmp_path, variables | {"THEMIS_PEER_PORT": str(free_port())}, (HOME, "/certs"))
+    place = Place(tmp_path, variables | {"THEMIS_PEER_PORT": str(ports.single())}, (HOME, "/certs"))
     script = place.inside(services["certs"]["command"][0].replace("$$", "$"))
     subprocess.run(
         ["sh", "-ec", f"chown() {{ :; }}\n{script}"],

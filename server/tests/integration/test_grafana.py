@@ -16,8 +16,7 @@ import pytest
 
 from server.tests.conformance import SpecClient
 from server.tests.process import Fleet, wait_for
-from tools import dashboards
-from tools.cluster.forming import free_base_port
+from tools import dashboards, ports
 
 NOW_S = int(time.time())
 TIMES = [1000 * (NOW_S - 15 * at) for at in range(120, -1, -1)]
@@ -70,7 +69,7 @@ def prometheus(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         SpecClient(node.port).call("appendPoints", asked, expect=200)
         read = f"http://127.0.0.1:{node.port}/api/v1/read?namespace=metrics"
         (folder / "prometheus.yml").write_text(f"remote_read: [{{url: '{read}', read_recent: true}}]\n")
-        port = free_base_port(1)
+        port = ports.single()
         command = [program, f"--config.file={folder / 'prometheus.yml'}", f"--storage.tsdb.path={folder / 'data'}"]
         with (
             (folder / "log").open("wb") as log,

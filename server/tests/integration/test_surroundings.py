@@ -14,7 +14,7 @@ import pytest
 from server.tests.integration.certificates import Authority
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.rawhttp import Closed, RawConnection, exchange, request
-from tools.cluster.forming import free_base_port
+from tools import ports
 
 _URN = "/entity/urn:themis:document:life:things:00000000-0000-4000-8000-"
 _PIPE_BYTES = 4096
@@ -41,7 +41,7 @@ def test_a_node_goes_on_and_stops_in_order_while_nobody_reads_its_log(fleet: Fle
     fcntl.fcntl(reading, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     shell = ["sh", "-c", f'exec "$@" 2>{pipe}', "sh"]
     node = fleet.node(settings={"log.slow_request_ms": 1}, wrapper=shell)
-    node.port = free_base_port(1)
+    node.port = ports.single()
     node.spawn()
     wait_for(lambda: _is_ready(node), "the node to be ready", 60)
 
@@ -100,7 +100,7 @@ def test_a_hangup_takes_up_the_level_of_the_log_and_names_what_waits_for_a_resta
     file = tmp_path / "themis.toml"
     file.write_text('[log]\nlevel = "warning"\n')
     node = fleet.node(wrapper=["sh", "-c", f'exec "$@" --config {file}', "sh"])
-    node.port = free_base_port(1)
+    node.port = ports.single()
     node.spawn()
     wait_for(lambda: _is_ready(node), "the node to be ready", 60)
     assert "node.ready" not in node.output()

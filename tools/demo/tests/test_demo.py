@@ -8,7 +8,6 @@ import json
 import re
 import shlex
 import signal
-import socket
 import subprocess
 import time
 import urllib.request
@@ -18,7 +17,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import tree
+from tools import ports, tree
 from tools.demo import node
 from tools.demo.entities import NAMESPACE, TABLES, uuid5
 from tools.demo.tests import aql_page
@@ -27,19 +26,12 @@ _DEADLINE_S = 120.0
 pytestmark = pytest.mark.timeout(300)
 
 
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind((node.HOST, 0))
-        port: int = probe.getsockname()[1]
-        return port
-
-
 def command(data: Path, port: int, *flags: str) -> list[str]:
     return [str(tree.PYTHON), "-m", "tools.demo", "--data", str(data), "--port", str(port), *flags]
 
 
 def run(data: Path, *flags: str, port: int | None = None) -> subprocess.CompletedProcess[str]:
-    line = command(data, port if port is not None else free_port(), *flags)
+    line = command(data, port if port is not None else ports.single(), *flags)
     return subprocess.run(line, cwd=tree.ROOT, capture_output=True, text=True, timeout=_DEADLINE_S, check=False)
 
 
@@ -106,7 +98,7 @@ def test_a_second_run_changes_nothing(loaded: Demo) -> None:
 
 
 def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
-    port, output = free_port(), tmp_path / "output"
+    port, output = ports.single(), tmp_path / "output"
     with demo_running(loaded.data, port, output) as process:
         wait_for(lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None)
         said = output.read_text(encoding="utf-8")
@@ -135,7 +127,7 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("page", aql_page.PAGES, ids=lambda page: str(page.stem))
 def test_the_examples_of_pages_about_the_data_are_true(loaded: Demo, tmp_path: Path, page: Path) -> None:
-    port, output = free_port(), tmp_path / "output"
+    port, output = ports.single(), tmp_path / "output"
     with demo_running(loaded.data, port, output) as process:
         wait_for(lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None)
         program = aql_page.program(page).replace("http://127.0.0.1:8080", f"http://{node.HOST}:{port}")
@@ -151,7 +143,7 @@ def test_the_examples_of_pages_about_the_data_are_true(loaded: Demo, tmp_path: P
 
 
 def test_a_second_demo_beside_the_first_is_told_so(loaded: Demo, tmp_path: Path) -> None:
-    port = free_port()
+    port = ports.single()
     with node.running(loaded.data, port):
         on_its_port = run(tmp_path / "other", port=port)
         on_its_data = run(loaded.data)
@@ -170,7 +162,7 @@ def test_airports_that_have_names_keep_them(loaded: Demo) -> None:
 
 
 def test_it_stops_quietly_when_nobody_reads_on(tmp_path: Path) -> None:
-    port = free_port()
+    port = ports.single()
     line = command(tmp_path / "data", port)
     with subprocess.Popen(line, cwd=tree.ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         assert process.stdout is not None
@@ -184,7 +176,7 @@ def test_it_stops_quietly_when_nobody_reads_on(tmp_path: Path) -> None:
 
 
 def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_it_began_with(tmp_path: Path) -> None:
-    port, output = free_port(), tmp_path / "output"
+    port, output = ports.single(), tmp_path / "output"
     with demo_running(tmp_path / "data", port, output, "--uuids") as process:
 
         def flights_are_coming() -> bool:
