@@ -10,6 +10,7 @@ import pytest
 
 from server.tests.process import Fleet, Node, StartFailed, wait_for
 from server.tests.rawhttp import exchange, request
+from tools.matrices import sample
 
 _PREFIX = "urn:themis:document:damage:things:00000000-0000-4000-8000-"
 
@@ -78,7 +79,7 @@ def crashed(fleet: Fleet) -> Node:
     return node
 
 
-@pytest.mark.parametrize("cut", [1, 100, 300])
+@pytest.mark.parametrize("cut", sample([1, 100, 300]))
 def test_a_torn_last_record_of_the_log_is_cut(fleet: Fleet, cut: int) -> None:
     # A crash in the middle of a log write: the record is not whole, so it was not synced, so it was not applied either.
     node = fleet.start(settings=_QUIET)
@@ -129,7 +130,7 @@ def test_a_log_and_a_state_that_both_lack_it_are_an_older_copy_and_serve_nothing
     assert missing, "the plant had no effect"
 
 
-@pytest.mark.parametrize("part", [0.1, 0.5, 0.9])
+@pytest.mark.parametrize("part", sample([0.1, 0.5, 0.9]))
 def test_a_flipped_byte_before_the_tail_of_the_log_is_refused(crashed: Node, part: float) -> None:
     log = _newest(crashed.data / "raft", ".log")
     _flip(log, int(log.stat().st_size * part))
@@ -140,7 +141,7 @@ def test_a_flipped_byte_before_the_tail_of_the_log_is_refused(crashed: Node, par
     assert _refused(crashed) == said or "orruption" in said
 
 
-@pytest.mark.parametrize("part", [0.1, 0.5, 0.9])
+@pytest.mark.parametrize("part", sample([0.1, 0.5, 0.9]))
 def test_a_flipped_byte_in_the_log_of_the_state_is_made_good_from_the_raft_log(crashed: Node, part: float) -> None:
     log = _newest(crashed.data / "data", ".log")
     _flip(log, int(log.stat().st_size * part))
@@ -164,7 +165,7 @@ def _log_entries(node: Node) -> int:
     return int(figures["log_entries"])
 
 
-@pytest.mark.parametrize("part", [0.02, 0.3, 0.6])
+@pytest.mark.parametrize("part", sample([0.02, 0.3, 0.6]))
 def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, part: float) -> None:
     node = fleet.start(settings=_QUIET)
     _write(node, 0, 300)
@@ -191,7 +192,7 @@ def test_a_directory_without_its_identity_is_refused(crashed: Node) -> None:
     assert "node.json" in _refused(crashed)
 
 
-@pytest.mark.parametrize("text", ["", "{", "[]", '{"format":1}', '{"format":"x"}', "\x00" * 100])
+@pytest.mark.parametrize("text", sample(["", "{", "[]", '{"format":1}', '{"format":"x"}', "\x00" * 100]))
 def test_a_damaged_identity_is_refused(crashed: Node, text: str) -> None:
     (crashed.data / "node.json").write_text(text)
     assert "node.json" in _refused(crashed)
