@@ -5,8 +5,8 @@ from __future__ import annotations
 import http.client
 import time
 from collections import Counter
-from collections.abc import Iterator, Sequence
-from contextlib import closing
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, closing
 from pathlib import Path
 from random import Random
 from typing import Any, Final
@@ -15,9 +15,11 @@ import msgspec
 
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
-from benchmarks.figures import Bar, Figure, Series
+from benchmarks.figures import Bar, Figure, Series, paired_ratio
 from benchmarks.load import requests
 from benchmarks.load.wrk import Load
+from benchmarks.peers.peer import Contender, PeerMissingError
+from benchmarks.peers.victoria import Victoria, victoria
 from themis_server.models.timeseries.blocks import count_of
 from themis_server.models.timeseries.rows import MANY
 from themis_server.storage.rocks import RocksEngine
@@ -30,6 +32,7 @@ _CONNECTIONS: Final = 4
 _NAMESPACE: Final = "metrics"
 _MINUTE_MS: Final = 60_000
 _DAY: Final = 1440
+_WINDOW: Final = 5
 _BEGIN_MS: Final = 1_767_225_600_000
 _REQUESTS: Final = 200
 _BLOCK: Final = 1000
@@ -62,7 +65,7 @@ def run(bench: Bench) -> list[Figure]:
             _ask(node.port, "/timeseries/append", body)
         time.sleep(_PACKED_AFTER_S)
         process.wait_until_quiet(node.pid, timeout_s=60)
-        figures.append(_windows(bench, node, hosts))
+        figures += _windows(bench, node, hosts)
     return [*figures, _size(bench.scratch / "node" / "data")]
 
 
@@ -118,21 +121,59 @@ def _ask(port: int, path: str, body: bytes) -> bytes:
     return answer
 
 
-def _windows(bench: Bench, node: servers.Running, hosts: int) -> Figure:
-    """Ask for averages of five minutes of all series."""
-    body = msgspec.json.encode({"namespace": _NAMESPACE, "collection": "day", "every": "5m", "aggregates": ["avg"]})
+def _windows(bench: Bench, node: servers.Running, hosts: int) -> list[Figure]:
+    """Ask for averages of five minutes of all series, here and of a peer."""
+    asked = {"namespace": _NAMESPACE, "collection": "day", "every": f"{_WINDOW}m", "aggregates": ["avg"]}
 
-    found = msgspec.json.decode(_ask(node.port, "/timeseries/query", body))["series"]
-    if len(found) != hosts or len(found[0]["time"]) != _DAY // 5:
+    def ours() -> bytes:
+        return _ask(node.port, "/timeseries/query", msgspec.json.encode(asked))
+
+    found = msgspec.json.decode(ours())["series"]
+    if len(found) != hosts or len(found[0]["time"]) != _DAY // _WINDOW:
         raise servers.ServerError(f"a day was answered with {len(found)} series")
+    contenders, note = {"ThemisDB": _timed(ours)}, ""
+    with ExitStack() as stack:
+        try:
+            contenders[Victoria.name] = _timed(_of_peer(stack.enter_context(victoria(bench.scratch)), found))
+        except PeerMissingError as error:
+            note = str(error)
+        taken = rounds.alternate(bench.effort, list(contenders.values()))
+    own, *peer = [Series(name, "ms", tuple(some)) for name, some in zip(contenders, taken, strict=True)]
+    ratio = paired_ratio(own.rounds, peer[0].rounds) if peer else None
+    return [
+        Figure(f"a day of {hosts:,} series in averages of 5 minutes", own.median, "ms", ASKED, (own,)),
+        Figure(f"the same, of the time of {Victoria.name}", ratio, "ratio", None, (own, *peer), note),
+    ]
 
+
+def _of_peer(peer: Victoria, found: Sequence[dict[str, Any]]) -> Callable[[], bytes]:
+    """Give a peer the day, and return how it is asked; it has to answer what ThemisDB has `found`."""
+    series: dict[str, dict[str, Any]] = {}
+    for body in _samples("day", len(found), _DAY):
+        for one in msgspec.json.decode(body)["series"]:
+            whole = series.setdefault(one["tags"]["host"], {"tags": one["tags"], "time": [], "values": {"usage": []}})
+            whole["time"] += one["time"]
+            whole["values"]["usage"] += one["values"]["usage"]
+    peer.take(series.values(), "usage")
+
+    def ask() -> bytes:  # its windows are named after their ends, which they include
+        first_ms, last_ms = (_BEGIN_MS + _MINUTE_MS * (minutes - 1) for minutes in (_WINDOW, _DAY))
+        return peer.averages("usage", first_ms, last_ms, _WINDOW * _MINUTE_MS)
+
+    theirs = {one["metric"]["host"]: one["values"] for one in msgspec.json.decode(ask())["data"]["result"]}
+    for one in found:
+        averages = [round(float(value), 6) for _, value in theirs.get(one["tags"]["host"], ())]
+        if averages != [round(value, 6) for value in one["values"]["usage_avg"]]:
+            raise servers.ServerError(f"{peer.name} has other averages for {one['tags']}")
+    return ask
+
+
+def _timed(ask: Callable[[], bytes]) -> Contender:
     def measure(duration_s: float, _number: int) -> float:
         began_s, times = time.monotonic(), 0
         while time.monotonic() - began_s < duration_s:
-            _ask(node.port, "/timeseries/query", body)
+            ask()
             times += 1
         return (time.monotonic() - began_s) / times * _MS
 
-    (taken,) = rounds.alternate(bench.effort, [measure])
-    series = Series("the averages of a day", "ms", tuple(taken))
-    return Figure(f"a day of {hosts:,} series in averages of 5 minutes", series.median, "ms", ASKED, (series,))
+    return measure
