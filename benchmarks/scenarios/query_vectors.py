@@ -47,6 +47,10 @@ class _Ours:
         self.pid = node.pid
         self._connection = http.client.HTTPConnection(servers.HOST, node.port, timeout=60)
 
+    def hang_up(self) -> None:
+        """Have the next question make a new connection: a node closes one that rests for long."""
+        self._connection.close()
+
     def ask(self, question: Question) -> list[int]:
         body = {
             "namespace": NAMESPACE,
@@ -79,6 +83,7 @@ def run(bench: Bench) -> list[Figure]:
         for question in made.questions:  # the first ones have files made
             ours.ask(question)
         found[_OURS] = (_asking(ours, made.questions), _recall(map(ours.ask, made.questions), made.questions))
+        ours.hang_up()
         for name, start in (
             ("pgvector", _pgvector),
             (_FAISS, _faiss),
