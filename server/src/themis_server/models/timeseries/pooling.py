@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import pairwise
 from typing import Any
 
 import msgspec
@@ -16,10 +15,8 @@ from themis_server.models.timeseries.points import Column, Points
 from themis_server.models.timeseries.steps import Grid
 
 _INT_MAX = (1 << 63) - 1
-_LONG = 500
-"""Series with so many points are cut one by one."""
 _POOL = 32_000
-"""And pooled until there are so many values: what is reckoned of them then stays in the cache of the CPU."""
+"""Series are pooled until there are so many values: what is reckoned of them then stays in the cache of the CPU."""
 
 
 class Member(msgspec.Struct, frozen=True, gc=False):
@@ -53,47 +50,43 @@ def pools(members: Sequence[Member], field: str, grid: Grid) -> Iterator[Pool]:
             times.append(when)
             values.append(what)
             groups.append(member.group)
-    if not times:
+    alike = _alike(values)
+    if len(set(groups)) < len(groups):
+        places, what = _places(times, groups, grid), _joined(alike)
+        order = np.lexsort((_joined(times), places))
+        yield _pool(places[order], what[order])
         return
-    are_apart = len(set(groups)) == len(groups)
-    if are_apart and sum(map(len, times)) >= _LONG * len(groups):
-        yield from _one_by_one(times, _alike(values), groups, grid)
-        return
-    what = _joined(_alike(values))
-    when = _joined(times)
-    places = grid.of(when)
+    first = passed = 0
+    for end, when in enumerate(times, 1):
+        passed += len(when)
+        if passed >= _POOL or end == len(times):
+            yield _apart(times[first:end], _joined(alike[first:end]), groups[first:end], grid)
+            first, passed = end, 0
+
+
+def _apart(times: Sequence[NDArray[np.int64]], values: NDArray[Any], groups: Sequence[int], grid: Grid) -> Pool:
+    """Cut series that are each a group; if all were measured at the same times, the first says where."""
+    when, raw = times[0], times[0].tobytes()
+    if not all(other is when or other.tobytes() == raw for other in times):
+        return _pool(_places(times, groups, grid), values)
+    windows = grid.of(when)
+    cuts = _starts(windows)
+    places = np.add.outer(np.array(groups) * grid.count, windows[cuts])
+    starts = np.add.outer(np.arange(len(times)) * len(when), cuts)
+    return Pool(places.ravel(), Parts(values, starts.ravel()))
+
+
+def _places(times: Sequence[NDArray[np.int64]], groups: Sequence[int], grid: Grid) -> NDArray[np.int64]:
+    """Return the place of each point of some series."""
+    places = grid.of(_joined(times))
     if any(groups):
         places += np.repeat(np.array(groups) * grid.count, [len(part) for part in times])
-    if not are_apart:
-        order = np.lexsort((when, places))
-        places, what = places[order], what[order]
+    return places
+
+
+def _pool(places: NDArray[np.int64], values: NDArray[Any]) -> Pool:
     starts = _starts(places)
-    yield Pool(places[starts], Parts(what, starts))
-
-
-def _one_by_one(
-    times: Sequence[NDArray[np.int64]], values: Sequence[NDArray[Any]], groups: Sequence[int], grid: Grid
-) -> Iterator[Pool]:
-    """Cut series that are each a group; neighbours that were measured at the same times are cut at the same places."""
-    for first, end in _neighbours(times):
-        windows, length = grid.of(times[first]), len(times[first])
-        cuts = _starts(windows)
-        windows, at_once = windows[cuts], min(-(-_POOL // length), end - first)
-        starts = np.add.outer(np.arange(at_once) * length, cuts).ravel()
-        for low in range(first, end, at_once):
-            high = min(low + at_once, end)
-            places = np.add.outer(np.array(groups[low:high]) * grid.count, windows).ravel()
-            yield Pool(places, Parts(_joined(values[low:high]), starts[: len(places)]))
-
-
-def _neighbours(times: Sequence[NDArray[np.int64]]) -> Iterator[tuple[int, int]]:
-    """Yield from which series up to which the times are the same."""
-    first = 0
-    for number, (one, other) in enumerate(pairwise(times), 1):
-        if one is not other and one.tobytes() != other.tobytes():
-            yield first, number
-            first = number
-    yield first, len(times)
+    return Pool(places[starts], Parts(values, starts))
 
 
 @dataclass(frozen=True, slots=True, eq=False)
