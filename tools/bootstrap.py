@@ -71,6 +71,10 @@ def state() -> str:
     return f"to be brought up to date by the next run: {', '.join(names)}"
 
 
+BRIEF_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+"""For a Java program that ends before the work of its optimising compiler has paid off."""
+
+
 def environment() -> dict[str, str]:
     """Return the environment for what we start: this tree's programs first on the PATH."""
     changed = {
@@ -81,6 +85,7 @@ def environment() -> dict[str, str]:
         "VIRTUALENV_NO_PERIODIC_UPDATE": "1",
         "PYRIGHT_PYTHON_IGNORE_WARNINGS": "1",
         "UV_PYTHON_DOWNLOADS": "never",
+        "MAVEN_OPTS": os.environ.get("MAVEN_OPTS", " ".join(BRIEF_JVM)),
     }
     return {**os.environ, **_index(), **changed}
 

@@ -15,7 +15,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from tools import scratch_cluster, scratch_node, tree
+from tools import bootstrap, scratch_cluster, scratch_node, tree
 from tools.cluster.state import ClusterError
 from tools.demo.node import NodeError
 from tools.sdks import SDKS, SERVER
@@ -62,7 +62,7 @@ def adapter(sdk: str) -> list[str]:
     return {
         "python": [str(tree.PYTHON), str(folder / "adapter.py")],
         "javascript": ["node", str(folder / "adapter.mjs")],
-        "java": ["java", "-jar", str(folder / "target" / "adapter.jar")],
+        "java": ["java", *bootstrap.BRIEF_JVM, "-jar", str(folder / "target" / "adapter.jar")],
     }[sdk]
 
 

@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 
 from tools import sdks, tree
+from tools.bootstrap import BRIEF_JVM
 from tools.demo import node
 
 _DOCUMENTED = "http://127.0.0.1:8080"
@@ -106,8 +107,9 @@ def java(tmp_path_factory: pytest.TempPathFactory, endpoint: str) -> Callable[[s
         assert found is not None, "a Java example is a class with a main method"
         source = folder / f"{found[1]}.java"
         source.write_text(program.replace(_DOCUMENTED, endpoint), encoding="utf-8")
-        run("javac", "-Xlint:all", "-Werror", "-cp", libraries, "-d", folder, source, folder=folder)
-        return run("java", "-cp", os.pathsep.join([str(folder), libraries]), found[1], folder=folder)
+        brief = [f"-J{flag}" for flag in BRIEF_JVM]
+        run("javac", *brief, "-Xlint:all", "-Werror", "-cp", libraries, "-d", folder, source, folder=folder)
+        return run("java", *BRIEF_JVM, "-cp", os.pathsep.join([str(folder), libraries]), found[1], folder=folder)
 
     return compile_and_run
 

@@ -19,6 +19,8 @@ from pathlib import Path
 
 import pytest
 
+from tools.bootstrap import BRIEF_JVM
+
 JAVA = Path(__file__).parents[1]
 ARTIFACT = Path("dev/themisdb/themis-java/0.3.0")
 SAMPLES = sorted(
@@ -131,7 +133,7 @@ def test_the_sdk_is_a_module(samples: Path, endpoint: str) -> None:
 
 def _java(endpoint: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", *arguments],
+        ["java", *BRIEF_JVM, *arguments],
         env={**os.environ, "THEMIS_ENDPOINT": endpoint},
         capture_output=True,
         text=True,

@@ -17,6 +17,7 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from tools import ports, sdks, tree
+from tools.bootstrap import BRIEF_JVM
 from tools.cluster import state
 
 # Seconds of the samples: the leader is killed after the first ones, and is back before the last ones.
@@ -57,7 +58,7 @@ def _java(folder: Path) -> list[str] | None:
     ]
     subprocess.run(["javac", "-cp", libraries, "-d", folder, *sources], check=True, timeout=60)
     path = os.pathsep.join([str(folder), libraries])
-    return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", path, "dev.themisdb.samples.Failover"]
+    return ["java", *BRIEF_JVM, "-cp", path, "dev.themisdb.samples.Failover"]
 
 
 _COMMANDS = {"java": _java, "javascript": _javascript, "python": _python}
