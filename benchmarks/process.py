@@ -67,11 +67,6 @@ def cpu_s_of(roots: Sequence[int], proc: Path = _PROC) -> float:
     return ticks / _TICKS_PER_S
 
 
-def exact_cpu_s(pid: int) -> float:
-    """Return the CPU seconds of a process and its threads, without descendants: by its clock, and not in ticks."""
-    return time.clock_gettime(~pid << 3 | 2)  # as clock_getcpuclockid(3) names it, which Python does not have
-
-
 def rss_bytes(root: int, proc: Path = _PROC) -> int:
     """Sum the resident memory of a process and its descendants (what they share is counted once for each)."""
     total = 0

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-import socket
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from tools import tree
+from tools import ports, tree
 from tools.demo import node
 
 
@@ -30,9 +29,7 @@ def running(purpose: str, program: Path | None = None) -> Iterator[str]:
     tree.CACHE.mkdir(exist_ok=True)
     folder = Path(tempfile.mkdtemp(prefix=f"{purpose}-", dir=tree.CACHE))
     try:
-        with socket.socket() as probe:
-            probe.bind((node.HOST, 0))
-            port = probe.getsockname()[1]
+        port = ports.single()
         with node.running(folder / "data", port, tree.LOGS / f"{purpose}-node.log", program):
             yield f"http://{node.HOST}:{port}"
     finally:

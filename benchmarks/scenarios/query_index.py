@@ -39,9 +39,7 @@ _BARS: Final = {"PostgreSQL, pgbench -M prepared": Bar(0.4), "MongoDB": Bar(2)}
 _BUILT_PER_S: Final = Bar(1_000_000 / 120)
 _FIELDS: Final = ("customer", "total", "day", "weight")
 _WRITTEN: Final = 10
-"""So many batches of documents are written again and again."""
-_AFTER_S: Final = 0.02
-"""What a node does so long after its answer is counted, too."""
+"""So many batches are written in a round."""
 _MORE_ROUNDS: Final = 5
 """What a build takes, and what an index adds, is less than the differences between rounds."""
 _US: Final = 1_000_000
@@ -237,21 +235,20 @@ def _writes(bench: Bench, node: servers.Running) -> list[Figure]:
         collection = f"with{count}"
 
         def measure(_duration_s: float, number: int) -> float:
-            turn, batch = divmod(number, _WRITTEN)
-            rows = list(_rows(collection, numbers[batch * BATCH :][:BATCH], turn + 1))
-            before_s = process.exact_cpu_s(node.pid)
+            rows = list(_rows(collection, numbers, number + 1))
+            before_s = process.cpu_s(node.pid)
             store(node.port, _urns(collection), rows)
-            time.sleep(_AFTER_S)
-            return (process.exact_cpu_s(node.pid) - before_s) / BATCH * _US
+            process.wait_until_quiet(node.pid)
+            return (process.cpu_s(node.pid) - before_s) / len(numbers) * _US
 
         return measure
 
     bench.say("writes with 0, 1 and 4 indexes in turn")
-    # A round is one batch: in the second that a longer one takes, a shared machine changes its speed.
-    effort = dataclasses.replace(bench.effort, rounds=_WRITTEN * _often(bench).rounds)
     none, one, many = [
         Series(f"a write with {count} indexes", "CPU-us", tuple(taken))
-        for count, taken in zip(counts, rounds.alternate(effort, [writing(count) for count in counts]), strict=True)
+        for count, taken in zip(
+            counts, rounds.alternate(_often(bench), [writing(count) for count in counts]), strict=True
+        )
     ]
     return [
         Figure(

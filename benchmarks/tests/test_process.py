@@ -153,8 +153,3 @@ def test_waiting_for_quiet_ends_soon_with_a_process_that_sleeps() -> None:
         child.communicate(b"\n")
 
     assert took_s < 10
-
-
-def test_the_exact_time_of_a_process_is_what_it_knows_itself() -> None:
-    before_s = time.process_time()
-    assert before_s <= process.exact_cpu_s(os.getpid()) <= time.process_time()

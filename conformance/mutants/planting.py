@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Final
 
 from conformance.mutants.plan import ROOT, SOURCES, Mutant, PlanError, Target
+from tools.bootstrap import BRIEF_JVM
 
 __all__ = ["adapter_command", "server_environment"]
 
@@ -50,8 +51,7 @@ def adapter_command(target: Target, mutant: Mutant | None, scratch: Path) -> lis
     if target == "java":
         # The adapter's own manifest names the SDK's jar as well, but what stands in front of it counts.
         path = _joined([*_java_classes(mutant, scratch), _ADAPTERS / "java/target/adapter.jar"])
-        quick = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
-        return ["java", *quick, "-cp", path, "dev.themisdb.adapter.Adapter"]
+        return ["java", *BRIEF_JVM, "-cp", path, "dev.themisdb.adapter.Adapter"]
     raise PlanError(f"{target} has no adapter")
 
 

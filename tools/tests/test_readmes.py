@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import socket
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -17,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import sdks, tree
+from tools import ports, sdks, tree
 from tools.bootstrap import BRIEF_JVM
 from tools.demo import node
 
@@ -67,9 +66,7 @@ def run(*command: str | Path, folder: Path, given: str | None = None) -> str:
 def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A node on an empty directory."""
     folder = tmp_path_factory.mktemp("node")
-    with socket.socket() as probe:
-        probe.bind((node.HOST, 0))
-        port = probe.getsockname()[1]
+    port = ports.single()
     with node.running(folder / "data", port, folder / "log"):
         yield f"http://{node.HOST}:{port}"
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import time
 import urllib.error
@@ -19,6 +18,7 @@ from pathlib import Path
 
 import pytest
 
+from tools import ports
 from tools.bootstrap import BRIEF_JVM
 
 JAVA = Path(__file__).parents[1]
@@ -79,9 +79,7 @@ def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     if not SERVER.exists():
         pytest.skip("neither THEMIS_ENDPOINT nor themis-server")
     data = tmp_path_factory.mktemp("node")
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
+    port = ports.single()
     command = [str(SERVER), "start", "--data", str(data / "d"), "--port", str(port)]
     with (data / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as node:
         url = f"http://127.0.0.1:{port}"
