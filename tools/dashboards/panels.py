@@ -70,15 +70,16 @@ class Dashboard:
 
 def _variables(metric: str) -> Iterator[dict[str, Any]]:
     yield {"name": "datasource", "type": "datasource", "query": "prometheus", "label": "Prometheus"}
-    for name, query, many in (
-        ("job", f"label_values({metric}, job)", False),
-        ("instance", f'label_values({metric}{{job="$job"}}, instance)', True),
-    ):
+    for name, series, many in (("job", metric, False), ("instance", f'{metric}{{job="$job"}}', True)):
+        # Not label_values(): Prometheus answers that from its own series alone, never by remote_read.
+        query = f"query_result(count by ({name}) (count_over_time({series}[$__range])))"
         yield {
             "name": name,
             "type": "query",
             "datasource": _SOURCE,
             "query": {"query": query, "refId": name},
+            "regex": '/="(.*)"/',
+            "sort": 1,
             "refresh": 2,
             "includeAll": many,
             "multi": many,

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import subprocess
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
@@ -92,22 +93,38 @@ def _is_ready(address: str) -> bool:
         return False
 
 
-def _asked(address: str, expression: str) -> list[Any]:
-    """Return what a panel shows, over ten minutes."""
-    for name, value in (("$__rate_interval", "1m"), ("$job", "node"), ("$instance", ".*")):
-        expression = expression.replace(name, value)
-    query = {"query": expression, "start": NOW_S - 600, "end": NOW_S, "step": 60}
-    with urllib.request.urlopen(f"{address}/api/v1/query_range?{urllib.parse.urlencode(query)}", timeout=30) as answer:
+def _asked(address: str, route: str, expression: str, variables: Mapping[str, str], **more: int) -> list[Any]:
+    query = {"query": re.sub(r"\$(\w+)", lambda name: variables[name[1]], expression), **more}
+    with urllib.request.urlopen(f"{address}/api/v1/{route}?{urllib.parse.urlencode(query)}", timeout=30) as answer:
         found: list[Any] = json.load(answer)["data"]["result"]
         return found
+
+
+@pytest.fixture(scope="module")
+def variables(prometheus: str) -> dict[str, str]:
+    """What Grafana fills the lists above the dashboard with, all of it chosen."""
+    found = {"__range": "3600s", "__rate_interval": "1m"}
+    for variable in json.loads(dashboards.MACHINES.render())["templating"]["list"][1:]:
+        expression = re.fullmatch(r"query_result\((.+)\)", variable["query"]["query"])
+        assert expression, "nothing else reaches series that Prometheus reads from elsewhere"
+        values = []
+        for series in _asked(prometheus, "query", expression[1], found, time=NOW_S):
+            labels = ",".join(f'{name}="{value}"' for name, value in series["metric"].items())
+            values += re.findall(variable["regex"].strip("/"), f"{{{labels}}} {series['value'][1]} {1000 * NOW_S}")
+        found[variable["name"]] = "|".join(sorted(values))
+    return found
+
+
+def test_jobs_and_machines_can_be_chosen(variables: dict[str, str]) -> None:
+    assert (variables["job"], variables["instance"]) == ("node", "a:9100|b:9100")
 
 
 @pytest.mark.parametrize(
     "panel", [panel for _, row in dashboards.MACHINES.rows for panel in row], ids=lambda one: one.title
 )
-def test_each_panel_has_something_to_show(prometheus: str, panel: Any) -> None:
+def test_each_panel_has_something_to_show(prometheus: str, variables: dict[str, str], panel: Any) -> None:
     for query in panel.queries:
-        found = _asked(prometheus, query.expression)
+        found = _asked(prometheus, "query_range", query.expression, variables, start=NOW_S - 600, end=NOW_S, step=60)
         assert found, query.expression
         values = [float(value) for series in found for _, value in series["values"]]
         if panel.title in WANTED:
