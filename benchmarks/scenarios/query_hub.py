@@ -33,15 +33,20 @@ _MS: Final = 1000
 _MIB: Final = 1 << 20
 _KEPT_AFTER_S: Final = 120.0
 _ONCE: Final = "OPTIONS {order: 'bfs', uniqueVertices: 'global'}"
+_BY_WEIGHT: Final = "OPTIONS {weightAttribute: 'km'}"
+_ENDS: Final = "'people/p1' TO 'people/p2' follows"
 _FEW: Final = {
     "1..1 from the hub": "FOR v IN 1..1 OUTBOUND 'people/hub' follows LIMIT 10 RETURN v",
     "1..3 from the hub": "FOR v IN 1..3 OUTBOUND 'people/hub' follows LIMIT 10 RETURN v",
     "1..3 from the hub, each once": f"FOR v IN 1..3 OUTBOUND 'people/hub' follows {_ONCE} LIMIT 10 RETURN v",
     "1..3 through the hub": "FOR v IN 1..3 ANY 'people/p1' follows LIMIT 10 RETURN v",
     "1..3 through the hub, each once": f"FOR v IN 1..3 ANY 'people/p1' follows {_ONCE} LIMIT 10 RETURN v",
-    "the shortest path through the hub": "FOR v IN ANY SHORTEST_PATH 'people/p1' TO 'people/p2' follows RETURN v",
+    "the shortest path through the hub": f"FOR v IN ANY SHORTEST_PATH {_ENDS} RETURN v",
+    "the lightest path through the hub": f"FOR v IN ANY SHORTEST_PATH {_ENDS} {_BY_WEIGHT} RETURN v",
+    "all shortest paths through the hub": f"FOR p IN ANY ALL_SHORTEST_PATHS {_ENDS} RETURN p.vertices",
 }
 _COUNT: Final = "FOR v IN OUTBOUND 'people/hub' follows COLLECT WITH COUNT INTO n RETURN n"
+_OF_LENGTH: Final = f"FOR p IN 1..3 ANY K_PATHS {_ENDS} RETURN LENGTH(p.edges)"
 _TOO_LARGE: Final = "FOR v, e, p IN 1..3 ANY 'people/p1' follows SORT v.n RETURN p"
 _NO_INDEX: Final = {"optimizer": {"rules": ["-follow-by-index"]}}
 
@@ -69,21 +74,25 @@ def run(bench: Bench) -> list[Figure]:
         first = {name: _ask(node.port, text, cache=False, **_NO_INDEX) for name, text in _FEW.items()}
         counted = _ask(node.port, _COUNT, cache=False, **_NO_INDEX)
         _check("the neighbours", [counted], [edges])
+        of_length = _ask(node.port, _OF_LENGTH, cache=False, **_NO_INDEX)
+        _check("the paths of a length", [of_length], [2])
         bench.say("the same again")
-        _have_kept(bench, node)
+        for name in ("1..1 from the hub", "the lightest path through the hub"):
+            _have_kept(bench, node, _FEW[name])
         again = {name: _again(bench, node.port, text) for name, text in _FEW.items()}
         for name, answer in first.items():
             _check(name, [by_index[name], *again[name]], answer.found if isinstance(answer.found, list) else "rows")
         too_large = _ask(node.port, _TOO_LARGE, memory_limit=edges * (256 * _MIB // 1_000_000))
         _check("all paths, sorted", [too_large], "query_limit")
         _check("a query behind it", [_ask(node.port, "RETURN 1")], [1])
-    memory_bytes = max(answer.memory_bytes for answer in [*first.values(), counted])
+    memory_bytes = max(answer.memory_bytes for answer in [*first.values(), counted, of_length])
     return [
         _slowest(f"the first search among {edges:,} edges", "s", FIRST_BAR, {k: [v] for k, v in first.items()}),
         Figure("the most memory that one of them took", memory_bytes / _MIB, "MiB", MEMORY_BAR),
         _slowest("the first search by indexes", "ms", BY_INDEX_BAR, {k: [v] for k, v in by_index.items()}),
         _slowest("a search when the edges are kept", "ms", AGAIN_BAR, again),
         Figure("all neighbours counted, the first time", counted.took_s, "s", COUNT_BAR),
+        Figure("all paths of up to three edges through the hub, the first time", of_length.took_s, "s", COUNT_BAR),
         Figure("all paths through the hub, sorted: ended by a limit", too_large.took_s, "s", TOO_LARGE_BAR),
     ]
 
@@ -110,12 +119,14 @@ def _ask(port: int, text: str, **options: Any) -> _Answer:
     return _Answer(answer["results"], took_s, answer["extra"]["stats"].get("memory_bytes_max", 0))
 
 
-def _have_kept(bench: Bench, node: servers.Running) -> None:
-    """Ask twice, after which the node makes columns of the ends, and wait for them."""
+def _have_kept(bench: Bench, node: servers.Running, text: str) -> None:
+    """Ask twice, after which the node makes columns of what a search reads of edges, and wait for them."""
+    folder = bench.scratch / "node" / "columns"
+    before = set(folder.glob("*"))
     for _ in range(2):
-        _ask(node.port, next(iter(_FEW.values())), **_NO_INDEX)
+        _ask(node.port, text, **_NO_INDEX)
     deadline_s = time.monotonic() + _KEPT_AFTER_S
-    while not any((bench.scratch / "node" / "columns").glob("*")):
+    while set(folder.glob("*")) <= before:
         if time.monotonic() > deadline_s:
             raise servers.ServerError(f"the edges were not kept after {_KEPT_AFTER_S:.0f} s")
         time.sleep(0.1)

@@ -19,6 +19,10 @@ _FIRST = (
     f"FOR v IN 1..3 ANY 'fans/f1' follows {_ONCE} LIMIT 10 RETURN v._key",
     "FOR v, e IN 2..3 ANY 'fans/f1' follows LIMIT 10 RETURN e._to",
     "FOR v IN ANY SHORTEST_PATH 'fans/f1' TO 'fans/f2' follows RETURN v._key",
+    "FOR v IN ANY SHORTEST_PATH 'fans/f1' TO 'fans/f2' follows OPTIONS {weightAttribute: 'km'} RETURN v._key",
+    "FOR p IN ANY ALL_SHORTEST_PATHS 'fans/f1' TO 'fans/f2' follows FOR v IN p.vertices RETURN v._key",
+    "FOR p IN ANY K_SHORTEST_PATHS 'fans/f1' TO 'fans/f2' follows OPTIONS {weightAttribute: 'km'} "
+    "FOR v IN p.vertices RETURN v._key",
 )
 _COUNTS = (
     "FOR v IN OUTBOUND 'fans/hub' follows COLLECT WITH COUNT INTO n RETURN n",
@@ -35,7 +39,7 @@ def hub(shop: Asking) -> Asking:
     for end in ("from", "to"):
         call("createIndex", {"fields": [f"_{end}"], "name": end}, namespace=NAMESPACE, collection="follows", expect=202)
     shop.ask("FOR key IN ['hub', 'f1', 'f2'] INSERT {_key: key} INTO fans")
-    shop.ask(f"FOR n IN 1..{_EDGES} INSERT {{_from: 'fans/hub', _to: CONCAT('fans/f', n)}} INTO follows")
+    shop.ask(f"FOR n IN 1..{_EDGES} INSERT {{_from: 'fans/hub', _to: CONCAT('fans/f', n), km: n}} INTO follows")
     return shop
 
 

@@ -10,8 +10,10 @@ edge_documents   what rows show of them
 network          the edges that a search follows, from several collections, each in its direction
 walking          traversals: every path from one vertex on
 levels           those that only want each vertex once, breadth first
-paths            the shortest or lightest path between two vertices
-more_paths       all shortest paths, the k shortest ones, all paths of a length
+paths            what searches between two vertices find
+shortest         one or all paths of the fewest edges
+lightest         the path whose edges weigh least
+more_paths       the k best paths, all paths of a length
 shown            documents of vertices and edges, kept while they are few
 searching        from a step of the plan to its rows
 

@@ -1,54 +1,18 @@
-"""Several paths between two vertices: all of the shortest, the shortest ones one after the other, all of a length."""
+"""Several paths between two vertices: the best ones one after the other, and all of a length."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from heapq import heappop, heappush
 from itertools import count
-from typing import TypeAlias
+from typing import Final
 
 from themis_server.query.graph.network import Network
-from themis_server.query.graph.paths import Finder, Path
+from themis_server.query.graph.paths import Finder, Path, unweighted
 from themis_server.query.graph.walking import Trail
 
-_Behind: TypeAlias = "tuple[str, int, _Behind] | None"
-"""What follows a vertex on a path: the next vertex, the edge to it, and what follows that."""
-
-
-def all_shortest(network: Network, start: str, end: str) -> Iterator[Path]:
-    """Yield every path of the fewest edges."""
-    depths, before = {start: 0}, dict[str, list[tuple[str, int]]]()
-    front = [start]
-    while front and end not in depths:
-        following = []
-        for vertex, ways in zip(front, network.around(front), strict=True):
-            depth = depths[vertex] + 1
-            for near, edge, _ in ways:
-                if depths.setdefault(near, depth) != depth:
-                    continue
-                if near not in before:
-                    before[near] = []
-                    following.append(near)
-                before[near].append((vertex, edge))
-        front = following
-    if end not in depths:
-        return
-    stack: list[tuple[str, _Behind]] = [(end, None)]
-    while stack:
-        vertex, behind = stack.pop()
-        if vertex == start:
-            yield _listed(vertex, behind)
-        else:
-            stack += [(previous, (vertex, edge, behind)) for previous, edge in before[vertex]]
-
-
-def _listed(vertex: str, behind: _Behind) -> Path:
-    vertices, edges = [vertex], []
-    while behind is not None:
-        vertex, edge, behind = behind
-        vertices.append(vertex)
-        edges.append(edge)
-    return Path(vertices, edges, [1] * len(edges))
+_HUB: Final = 100_000
+"""Distances are not found out past a vertex that leads to so many new ones: they would have to be held."""
 
 
 def best_first(network: Network, start: str, end: str, find: Finder) -> Iterator[Path]:
@@ -79,30 +43,39 @@ def best_first(network: Network, start: str, end: str, find: Finder) -> Iterator
 
 def of_length(network: Network, start: str, end: str, low: int, high: int) -> Iterator[Path]:
     """Yield every path of `low` to `high` edges that meets no vertex twice."""
-    left = _distances_to(network, end, high)
-    stack = [Trail(start)] if start in left else []
-    while stack:
-        trail = stack.pop()
-        if trail.vertex == end:
-            if trail.depth >= low:
-                trails = [*trail.back()][::-1]
-                yield Path([one.vertex for one in trails], [one.edge for one in trails[1:]], [1] * trail.depth)
-            continue
-        met = {one.vertex for one in trail.back()}
+    left, further = _distances_to(network, end, high - 1)
+
+    def behind(trail: Trail) -> Iterator[Trail]:
+        met, depth = {one.vertex for one in trail.back()}, trail.depth + 1
         for near, edge, _ in next(network.around([trail.vertex])):
-            if near not in met and trail.depth + 1 + left.get(near, high) <= high:
-                stack.append(Trail(near, edge, trail.depth + 1, 0, trail))
+            if depth + left.get(near, further) <= high and near not in met:
+                yield Trail(near, edge, depth, 0, trail)
+
+    stack: list[Iterator[Trail]] = [iter([Trail(start)])]
+    while stack:
+        trail = next(stack[-1], None)
+        if trail is None:
+            stack.pop()
+        elif trail.vertex != end:
+            stack.append(behind(trail))
+        elif trail.depth >= low:
+            yield unweighted(trail)
 
 
-def _distances_to(network: Network, end: str, most: int) -> dict[str, int]:
-    """Return how many edges it takes from a vertex to the end, for all that are no further away."""
+def _distances_to(network: Network, end: str, most: int) -> tuple[dict[str, int], int]:
+    """Return how many edges lead from vertices to the end, up to `most`; and how many at least from all others."""
     distances, front = {end: 0}, [end]
     for distance in range(1, most + 1):
         reached: dict[str, None] = {}
         for ways in network.around(front, back=True):
-            reached.update({near: None for near, _, _ in ways if near not in distances})
+            count_max = len(reached) + _HUB
+            for near, _, _ in ways:
+                if near not in distances:
+                    reached[near] = None
+                    if len(reached) > count_max:
+                        return distances, distance
         if not reached:
             break
         distances.update(dict.fromkeys(reached, distance))
         front = [*reached]
-    return distances
+    return distances, most + 1

@@ -14,9 +14,11 @@ from themis_server.query.graph.edges import EdgesInMemory
 from themis_server.query.graph.indexed_edges import EdgesByIndex, TooManyEdges
 from themis_server.query.graph.kept_edges import KeptEdges
 from themis_server.query.graph.levels import Levels
-from themis_server.query.graph.more_paths import all_shortest, best_first, of_length
+from themis_server.query.graph.lightest import lightest
+from themis_server.query.graph.more_paths import best_first, of_length
 from themis_server.query.graph.network import Network, Part
-from themis_server.query.graph.paths import Path, lightest, shortest
+from themis_server.query.graph.paths import Path
+from themis_server.query.graph.shortest import all_shortest, shortest
 from themis_server.query.graph.walking import Trail, Walk, pieces
 from themis_server.query.plan.steps import Along, PathSearch, Search, Traversal, Weighing
 from themis_server.query.run import Run

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import random
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from itertools import islice
 from typing import Any
 from unittest import mock
 
 import networkx as nx
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask
+from server.tests.unit.query.graph.graphs import graph
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import uuid_of_name
-from themis_server.query.graph import edges, levels, paths, shown, spellings, vertices, walking
+from themis_server.query.graph import edges, levels, lightest, more_paths, shortest, shown, spellings, vertices, walking
 from themis_server.storage.references import ENDS
 
 # These uuids begin alike and end with zeros, which arrays of bytes would drop.
@@ -35,8 +39,10 @@ _SEARCHES = st.sampled_from(
 _SMALL = (
     (edges, "_LEVELS_MIN", 0),
     (levels, "_EDGES_MAX", 3),
-    (paths, "_TURN", 1),
-    (paths, "_TURN_EACH", 0),
+    (lightest, "_TURN", 1),
+    (more_paths, "_HUB", 1),
+    (shortest, "_TURN", 1),
+    (shortest, "_TURN_EACH", 0),
     (shown, "_KEPT_MAX", 2),
     (spellings, "_FEW", 1),
     (spellings, "_RECOGNISED_MAX", 2),
@@ -106,3 +112,32 @@ def test_sides_that_take_turns_find_one_and_the_same_shortest_path(found: list[_
         assert [vertex for vertex, _ in first] in nx.all_shortest_paths(known, 0, 1)
     else:
         assert not first
+
+
+@pytest.mark.parametrize("kind", ["{} ALL_SHORTEST_PATHS", "1..4 {} K_PATHS"])
+@settings(max_examples=60, deadline=None)
+@given(_EDGES, _DIRECTIONS)
+def test_no_path_is_lost_at_a_hub(kind: str, found: list[_Edge], way: str) -> None:
+    text = f"FOR p IN {kind.format(way)} 'v/a' TO 'v/b' e RETURN p.edges[*]._key"
+    store = _graph(found, [])
+    expected = sorted(ask(text, store).rows)
+    first, *others = _in_every_way(text, store)
+    assert (sorted(first), others) == (expected, [first] * 3)
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_sides_that_pause_at_every_edge_find_the_lightest_paths(seed: int) -> None:
+    chance = random.Random(seed)
+    known: Any = nx.gnm_random_graph(60, 200, seed, directed=True)
+    for begin, end in known.edges:
+        known[begin][end]["km"] = chance.choice([0, 0, 1, 2, 3, 5, 8, 13, 40])
+    more = {f"{begin}-{end}": known[begin][end] for begin, end in known.edges}
+    text = """FOR p IN OUTBOUND K_SHORTEST_PATHS 'cities/0' TO @end roads OPTIONS {weightAttribute: 'km'}
+      LIMIT 4 RETURN [p.weight, p.vertices[*]._key]"""
+    store = graph(map(str, known), more, more)
+    for end in nx.descendants(known, 0):
+        with _small_limits():
+            found = ask(text, store, {"end": f"cities/{end}"}).rows
+        best = islice(nx.shortest_simple_paths(known, 0, end, "km"), 4)
+        assert [weight for weight, _ in found] == [nx.path_weight(known, path, "km") for path in best]
+        assert all(nx.is_simple_path(known, [int(key) for key in keys]) for _, keys in found)
