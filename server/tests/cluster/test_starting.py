@@ -9,7 +9,6 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, join_token, newcomer, until, urn
 from tools.cluster import process
-from tools.matrices import sample
 
 
 def test_a_node_that_waits_to_join_ends_when_it_is_told_to(cluster: Cluster) -> None:
@@ -23,7 +22,7 @@ def test_a_node_that_waits_to_join_ends_when_it_is_told_to(cluster: Cluster) -> 
     assert "node.start.ended" in Path(node.log).read_text()
 
 
-@pytest.mark.parametrize("number", sample([signal.SIGKILL, signal.SIGTERM]))
+@pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_a_node_that_is_stopped_after_it_was_admitted_has_the_metadata_when_it_is_ready(
     own_cluster: Cluster, number: signal.Signals
 ) -> None:
