@@ -51,9 +51,16 @@ class LinkProxy:
             [*wrapper, *self._command], cwd=Path(__file__).parents[2], stdin=subprocess.DEVNULL, start_new_session=True
         )
         self._ticket = self._undo.push(Action.kill(self._process.pid))
-        wait_for(lambda: self._control.exists() or self._ended(), "the proxy to start", _START_TIMEOUT_S)
+        wait_for(lambda: self._answers() or self._ended(), "the proxy to start", _START_TIMEOUT_S)
         if self._ended():
             raise OSError(f"the proxy ended with code {self._process.returncode}")
+
+    def _answers(self) -> bool:
+        try:
+            self.figures()
+        except (FileNotFoundError, ConnectionRefusedError):  # the socket has its name before it listens
+            return False
+        return True
 
     def _ended(self) -> bool:
         return self._process is not None and self._process.poll() is not None

@@ -186,7 +186,7 @@ def _reset(writer: asyncio.StreamWriter) -> None:
 
 
 async def serve(listen: tuple[str, int], target: tuple[str, int], control: Path) -> None:
-    """Forward until cancelled; the control socket appears when connections are accepted."""
+    """Forward until cancelled; the control socket answers when connections are accepted."""
     proxy = Proxy(target)
     server = await asyncio.start_server(proxy.accept, *listen)
     commands = await asyncio.start_unix_server(proxy.obey, control)

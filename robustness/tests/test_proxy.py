@@ -67,12 +67,13 @@ def link(undo: Undo) -> Iterator[tuple[LinkProxy, int]]:
 
 async def _round_trip(port: int, data: bytes = b"x") -> float:
     reader, writer = await asyncio.open_connection(HOST, port)
-    begun_s = time.monotonic()
-    writer.write(data)
-    assert await reader.readexactly(len(data)) == data
-    took_s = time.monotonic() - begun_s
-    await _close(writer)
-    return took_s
+    try:
+        begun_s = time.monotonic()
+        writer.write(data)
+        assert await reader.readexactly(len(data)) == data
+        return time.monotonic() - begun_s
+    finally:
+        await _close(writer)
 
 
 async def _fastest(port: int, data: bytes = b"x") -> float:
@@ -143,10 +144,8 @@ async def test_a_reset_ends_open_connections_and_lets_new_ones_in(link: tuple[Li
 async def test_a_refusal_hits_new_connections_of_that_source_only(link: tuple[LinkProxy, int]) -> None:
     proxy, port = link
     proxy.set(Rule(refused=True), source="127.0.0.1")
-    reader, writer = await asyncio.open_connection(HOST, port)
-    with pytest.raises((ConnectionResetError, asyncio.IncompleteReadError)):
-        await reader.readexactly(1)
-    await _close(writer)
+    with pytest.raises(ConnectionResetError):  # it may come before the connection is known to be made
+        await _round_trip(port)
     proxy.clear()
     proxy.set(Rule(refused=True), source="127.77.0.9")
     await _round_trip(port)
