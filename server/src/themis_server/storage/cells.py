@@ -30,6 +30,8 @@ _BULGE: Final = 0.00125
 """A line between two places at a latitude leads so many degrees nearer to the pole, times the square of its width."""
 _MARGIN: Final = 1e-6
 """What is so near, in degrees, may count as touching."""
+_THIN: Final = 1e-10
+"""Of a ring that is no wider, in degrees, rounding may decide which side is the inner one."""
 
 _Range = tuple[int, int]
 """Cells of the finest level, both ends included."""
@@ -51,11 +53,11 @@ def box_of(shape: Shape) -> Box | None:
 
     It needs no function that processors round in different ways: all replicas have the same entries.
     """
-    outer = [polygon[0] for polygon in shape.polygons]
-    longitudes, latitudes = zip(*chain(shape.points, *shape.lines, *outer), strict=True)
+    # With the holes: one that lies outside of its polygon is an area of its own.
+    longitudes, latitudes = zip(*chain(shape.points, *shape.lines, *chain(*shape.polygons)), strict=True)
     west, east = min(longitudes), max(longitudes)
     width = east - west
-    if width > _WIDE or not all(map(_is_small, outer)):
+    if width > _WIDE or not all(_is_small(outer) for outer, *_ in shape.polygons):
         return None
     bulge = _BULGE * width * width + _MARGIN
     box = Box(west - _MARGIN, min(latitudes) - bulge, east + _MARGIN, max(latitudes) + bulge)
@@ -64,10 +66,15 @@ def box_of(shape: Shape) -> Box | None:
 
 def _is_small(ring: Ring) -> bool:
     """Whether a ring runs around the smaller part of the earth, for sure."""
+    east, north = ring[0]  # counted from here, nothing of a small area is lost by rounding
     twice_area = slack = 0.0
     for (longitude, latitude), (next_longitude, next_latitude) in pairwise([*ring, ring[0]]):
-        twice_area += longitude * next_latitude - next_longitude * latitude
-        slack += _BULGE * abs(next_longitude - longitude) ** 3
+        twice_area += (longitude - east) * (next_latitude - north) - (next_longitude - east) * (latitude - north)
+        width, height = abs(next_longitude - longitude), abs(next_latitude - latitude)
+        # Meridians draw together, so on the map an edge across them is bent: the more, the nearer it is to a pole.
+        to_pole = 90 - max(abs(latitude), abs(next_latitude))
+        bend = height / max(3 * to_pole, 2 * height) if height else 0.0
+        slack += width * (_BULGE * width * width + bend * height) + _THIN * (width + height)
     return twice_area > 2 * slack
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
+from contextlib import suppress
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from themis_server.query.geometry import figure
@@ -63,6 +65,42 @@ def test_shapes_that_have_a_point_in_common_are_found(
         for shape, _, other_figure in figures:
             if box is not None and one_figure.intersects(other_figure):
                 assert _is_found(entries_of(shape), ranges_over([box]))
+
+
+_FRACTIONS = st.floats(0.05, 0.95)
+_WIDTHS = st.builds(lambda sign, power: sign * 10**power, st.sampled_from([-1, 1]), st.floats(-16, 1))
+
+
+@pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+@settings(max_examples=1000, deadline=None)
+@given(_PLACES, st.tuples(_WIDTHS, st.floats(-60, 60)), _FRACTIONS, _WIDTHS)
+@example((81.43538665454474, 1.0), (0.0, -3.0), 0.5, 1e-14)  # on one meridian but for rounding
+@example((0.0, 40.0), (1.0, 20.0), 0.5, -0.05)  # the long edge is bent past the third corner
+def test_a_thin_triangle_has_a_box_only_if_it_is_not_the_rest_of_the_earth(
+    at: tuple[float, float], way: tuple[float, float], part: float, aside: float
+) -> None:
+    corners = [
+        [at[0] + way[0] * along + east, at[1] + way[1] * along] for along, east in ((0, 0), (part, aside), (1, 0))
+    ]
+    for ring in (corners, corners[::-1]):
+        with suppress(BadShape):
+            shape = read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]]})
+            assert figure.Figure(shape).steradians() < 2 * math.pi or box_of(shape) is None
+
+
+@pytest.mark.parametrize("side", [1e-6, 0.001, 1, 10])
+def test_an_ordinary_triangle_has_a_box(side: float) -> None:
+    ring = [[170 - side, 60], [170, 60 + side / 3], [170 - side / 2, 60 + side]]
+
+    assert box_of(read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]]})) is not None
+
+
+def test_a_hole_outside_of_its_polygon_is_found_as_the_area_that_it_is() -> None:
+    rings = [[[x, 50], [x + 0.1, 50], [x, 50.1], [x, 50]] for x in (7, 70)]
+
+    assert _is_found(
+        entries_of({"type": "Polygon", "coordinates": rings}), ranges_over(boxes_around((70.01, 50.01), 1))
+    )
 
 
 def test_what_is_no_shape_is_nowhere_and_found_with_everything() -> None:
