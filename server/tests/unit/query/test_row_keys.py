@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from operator import itemgetter
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask
@@ -15,6 +16,7 @@ from themis_server.models.relational.keys import NoKey, row_key
 
 _VALUES = st.sampled_from([0, 1, 7, -1, "1", "a", "A", "a,b", "b%2C", "x/y", ""]) | st.integers() | st.text(max_size=3)
 _ASKED = _VALUES | st.sampled_from([None, 1.0, -0.0, 1.5, True, [1], [1, "a", None], {"a": 1}, 1e300])
+_KEY = itemgetter("_key")
 
 
 def _store(rows: list[dict[str, Any]], *key: str) -> MemoryStore:
@@ -38,6 +40,7 @@ def _store(rows: list[dict[str, Any]], *key: str) -> MemoryStore:
     _ASKED,
     _ASKED,
 )
+@example([{"a": 0, "b": 0}, {"a": 1, "b": 0}], ("a",), "r.a IN [@x, @y]", 1, 0)
 def test_the_same_rows_are_found(
     rows: list[dict[str, Any]], key: tuple[str, ...], condition: str, x: Any, y: Any
 ) -> None:
@@ -45,7 +48,10 @@ def test_the_same_rows_are_found(
     text = f"FOR r IN rows FILTER {condition} RETURN r"
     params = {name: value for name, value in (("x", x), ("y", y)) if f"@{name}" in text}
 
-    assert ask(text, store, params).rows == ask(text, store, params, rules=["-all"]).rows
+    # Without a SORT they come in the order in which their keys are asked for.
+    by_key, by_scan = (sorted(ask(text, store, params, rules=rules).rows, key=_KEY) for rules in ([], ["-all"]))
+
+    assert by_key == by_scan
 
 
 @pytest.mark.parametrize(
