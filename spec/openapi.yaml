@@ -2007,8 +2007,8 @@ paths:
       description: |
         Answers the first rows and, where there are more, a cursor. Rows are computed as they are fetched, so the first ones
         come at once however many there are; with `options.full_count` or a change of data the whole query runs first. A
-        collection is looked for in `namespace`, whatever its model. What a query changes is atomic in each shard; if it
-        breaks off, the error says in `writes_executed` what was written.
+        collection is looked for in `namespace`, whatever its model. A query writes in parts of up to 1,000 documents,
+        and a part is atomic in each shard; if it breaks off, the error says in `writes_executed` what was written.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: entity

@@ -34,11 +34,25 @@ def test_a_write_leaves_a_session_that_reads_it(shop: Asking) -> None:
     assert read.status == 200
 
 
-def test_a_key_that_exists_is_a_conflict_and_nothing_of_its_shard_is_written(shop: Asking) -> None:
+def test_a_key_that_exists_is_a_conflict(shop: Asking) -> None:
     shop.fill("unique", 1)
     shop.ask("INSERT {_key: 'a'} INTO unique")
     problem = shop.ask("INSERT {_key: 'a'} INTO unique", expect="query_conflict").json()
     assert problem["error_num"] == 1210
+
+
+def test_changes_of_a_shard_are_made_whole_or_not_at_all_a_thousand_at_a_time(fleet: Fleet) -> None:
+    one = Asking(fleet.start(settings={"shards.count": 1}))
+    for count, written in ((1000, 0), (2500, 2000)):
+        name = f"up_to_{count}"
+        one.fill(name, 1)
+        one.ask(f"INSERT {{_key: 'k{count}'}} INTO {name}")
+
+        query = f"FOR n IN 1..{count} INSERT {{_key: CONCAT('k', n)}} INTO {name}"
+        problem = one.ask(query, expect="query_conflict").json()
+
+        assert problem.get("writes_executed", 0) == written
+        assert one.rows(f"RETURN LENGTH({name})") == [2 + written]
 
 
 def test_documents_are_checked_as_those_of_clients_are(shop: Asking) -> None:
