@@ -217,10 +217,15 @@ class Node:
 
     def rss_mib(self) -> float:
         """Return how much memory the process has resident, in MiB."""
-        for line in Path(f"/proc/{self.pid}/status").read_text().splitlines():
-            if line.startswith("VmRSS:"):
-                return int(line.split()[1]) / 1024
-        raise AssertionError("no VmRSS")
+        return self._mib("VmRSS:")
+
+    def peak_mib(self) -> float:
+        """Return the most that it has ever had, in MiB."""
+        return self._mib("VmHWM:")
+
+    def _mib(self, name: str) -> float:
+        (line,) = [line for line in Path(f"/proc/{self.pid}/status").read_text().splitlines() if line.startswith(name)]
+        return int(line.split()[1]) / 1024
 
     def cpu_s(self) -> float:
         """Return how much CPU time the process has used, in seconds."""

@@ -143,6 +143,13 @@ def too_many_items(given: int, limit: int) -> ThemisServerError:
     )
 
 
+def answer_full(limit: int) -> ThemisServerError:
+    """Say that an answer of `limit` bytes has no room for an item of a batch."""
+    return ThemisServerError(
+        ErrorCode.BATCH_RESPONSE_LIMIT, "the answer is full; ask for this item again in a smaller batch", limit=limit
+    )
+
+
 def too_many_requests(detail: str, *, retry_after_s: int = _RETRY_SOON_S) -> ThemisServerError:
     """Say that a queue is full; `detail` names the limit."""
     return ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, detail, retry_after_s=retry_after_s)

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, answer_full, entity_not_found
 from themis_server.gateway.checking import TURNS_MAX, Checked, conforming, revision_of
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
@@ -23,6 +23,7 @@ from themis_server.shard.reading import Consistency, Need, Serve
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Status, Write, WriteOp
+from themis_server.storage.pages import values_within
 
 SLICE: Final = 500
 """After so many items others get their turn:
@@ -99,10 +100,11 @@ class _Far:
 class _Near:
     """The items of a batch read that this node's replicas answer, as columns."""
 
-    __slots__ = ("collections", "keys", "names", "positions", "replicas", "shard_ids")
+    __slots__ = ("collections", "keys", "names", "positions", "replicas", "room", "shard_ids")
 
-    def __init__(self, replicas: dict[str, Replica]) -> None:
+    def __init__(self, replicas: dict[str, Replica], room: int) -> None:
         self.replicas = replicas
+        self.room = room
         self.positions: list[int] = []
         self.names: list[str] = []
         self.keys: list[bytes] = []
@@ -131,7 +133,7 @@ class Batches:
             writer: makes commands.
             clock: tells whether a lease holds.
             part_bytes_max: largest part of a batch that goes into one command.
-            response_bytes_max: when the entities read have so many bytes, no more are fetched from other nodes.
+            response_bytes_max: when the entities read have so many bytes, no more are read.
         """
         self._router = router
         self._shards = shards
@@ -147,7 +149,7 @@ class Batches:
         """Read entities: those of this node by batched reads of storage, the others with few requests to each node."""
         results: list[ReadResult | None] = [None] * len(urns)
         sources = Sources(self._me)
-        near = _Near(self._answering(is_strong(consistency)))
+        near = _Near(self._answering(is_strong(consistency)), self._response_bytes_max)
         far: dict[str, _Far] = {}
         unknown: list[int] = []
         for start in range(0, len(urns), SLICE):
@@ -232,9 +234,12 @@ class Batches:
         far: dict[str, _Far],
         sources: Sources,
     ) -> None:
-        end = start + SLICE
         before = {shard_id: replica.before(proven=shard_id in proven) for shard_id, replica in used.items()}
-        values = next(iter(used.values())).engine.multi_get(near.keys[start:end])
+        engine = next(iter(used.values())).engine
+        values, near.room = values_within(engine, near.keys[start : start + SLICE], near.room)
+        end = start + len(values)
+        for at in range(end, min(start + SLICE, len(near.keys))):
+            results[near.positions[at]] = (near.names[at], None, answer_full(self._response_bytes_max))
         # After the read, as in shard.reading: who has lost its lease meanwhile has to prove what it answers.
         unsure: set[str] = set()
         for shard_id, replica in used.items():

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, answer_full
 from themis_server.gateway.reach import Errand, Job, Reach
 from themis_server.gateway.routing import Place, Routing
 from themis_server.gateway.served import Served
@@ -162,11 +162,7 @@ class Shards:
                     room -= sum([len(value) for value in read.values if value is not None])
                     rest = job.part.places[len(read.values) * PLACE_BYTES :]
                     if rest and room <= 0:
-                        got.error = ThemisServerError(
-                            ErrorCode.BATCH_RESPONSE_LIMIT,
-                            "the answer is full; ask for this item again in a smaller batch",
-                            limit=bytes_max,
-                        )
+                        got.error = answer_full(bytes_max)
                     elif rest:
                         left[shard_id] = rest
         return fetched

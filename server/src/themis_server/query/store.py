@@ -310,7 +310,7 @@ class Store(Protocol):
 
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool
-    ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
+    ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span of an index in the order of their entries.
 
         Those with equal entries come together, in the order of a scan; if they are too many for that, the last piece is
@@ -318,7 +318,7 @@ class Store(Protocol):
         """
         ...
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one, the nearest first.
 
         Pieces end where the order is certain. Entities without such a vector come where their null belongs.
@@ -332,7 +332,7 @@ class Store(Protocol):
 
     def worded(
         self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words. There may be others among them.
 
         With a formula the best come first, and pieces end where that is certain; without one they come in the order of

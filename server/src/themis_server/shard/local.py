@@ -53,6 +53,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.tallies import Tally
 from themis_server.storage.found import entities_within
+from themis_server.storage.pages import STEP
 from themis_server.storage.values import NAME_BYTES_MAX
 
 T = TypeVar("T")
@@ -77,7 +78,6 @@ _COLLECTION_BYTES: Final = 4
 _UUID_BYTES: Final = 16
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
 _SIGNED_64_MAX: Final = (1 << 63) - 1
-_KEYS_AT_ONCE: Final = 500
 _PARTS_AT_ONCE: Final = 2
 """After so many parts of a request others get their turn."""
 _SURELY_WRITTEN_DEPTH: Final = 200
@@ -306,7 +306,7 @@ def _within(replica: Replica, places: bytes, room: int) -> tuple[list[bytes | No
     """Read entities until they have `room` bytes, at least one; return them, and the dropped of their collections."""
     values: list[bytes | None] = []
     missed: set[bytes] = set()
-    step = _KEYS_AT_ONCE * PLACE_BYTES
+    step = STEP * PLACE_BYTES
     for start in range(0, len(places), step):
         for stored in replica.multi_get(places[start : start + step]):
             if stored is None:

@@ -23,13 +23,14 @@ from typing import Final
 from rocksdict import AccessType, Rdict, RdictIter, ReadOptions  # type: ignore[attr-defined, unused-ignore]
 
 from themis_server.storage.engine import EngineError
+from themis_server.storage.pages import paged, paged_values
 from themis_server.storage.tuning import Role, tuned
 
 _CACHE_BYTES: Final = 8 << 20
 _WRITE_BUFFER_BYTES: Final = 64 << 20
 _ALL_FILES: Final = -1
 _READAHEAD_BYTES: Final = 256 << 10
-_PAGE_ITEMS: Final = 500
+_PAGE_KEYS: Final = 500
 _TRIES_MAX: Final = 20
 
 
@@ -100,7 +101,7 @@ class Secondary:
         pairs: Iterator[tuple[bytes, bytes]] = iter(self._db.items(from_key=start, read_opt=options))  # type: ignore[arg-type]
         witness = self._db.iter(options)
         last = start
-        while page := list(islice(pairs, _PAGE_ITEMS)):
+        for page in paged(pairs):
             last = page[-1][0] + b"\0"
             yield page
         witness.seek(last)
@@ -112,7 +113,7 @@ class Secondary:
         found: Iterator[bytes] = iter(self._db.values(from_key=start, read_opt=options))
         witness = self._db.iter(options)
         last = None
-        while page := list(islice(found, _PAGE_ITEMS)):
+        for page in paged_values(found):
             last = page[-1]
             yield page
         witness.seek_to_last()
@@ -127,7 +128,7 @@ class Secondary:
         if descends:  # with a lower bound beside the upper one rocksdict finds nothing
             found = takewhile(start.__le__, found)
         witness = self._db.iter(options)
-        while page := list(islice(found, _PAGE_ITEMS)):
+        while page := list(islice(found, _PAGE_KEYS)):
             last = page[-1]
             yield page
         (witness.seek_for_prev if descends else witness.seek)(first if last is None else last)

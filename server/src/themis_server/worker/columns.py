@@ -11,7 +11,7 @@ from contextlib import nullcontext
 from functools import partial
 from itertools import chain
 from pathlib import Path
-from typing import Any, Final, NamedTuple, Protocol, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 
 import msgspec
 import numpy as np
@@ -20,13 +20,13 @@ import numpy.typing as npt
 from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, Test
 from themis_server.storage import keys
 from themis_server.storage.columns import UUID_BYTES, Builder, Columns, Numbers, Texts, TooVaried
+from themis_server.storage.pages import STEP, Reading
 from themis_server.storage.vectors import Vectors
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
 from themis_server.worker.messages import ColumnsFound, Complaint, FindColumns, MadeColumns, Scanned
 
-_FETCHED: Final = 256
 _ROWS: Final = 65_536
 """So many rows are looked at together."""
 _LONG: Final = 10_000
@@ -38,14 +38,6 @@ _TRIED_MAX: Final = 10_000
 T = TypeVar("T")
 
 _found = msgspec.msgpack.Decoder(ColumnsFound | None)
-
-
-class Reading(Protocol):
-    """What can read entities by their whole keys: see `files.View`."""
-
-    def multi_get(self, wanted: list[bytes]) -> list[bytes | None]:
-        """Return their stored forms; None where there is none."""
-        ...
 
 
 class Passing(NamedTuple):
@@ -279,9 +271,9 @@ class CurrentColumns:
         orders = 2 * (rows + first) + was_there
         is_there = np.zeros(len(uuids), np.bool_)
         found: list[tuple[Any, ...]] = []
-        for at in range(0, len(changed), _FETCHED):
-            stored = self._view.multi_get(changed[at : at + _FETCHED])
-            is_there[at : at + _FETCHED] = [one is not None for one in stored]
+        for at in range(0, len(changed), STEP):
+            stored = self._view.multi_get(changed[at : at + STEP])
+            is_there[at : at + STEP] = [one is not None for one in stored]
             found += read([one for one in stored if one is not None])
         return _Fresh(rows[was_there] + first, orders[is_there], uuids[is_there], found)
 

@@ -11,6 +11,7 @@ from typing import Final
 from themis_server.storage import keys
 from themis_server.storage.indexing import Span
 from themis_server.storage.layouts import Layout, decode
+from themis_server.storage.pages import Pair, entities_at, paged, values_at
 from themis_server.storage.secondary import Secondary
 
 _FETCHED: Final = 256
@@ -89,14 +90,13 @@ class IndexView:
                     if len(wanted) + len(found) > left:
                         return None
             wanted += sorted(found.items())
-        return self._completed(wanted)
+        return paged(self._completed(wanted))
 
-    def _completed(self, excerpts: Sequence[tuple[bytes, bytes]]) -> Iterator[Pairs]:
-        for start in range(0, len(excerpts), _FETCHED):
-            some: dict[bytes, bytes | None] = dict(excerpts[start : start + _FETCHED])
-            if lacking := [key for key, excerpt in some.items() if not excerpt]:
-                some.update(zip(lacking, self._state.multi_get(lacking), strict=True))
-            yield [(key[-_UUID_BYTES:], stored) for key, stored in some.items() if stored is not None]
+    def _completed(self, excerpts: Sequence[Pair]) -> Iterator[Pair]:
+        lacking = values_at(self._state, [key for key, excerpt in excerpts if not excerpt])
+        for key, excerpt in excerpts:
+            if stored := excerpt or next(lacking):
+                yield key[-_UUID_BYTES:], stored
 
     def _found_max(self, collection: int, part_max: float) -> int:
         return max(int(part_max * self._count(collection)), _FEW)
@@ -120,7 +120,9 @@ class IndexView:
             yield from self.fetched(some)
             size = _FETCHED
 
-    def in_order(self, collection: int, index: int, span: Span, *, descends: bool) -> Iterator[Pairs | None] | None:
+    def in_order(
+        self, collection: int, index: int, span: Span, *, descends: bool
+    ) -> Iterator[Iterator[Pair] | None] | None:
         """Return the documents of a span in the order of their entries, those with equal ones in that of a scan.
 
         Equal entries are never parted: they come together. None at the end if they are too many for that. None at once
@@ -128,7 +130,7 @@ class IndexView:
         """
         return self._ordered(collection, index, span, descends) if self._is_complete(collection, index) else None
 
-    def _ordered(self, collection: int, index: int, span: Span, descends: bool) -> Iterator[Pairs | None]:
+    def _ordered(self, collection: int, index: int, span: Span, descends: bool) -> Iterator[Iterator[Pair] | None]:
         by_entry = itemgetter(0)
         entries = heapq.merge(
             *[self._entries(at, collection, index, span, descends) for at in range(len(self._shards))],
@@ -146,9 +148,9 @@ class IndexView:
                     return
             wanted += [keys.entity_prefix(self._shards[at], collection) + uuid for _, at, uuid in sorted(places)]
             if len(wanted) >= size:
-                yield [pair for page in self.fetched(wanted) for pair in page]
+                yield entities_at(self._state, wanted)
                 wanted, size = [], min(2 * size, _FETCHED)
-        yield [pair for page in self.fetched(wanted) for pair in page]
+        yield entities_at(self._state, wanted)
 
     def _entries(
         self, at: int, collection: int, index: int, span: Span, descends: bool
@@ -169,7 +171,4 @@ class IndexView:
 
     def fetched(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
         """Read documents by their keys."""
-        for start in range(0, len(wanted), _FETCHED):
-            some = list(wanted[start : start + _FETCHED])
-            found = zip(some, self._state.multi_get(some), strict=True)
-            yield [(key[-_UUID_BYTES:], stored) for key, stored in found if stored is not None]
+        return paged(entities_at(self._state, list(wanted)))

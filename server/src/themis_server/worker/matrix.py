@@ -9,16 +9,15 @@ from typing import Final
 
 from themis_server.query.store import Near
 from themis_server.storage.groups import found_in
+from themis_server.storage.pages import Pair, Reading, entities_at, values_at
 from themis_server.storage.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
-from themis_server.storage.vectors import UUID_BYTES, VectorReader, Vectors
-from themis_server.worker.columns import Passing, Reading
+from themis_server.storage.vectors import VectorReader, Vectors
+from themis_server.worker.columns import Passing
 
-_FETCHED: Final = 256
 _PART_MAX: Final = 0.25
 """Who would have to look into more of the groups, or into more than a filter leaves of the vectors, misses nothing."""
 _TRIED: Final = 512
 """So many entities tell how many a filter leaves."""
-Pairs = list[tuple[bytes, bytes]]
 Spans = list[tuple[int, int]]
 
 
@@ -56,12 +55,13 @@ class Search:
         self._collection = collection
         self._numbers_left = numbers_max
         self._sieve = Sieve(len(vectors.uuids), *(passing or Passing()), vectors.places_of(collection, changed))
-        there = list(self._read(sorted(changed)))
+        written = sorted(changed)
+        there = [(key, stored) for key, stored in zip(written, values_at(view, written), strict=True) if stored]
         self._fresh_keys = [key for key, _ in there]
         self._fresh = Matrix(*vectors.fresh.read(there, reader)) if there else None
 
-    def pages(self, near: Near, *, with_nulls: bool = True) -> Iterator[Pairs]:
-        """Yield entities in the order of `ranked`."""
+    def pages(self, near: Near, *, with_nulls: bool = True) -> Iterator[Iterator[Pair]]:
+        """Yield entities in the order of `ranked`, read as they are taken."""
         return map(self._entities, self.ranked(near, with_nulls=with_nulls))
 
     def ranked(self, near: Near, *, with_nulls: bool = True) -> Iterator[Page]:
@@ -106,19 +106,12 @@ class Search:
             raise TooLong
         self._numbers_left -= count * dimension
 
-    def _entities(self, page: Page) -> Pairs:
+    def _entities(self, page: Page) -> Iterator[Pair]:
         count = len(self._vectors.uuids)
         wanted = self._vectors.keys_at(self._collection, page[page < count] if self._fresh_keys else page)
         if len(wanted) < len(page):
             wanted += [self._fresh_keys[place - count] for place in page[page >= count].tolist()]
-        return [(key[-UUID_BYTES:], stored) for key, stored in self._read(sorted(wanted))]
-
-    def _read(self, wanted: list[bytes]) -> Iterator[tuple[bytes, bytes]]:
-        for at in range(0, len(wanted), _FETCHED):
-            some = wanted[at : at + _FETCHED]
-            for key, stored in zip(some, self._view.multi_get(some), strict=True):
-                if stored is not None:
-                    yield key, stored
+        return entities_at(self._view, sorted(wanted))
 
 
 def _between(spans: Spans, count: int) -> Spans:

@@ -10,11 +10,12 @@ from typing import Final
 import msgspec
 
 from themis_server.query.store import Near
+from themis_server.storage.pages import Pair
 from themis_server.storage.vectors import VectorReader, Vectors, write
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnsOf
 from themis_server.worker.files import View
-from themis_server.worker.matrix import Pairs, Search
+from themis_server.worker.matrix import Search
 from themis_server.worker.memory import Limit
 from themis_server.worker.messages import ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
 
@@ -52,7 +53,9 @@ class Nearest:
         channel = self._channel
         channel.tell(WatchKept(channel.next_number(), collection, "vectors", names_of(near)))
 
-    def pages(self, collection: int, near: Near, view: View, columns: ColumnsOf | None) -> Iterator[Pairs] | None:
+    def pages(
+        self, collection: int, near: Near, view: View, columns: ColumnsOf | None
+    ) -> Iterator[Iterator[Pair]] | None:
         """Yield entities as `query.store.Store.nearest` does; None: there is no matrix."""
         channel, reader = self._channel, VectorReader(near.attribute, len(near.to))
         wanted = FindKept(channel.next_number(), collection, "vectors", names_of(near))

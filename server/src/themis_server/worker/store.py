@@ -7,7 +7,7 @@ node     1, 2 .............. 3 .............. 4
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from itertools import chain, islice
 from typing import Final, TypeVar
@@ -289,14 +289,14 @@ class NodeStore:
 
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool
-    ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
+    ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in the order of their entries; None if that cannot be said."""
         view = self._looked()
         if view is None or not view.shards.issuperset(self._shards):
             return None
         return view.indexes.in_order(collection.id, index, span, descends=descends)
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one; None if that cannot be said."""
         if self._vectors is None:
             return None
@@ -315,7 +315,7 @@ class NodeStore:
 
     def worded(
         self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words; None if it is cheaper to read the collection."""
         fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]
         found = self._current(collection, list(dict.fromkeys(fields)))

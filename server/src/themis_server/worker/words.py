@@ -6,7 +6,7 @@ which words are there? ---> none; a file, with the keys that were written since;
 from __future__ import annotations
 
 from collections import OrderedDict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final
 
@@ -16,15 +16,14 @@ import numpy as np
 from themis_server.query.store import Every, Has, Some, Wanted, Worth
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
+from themis_server.storage.pages import Pair, Reading, entities_at, paged
 from themis_server.storage.ranking import Ranking, pages
 from themis_server.storage.words import UUID_BYTES, Field, Rows, Segment, merged, opened, read, write
 from themis_server.worker.channel import Channel
-from themis_server.worker.columns import Reading
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
 from themis_server.worker.messages import ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
 
-_FETCHED: Final = 256
 _OPEN_MAX: Final = 8
 _PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole."""
@@ -79,16 +78,15 @@ class CurrentWords:
         self.parts[1] = (self.parts[1][0], np.ones(len(self.parts[1][0].uuids), np.bool_))
 
     def _read(self, some: Sequence[bytes]) -> Iterator[Pairs]:
-        for at in range(0, len(some), _FETCHED):
-            page = list(some[at : at + _FETCHED])
-            found = self._view.multi_get(page)
-            yield [(key[-UUID_BYTES:], one) for key, one in zip(page, found, strict=True) if one is not None]
+        return paged(entities_at(self._view, list(some)))
 
     def counts(self, field: Field) -> FieldCounts:
         """Return how many words a field has."""
         return FieldCounts(self.parts, field)
 
-    def pages(self, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]) -> Iterator[Pairs] | None:
+    def pages(
+        self, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+    ) -> Iterator[Iterable[Pair]] | None:
         """Yield entities as `query.store.Store.worded` does."""
         found = [np.flatnonzero(_meeting(segment, wanted) & holds) for segment, holds in self.parts]
         if formula is None:
@@ -97,7 +95,7 @@ class CurrentWords:
             return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
         return self._best(found, formula, worths)
 
-    def _best(self, found: Sequence[Any], formula: Formula, worths: Sequence[Worth]) -> Iterator[Pairs]:
+    def _best(self, found: Sequence[Any], formula: Formula, worths: Sequence[Worth]) -> Iterator[Iterable[Pair]]:
         scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
         for attribute, analyzer, word, boost in worths:
             field = Field(attribute, analyzer)
@@ -117,7 +115,7 @@ class CurrentWords:
         ranking.add(of_found, _ROUNDED * float(np.abs(of_found).max(initial=0)))
         for places in pages(ranking):
             some = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
-            yield [pair for page in self._read(sorted(some)) for pair in page]
+            yield entities_at(self._view, sorted(some))
 
     def _keys(self, part: int, rows: Any) -> list[bytes]:
         """Return the keys of rows of a segment."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -214,7 +214,7 @@ class MemoryStore:
 
     def worded(
         self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
-    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read what has some words."""
         if not self.has_words:
             return None

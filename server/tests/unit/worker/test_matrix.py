@@ -145,7 +145,7 @@ def test_who_wants_none_gets_an_answer(data: Data) -> None:
     near = Near("v", vector(), "cosine", 0, 0.9)
     for recall_wanted in (0.9, 1.0):
         search = Search(data.vectors, [], COLLECTION, data, READER)
-        assert next(search.pages(near._replace(recall=recall_wanted)))
+        assert list(next(search.pages(near._replace(recall=recall_wanted))))
 
 
 def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, monkeypatch: pytest.MonkeyPatch) -> None:

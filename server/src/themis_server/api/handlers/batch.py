@@ -16,7 +16,7 @@ from themis_server.api.names import check_name
 from themis_server.api.problems import item_error
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
-from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
+from themis_server.errors import ErrorCode, ThemisServerError, answer_full, too_many_items
 from themis_server.gateway.batch import SLICE, Batches, ItemResult, WriteItem
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -53,7 +53,7 @@ class BatchHandlers:
             if error is not None:
                 part = self._failed(urn, error, with_key=False)
             elif size + len(stored or b"") > self._response_bytes_max:
-                part = self._failed(urn, self._response_full(), with_key=False)
+                part = self._failed(urn, answer_full(self._response_bytes_max), with_key=False)
             else:
                 assert stored is not None
                 name = values.name_of(stored)
@@ -134,13 +134,6 @@ class BatchHandlers:
     def _failed(urn: str, error: ThemisServerError, *, with_key: bool) -> bytes:
         # The URN may be anything a stranger sent, so it is the encoder that quotes it.
         return b'{"urn":%b,"error":%b}' % (_encode(urn), _encode(item_error(error, with_key=with_key)))
-
-    def _response_full(self) -> ThemisServerError:
-        return ThemisServerError(
-            ErrorCode.BATCH_RESPONSE_LIMIT,
-            "the answer is full; ask for this item again in a smaller batch",
-            limit=self._response_bytes_max,
-        )
 
 
 def _expected(if_match: int | msgspec.UnsetType) -> tuple[int, ...] | None:

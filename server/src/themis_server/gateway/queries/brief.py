@@ -41,9 +41,9 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.shard.replica import Replica
+from themis_server.storage.found import Pairs
 from themis_server.storage.indexing import Span
 from themis_server.worker.batches import encode_row
-from themis_server.worker.matrix import Pairs
 from themis_server.worker.messages import Rows
 from themis_server.worker.saying import extra
 

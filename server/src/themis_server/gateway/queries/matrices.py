@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import islice
 from typing import Final
 
 from themis_server.gateway.queries.columns import ColumnsKept, Shards
 from themis_server.query.store import Near
 from themis_server.shard.replica import Replica
+from themis_server.storage.found import Pairs
 from themis_server.storage.vectors import VectorReader
 from themis_server.worker.columns import ColumnFiles, CurrentColumns
-from themis_server.worker.matrix import Pairs, Search, TooLong
+from themis_server.worker.matrix import Search, TooLong
 from themis_server.worker.nearest import VectorFiles, names_of
 
 _NUMBERS_MAX: Final = 2_000_000
@@ -43,8 +45,8 @@ class Matrices:
                 return None
             found, count = list[Pairs](), 0
             for page in search.pages(near):
-                found.append(page)
-                count += len(page)
+                found.append(list(islice(page, count_max + 1 - count)))
+                count += len(found[-1])
                 if count > count_max:
                     return None
                 if count >= near.first:

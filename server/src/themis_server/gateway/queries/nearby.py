@@ -23,8 +23,9 @@ from themis_server.query.values.order import compare, equal, sort_key
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.indexing import value_at
+from themis_server.storage.pages import Pair
 from themis_server.storage.ranking import Measure
-from themis_server.worker.matrix import Pairs, TooLong
+from themis_server.worker.matrix import TooLong
 
 _DOCUMENTS_MAX: Final = 128
 _BYTES_MAX: Final = 512 << 10
@@ -103,16 +104,16 @@ class Nearby:
             for near, uuid, document in found[: self._near.first]
         ]
 
-    def _enough(self, pages: Iterator[Pairs]) -> list[tuple[float, bytes, Any]] | None:
+    def _enough(self, pages: Iterator[Iterator[Pair]]) -> list[tuple[float, bytes, Any]] | None:
         """Measure entities until enough meet the conditions; None if that would take long."""
         near, write = self._near, attributes.writer(self._collection.name).one
         measure, found = Measure(near.metric, list(near.to)).of_json, []
         count = size = 0
         for page in pages:
-            count, size = count + len(page), size + sum([len(stored) for _, stored in page])
-            if count > _DOCUMENTS_MAX or size > _BYTES_MAX:
-                return None
             for uuid, stored in page:
+                count, size = count + 1, size + len(stored)
+                if count > _DOCUMENTS_MAX or size > _BYTES_MAX:
+                    return None
                 document = _members(write(uuid, stored))
                 if all([test(_at(document, names)) for names, test in self._tests]):
                     nearness = measure(bytes(document.pop(near.attribute, _NULL)))

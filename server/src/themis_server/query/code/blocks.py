@@ -418,7 +418,7 @@ class BlockWriter:
         trimming = ""
         if step.limit is not None:
             ordering += f", {step.limit}"
-            trimming = self._trimming(columns, ordering, descending=step.keys[0].descending, rows_max=2 * step.limit)
+            trimming = self._trimming(columns, ordering, descending=step.keys[0].descending, rows_max=3 * step.limit)
         rows, passed = self.gather(columns, trimming)
         self.through([*["_"] * len(columns), *passed], f"in_order({rows}, {ordering})")
 

@@ -11,6 +11,7 @@ from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.indexing import Asked, Index, Span, spans
+from themis_server.storage.pages import paged
 
 PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole, all the more when its columns are in memory."""
@@ -103,19 +104,19 @@ def _spans(
 
 
 def until(
-    run: Run, collection: Collection, rows: Sequence[Any], count: int, pages: Iterator[Sequence[Pair] | None]
+    run: Run, collection: Collection, rows: Sequence[Any], count: int, pieces: Iterator[Iterable[Pair] | None]
 ) -> Iterator[Sequence[Pair]]:
-    """Yield pages while `rows` are fewer than `count`. Where that takes long, the others are read as they lie."""
+    """Yield whole pieces while `rows` are fewer than `count`. Where that takes long, the rest is read as it lies."""
     seen: set[bytes] = set()
     whole = 0
-    for page in pages:
-        if page is None:
+    for piece in pieces:
+        if piece is None:
             break
-        run.stats.documents_looked_up += len(page)
-        yield page
+        for page in counted(run, paged(piece)):
+            yield page
+            seen.update([uuid for uuid, _ in page])
         if len(rows) >= count:
             return
-        seen.update([uuid for uuid, _ in page])
         if len(seen) > _ASKED_MIN * _ROWS_FOR_ONE:
             whole = whole or run.store.count(collection)
             if len(seen) > whole * PART_MAX:

@@ -13,6 +13,7 @@ from themis_server.query.execution.documents import Fields, Pair
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns, Test
 from themis_server.query.values import arrays
+from themis_server.storage.pages import bytes_of, fitting
 
 Read = Callable[[Iterable[Pair]], Iterable[Any]]
 """Makes of entities what a query needs of them (see `documents.reader`)."""
@@ -28,6 +29,9 @@ _DOCUMENTS_FOR_ONE: Final = 20
 """So many documents are read while one is looked up, when a collection is read as a whole."""
 _WHOLE_MAX: Final = 200_000
 """A larger collection is not read as a whole for single documents."""
+_KEYS_FIRST: Final = 32
+_KEYS_MAX: Final = 2000
+"""Of many keys so few are looked up first, and then as many as their documents allow."""
 
 
 def as_stored(pairs: Iterable[Pair]) -> Iterable[Pair]:
@@ -102,6 +106,18 @@ def scanned_pages(run: Run, collection: Collection) -> Iterator[Sequence[Pair]]:
         yield page
 
 
+def by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, bytes] | None:
+    """Return all of about `count` entities; None as soon as they promise to be too large to keep."""
+    kept: dict[bytes, bytes] = {}
+    size = 0
+    for page in scanned_pages(run, collection):
+        kept.update(page)
+        size += bytes_of(page)
+        if size * max(count, len(kept)) > _KEPT_BYTES_MAX * len(kept):
+            return None
+    return kept
+
+
 class Repeated:
     """A collection that is gone through for each row of another one."""
 
@@ -125,7 +141,7 @@ class Repeated:
         size = 0
         for page in scanned_pages(self._run, self._collection):
             entities = list(self._read(page))
-            size += sum([len(stored) for _, stored in page])
+            size += bytes_of(page)
             if size <= _KEPT_BYTES_MAX:
                 kept += entities
             elif not self._is_large:
@@ -153,7 +169,17 @@ class Keyed:
             uuids = list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
         else:
             uuids = [uuid] if (uuid := uuid_of(keys)) is not None else []
+        if len(uuids) > _KEYS_FIRST:
+            return chain.from_iterable(map(self._read, self._pages(uuids)))
         return self._read(self.pairs(uuids)) if uuids else ()
+
+    def _pages(self, uuids: Sequence[bytes]) -> Iterator[list[Pair]]:
+        start, step = 0, _KEYS_FIRST
+        while start < len(uuids):
+            page = self.pairs(uuids[start : start + step])
+            start += step
+            step = min(fitting(len(page), bytes_of(page)), _KEYS_MAX)
+            yield page
 
     def pairs(self, uuids: Sequence[bytes]) -> list[Pair]:
         """Return the entities that there are of some uuids."""
@@ -174,7 +200,7 @@ class Keyed:
         elif count > self._asked * _DOCUMENTS_FOR_ONE:
             self._asked_max = count // _DOCUMENTS_FOR_ONE
         else:
-            self._all = dict(scanned(self._run, self._collection))
+            self._all, self._asked_max = by_uuid(self._run, self._collection, count), math.inf
 
 
 def uuid_of(key: Any) -> bytes | None:

@@ -12,8 +12,8 @@ from themis_server.query.values.order import sort_key
 
 ONCE: Final = (None,)
 """What a query goes through that begins with no FOR."""
-SPARE: Final = 4096
-"""So many rows more than it needs has a SORT with a limit before it lets go of those behind."""
+SPARE: Final = 64
+"""A SORT lets go of what is behind its limit at three times the limit and so many rows more: they may be large."""
 
 Row = tuple[Any, ...]
 _ORDERED: Final = (int, float, str)

@@ -12,6 +12,7 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection, Every, Has, Some, Wanted, Worth
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.relevance import Formula
+from themis_server.storage.pages import paged
 
 
 def worded(
@@ -41,7 +42,9 @@ def worded(
         return None
     if formula is None:
         pages = run.store.worded(collection, condition, None, ())
-        return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
+        if pages is None:
+            return None
+        return chain.from_iterable(map(read, counted(run, paged(chain.from_iterable(pages)))))
     name, k, b = formula
     best = [
         Worth(attribute, analyzer, word, to_number(boost))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property, partial
-from itertools import islice, repeat
-from typing import Any, Final, NamedTuple, TypeAlias
+from itertools import chain, islice, repeat
+from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph import shown
@@ -25,6 +25,7 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.references import ENDS, reference_of
 
+T = TypeVar("T")
 Row = tuple[Any, ...]
 PruneRow = Callable[[Any, Any, Any], Any]
 """The condition of PRUNE: from a vertex, an edge and a path to its value."""
@@ -104,6 +105,18 @@ class _Searching:
         make = partial(EdgesInMemory, self._run, collection, weighing, shown=used, distinct=distinct)
         return Part(self._run.shared(key, make), along.direction)
 
+    def _pieces(self, found: Iterable[T]) -> Iterator[Sequence[T]]:
+        """Yield what is found, more and more of it together."""
+        return chain.from_iterable(map(self._fitted, pieces(found)))
+
+    def _fitted(self, found: Sequence[T]) -> Iterator[Sequence[T]]:
+        """Yield as many together as their documents allow."""
+        start = 0
+        while start < len(found):
+            end = start + min(self._vertices.at_once, self._edges.at_once)
+            yield found[start:end]
+            start = end
+
     def _vertex(self, value: Any) -> str | None:
         """Return the vertex that a text or a document stands for; warns and returns None if it stands for none."""
         if value.__class__ is dict:
@@ -156,7 +169,7 @@ class Traversing(_Searching):
             return
         judge = None if prune is None else partial(self._judged, prune)
         walk = Walk(self._network, self._options, last, judge)
-        for some in pieces(found for found in walk.trails(vertex) if found[0].depth >= first):
+        for some in self._pieces(found for found in walk.trails(vertex) if found[0].depth >= first):
             yield from self._rows(some)
 
     @cached_property
@@ -180,12 +193,16 @@ class Traversing(_Searching):
             if not self._wants.vertex:
                 yield from repeat((None, None, None, None), found.size)
                 continue
-            for some in pieces(found.vertices):
+            for some in self._pieces(found.vertices):
                 documents = self._vertices.of(some)
                 yield from [(documents[vertex], None, None, None) for vertex in some]
 
     def _judged(self, prune: PruneRow, trails: Sequence[Trail]) -> Iterable[Any]:
-        return [prune(vertex, edge, path) for vertex, edge, path, _ in self._rows(zip(trails, repeat(None)))]
+        return [
+            prune(vertex, edge, path)
+            for some in self._fitted(trails)
+            for vertex, edge, path, _ in self._rows(zip(some, repeat(None)))
+        ]
 
     def _rows(self, found: Iterable[tuple[Trail, Any]]) -> list[Row]:
         wants, found = self._wants, list(found)
@@ -239,7 +256,7 @@ class Finding(_Searching):
             if path is not None:
                 yield from self._along(path)
             return
-        for some in pieces(self._paths(begins, ends, first, last)):
+        for some in self._pieces(self._paths(begins, ends, first, last)):
             self._load(some)
             yield from [(self._whole(path),) for path in some]
 

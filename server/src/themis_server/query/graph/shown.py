@@ -7,11 +7,12 @@ from typing import Any, Final, Generic, TypeVar
 
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import Documents
-from themis_server.query.execution.reading import scanned
+from themis_server.query.execution.reading import by_uuid
 from themis_server.query.execution.references import place_of
 from themis_server.query.graph.edge_documents import Sized
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.storage.pages import fitting
 from themis_server.storage.references import UUID_CHARACTERS
 
 KeyT = TypeVar("KeyT")
@@ -34,6 +35,11 @@ class Shown(Generic[KeyT]):
         self._read = read
         self._kept: dict[KeyT, Any] = {}
         self._bytes = 0
+
+    @property
+    def at_once(self) -> int:
+        """How many may be asked for together, by the size of those that are kept."""
+        return fitting(len(self._kept), self._bytes)
 
     def of(self, keys: Iterable[KeyT]) -> Mapping[KeyT, Any]:
         """Return the documents of at least these keys, null for what is not there. It changes with the next call."""
@@ -93,10 +99,9 @@ class _Stored:
 
     def of(self, uuids: list[bytes]) -> Iterable[bytes | None]:
         if self._all is None and self._looked_up > _LOOK_UPS_MAX:
-            if self._run.store.count(self._collection) <= _LOOK_UPS_MAX * _WHOLE_FACTOR:
-                self._all = dict(scanned(self._run, self._collection))
-            else:
-                self._looked_up = -_LOOK_UPS_MAX * _WHOLE_FACTOR
+            if (count := self._run.store.count(self._collection)) <= _LOOK_UPS_MAX * _WHOLE_FACTOR:
+                self._all = by_uuid(self._run, self._collection, count)
+            self._looked_up = -_LOOK_UPS_MAX * _WHOLE_FACTOR
         if self._all is not None:
             return map(self._all.get, uuids)
         self._looked_up += len(uuids)
