@@ -81,6 +81,9 @@ test("by keyboard alone: ask, read, edit, and look at the cluster", async ({ use
 
   await goTo("topol");
   await activate("button", "Transfer leader of shard_001");
+  await expect(user.the("dialog", "Transfer the leader of shard_001")).toBeVisible();
+  await keyboard.press("Control+k");
+  await expect(user.the("combobox", "Go to"), "not above another dialog").toBeHidden();
   await activate("button", "Transfer");
   await user.sees(/node-\d leads shard_001/);
 

@@ -48,7 +48,8 @@ export function Header({ path, namespace }: { path: string; namespace: string })
             if (event.key !== "k" || !(event.ctrlKey || event.metaKey)) return;
             event.preventDefault();
             event.stopPropagation();
-            setSearching(true);
+            // A dialog below it would take the focus away when it closes.
+            if (!document.querySelector("[aria-modal=true]")) setSearching(true);
         };
         addEventListener("keydown", open, { capture: true });
         return () => removeEventListener("keydown", open, { capture: true });

@@ -1,6 +1,7 @@
 import { Button, type ButtonProps, Dialog, DialogActions, DialogContent, DialogTitle, Stack } from "@mui/material";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
+import { flushSync } from "react-dom";
 import { WriteButton } from "./controls";
 import { Failure } from "./Failure";
 import { notify } from "./notices";
@@ -52,8 +53,9 @@ export function ActionDialog({ verb, danger, ready = true, act, children, ...she
     const { mutate, isPending, error } = useMutation({
         mutationFn: act,
         onSuccess: (words) => {
+            // Gone before the words are there: when it goes it moves the focus, whatever the user has begun since.
+            flushSync(sheet.onClose);
             notify(words);
-            sheet.onClose();
         },
     });
     return (
