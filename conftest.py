@@ -6,8 +6,12 @@ import signal
 
 from hypothesis import HealthCheck, settings
 
+from tools.matrices import is_sampled
+
 # No property is refuted by a machine that is busy with something else.
-settings.register_profile("repository", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+settings.register_profile(
+    "repository", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=is_sampled()
+)
 settings.load_profile("repository")
 
 # A shell starts what it sends to the background deaf to Ctrl-C, and so would be all that the tests start and interrupt.

@@ -42,7 +42,7 @@ def library(fleet: Fleet) -> Asking:
     library.ask(
         "FOR key IN @keys INSERT {_from: 'books/k0', _to: CONCAT('books/', key)} INTO cites", params={"keys": _KEYS}
     )
-    place = {"namespace": NAMESPACE, "collection": "books"}
+    place: dict[str, Any] = {"namespace": NAMESPACE, "collection": "books"}
     call("createIndex", {"fields": ["shelf"], "name": "shelf"}, **place, expect=202)
     wait_for(lambda: call("getIndex", **place, index="shelf").json()["state"] == "ready", "the index", every_s=0.1)
     return library
