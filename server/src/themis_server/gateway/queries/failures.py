@@ -157,8 +157,10 @@ def worker_lost(lost: WorkerLost, asked: Asked, query_id: str, *, wrote: bool) -
     """Return the error of a query whose process has ended under it."""
     if lost.status == -signal.SIGABRT:  # what is written in C++ or Rust ends so when it is refused memory
         return out_of_memory(asked)
-    how = "" if lost.status is None else f" ({_how(lost.status)})"
     _log.warning("query.worker.lost", query_id=query_id, status=lost.status)
+    if lost.status == -signal.SIGSEGV:  # so do orjson and msgspec; the log has it, in case it was something else
+        return out_of_memory(asked)
+    how = "" if lost.status is None else f" ({_how(lost.status)})"
     if wrote:
         return outcome_unknown(f"the process that carried out the query has ended{how}; it had written some already")
     return not_ready(f"the process that carried out the query has ended{how}; it had written nothing, so ask it again")
