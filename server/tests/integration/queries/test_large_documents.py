@@ -73,6 +73,12 @@ def test_a_query_goes_through_more_than_it_may_hold(library: Asking, query: str,
     assert library.rows(query, params=params, options={"memory_limit": _MEMORY_BYTES}) == rows
 
 
+def test_keys_that_are_not_there_say_nothing_of_the_size_of_the_others(library: Asking) -> None:
+    query, keys = "FOR d IN books FILTER d._key IN @keys " + _SUM, [*(f"none{n}" for n in range(40)), *_KEYS]
+
+    assert library.rows(query, params={"keys": keys}, options={"memory_limit": _MEMORY_BYTES}) == _ALL
+
+
 def test_a_batch_reads_little_more_than_its_answer_has_room_for(library: Asking) -> None:
     urns = [_urn(key) for key in _KEYS] * 10
     before_mib = library.node.peak_mib()

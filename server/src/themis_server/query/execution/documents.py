@@ -14,9 +14,7 @@ import msgspec
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.store import Collection, Test
 from themis_server.storage import attributes, values
-
-Pair = tuple[bytes, bytes]
-"""An entity: its uuid, and its stored form."""
+from themis_server.storage.pages import Pair
 
 SYSTEM: Final = ("_key", "_id", "_rev")
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode

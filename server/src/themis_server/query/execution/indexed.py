@@ -6,12 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Any, Final
 
-from themis_server.query.execution.documents import Fields, Pair
+from themis_server.query.execution.documents import Fields
 from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.indexing import Asked, Index, Span, spans
-from themis_server.storage.pages import paged
+from themis_server.storage.pages import Pair, paged
 
 PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole, all the more when its columns are in memory."""

@@ -8,7 +8,6 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.execution.documents import Pair
 from themis_server.query.execution.indexed import PART_MAX, counted, until
 from themis_server.query.execution.reading import Read
 from themis_server.query.functions.geo import centre
@@ -19,6 +18,7 @@ from themis_server.storage import values
 from themis_server.storage.cells import box_of
 from themis_server.storage.geojson import BadShape, Position, read_shape
 from themis_server.storage.indexing import Index, spans_over, value_of
+from themis_server.storage.pages import Pair
 
 _FIRST_M: Final = 1000.0
 _WIDER: Final = 4

@@ -9,11 +9,11 @@ from typing import Any, Final
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.execution.documents import Fields, Pair
+from themis_server.query.execution.documents import Fields
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns, Test
 from themis_server.query.values import arrays
-from themis_server.storage.pages import bytes_of, fitting
+from themis_server.storage.pages import Pair, bytes_of, fitting
 
 Read = Callable[[Iterable[Pair]], Iterable[Any]]
 """Makes of entities what a query needs of them (see `documents.reader`)."""
@@ -178,7 +178,7 @@ class Keyed:
         while start < len(uuids):
             page = self.pairs(uuids[start : start + step])
             start += step
-            step = min(fitting(len(page), bytes_of(page)), _KEYS_MAX)
+            step = min(fitting(len(page), bytes_of(page)) if page else 2 * step, _KEYS_MAX)
             yield page
 
     def pairs(self, uuids: Sequence[bytes]) -> list[Pair]:

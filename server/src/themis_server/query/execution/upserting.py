@@ -15,7 +15,6 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.changing import Document, Pending, Row, Writer, without_system
-from themis_server.query.execution.documents import Pair
 from themis_server.query.execution.indexed import Indexed
 from themis_server.query.execution.reading import as_stored, scanned, uuid_of
 from themis_server.query.plan.steps import ChangeOptions
@@ -23,6 +22,7 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.arrays import key_of
 from themis_server.storage.indexing import Field, Index, field_of
+from themis_server.storage.pages import Pair
 from themis_server.storage.references import ENDS
 
 Path = tuple[str, ...]
