@@ -47,6 +47,7 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.service import Handler, handlers
 from themis_server.statemachine import meta
+from themis_server.statemachine.command import Fill
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.memory import MemoryEngine
@@ -129,6 +130,8 @@ class InProcess:
         """While true, read barriers are swallowed."""
         self.down: Callable[[str], bool] = lambda node_id: False
         """Which nodes this one knows to be down."""
+        self.stepping: Callable[[Fill, Callable[[], int]], object] = lambda command, step: step()
+        """Does the steps of builds; to be set before the start."""
         self._auto = {
             "auto_create_namespaces": auto_create_namespaces,
             "auto_create_collections": auto_create_collections,
@@ -172,7 +175,7 @@ class InProcess:
         log = Log(self.log)
         self._metadata_machine = meta.MetadataMachine(self.state)
         machines: dict[int, Machine] = {meta.GROUP: self._metadata_machine}
-        machines |= {number: DataMachine(number, self.state) for number in range(1, SHARDS + 1)}
+        machines |= {number: DataMachine(number, self.state, self.stepping) for number in range(1, SHARDS + 1)}
         groups = [
             Group(n, raft_id, self._voters, machine, log.recover(n), self._timing) for n, machine in machines.items()
         ]

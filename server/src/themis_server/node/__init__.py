@@ -19,6 +19,7 @@ than its own part. Must not know: how any of it works.
     descriptors.py  who may have how many files and connections open
     reloading.py    what it takes up without a restart
     belonging.py    whether the cluster still has this node
+    upkeep.py       what is done again and again for the shards that it leads; building.py, the pace of new indexes
     tasks.py        the end of tasks
 """
 

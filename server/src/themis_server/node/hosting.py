@@ -20,6 +20,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.membership import Members
 from themis_server.replication.outcome import Busy
 from themis_server.replication.thread import DriverThread
+from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
@@ -43,6 +44,8 @@ class Groups:
         self._state = state
         self._me = me
         self.timing = RaftTiming(raft.election_ticks, raft.heartbeat_ticks, raft.tick_ms / 1000)
+        self.step_sizes = StepSizes()
+        """Learns from what the machines do."""
         self._metadata: meta.MetadataMachine | None = None
         self._replaced = False
 
@@ -52,7 +55,7 @@ class Groups:
             self._replaced = self._metadata is not None
             self._metadata = meta.MetadataMachine(self._state)
             return self._metadata
-        return DataMachine(group, self._state)
+        return DataMachine(group, self._state, self.step_sizes.timed)
 
     def collect_changes(self) -> tuple[list[meta.Change], bool]:
         """Return what the metadata's machine applied since the last call, and whether a snapshot replaced it before.

@@ -47,6 +47,7 @@ from themis_server.metadata.topology import Node as Entry
 from themis_server.node import descriptors
 from themis_server.node.attendance import Attendance
 from themis_server.node.belonging import Belonging
+from themis_server.node.building import build
 from themis_server.node.cluster_gauges import ClusterSources
 from themis_server.node.external import check_kind, close, external_store, seen_of
 from themis_server.node.gauges import Gauges
@@ -60,7 +61,7 @@ from themis_server.node.reloading import reload
 from themis_server.node.replicating import Replicating
 from themis_server.node.serving import Parts, client_tls, serve
 from themis_server.node.stores import LocalNotes, open_stores
-from themis_server.node.survey import Survey, survey
+from themis_server.node.survey import Surveyor
 from themis_server.node.tasks import end_all, without_end
 from themis_server.node.tidying import tidy
 from themis_server.node.upkeep import Upkeep
@@ -76,6 +77,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.views import GroupStatus
 from themis_server.shard import rules, service
+from themis_server.shard.indexing import Indexing
 from themis_server.shard.local import LocalHost
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -85,7 +87,6 @@ from themis_server.storage.directory import DirectoryRefused
 from themis_server.storage.engine import EngineError
 
 _HOUSEKEEPING_S: Final = 1.0
-_LAG_EVERY_S: Final = 2.0
 _COMMAND_HEAD_BYTES: Final = 1 << 20
 """What a command is larger by than the batch it carries, at most."""
 _log = get_logger(__name__)
@@ -111,7 +112,7 @@ class Node:
         """Set when the cluster does not have this node any more: it has to be stopped."""
         self._begun: list[Callable[[], Awaitable[None]]] = []
         """What ends that which runs already, should the start be refused."""
-        self._survey = Survey()
+        self._surveyor = Surveyor()
 
     def watch_log(self, handler: LogHandler) -> None:
         """Show in the metrics how many log lines were lost."""
@@ -455,9 +456,12 @@ class Node:
             self._port.handlers |= serving.methods
         self._gauges = self._make_gauges()
         self._begin("catalog-tidy", tidy(serving.changes, lambda: self._knowledge.coordinates))
-        self._begin("lag-watch", self._watch_lag())
+        self._begin("lag-watch", self._surveyor.watch(self._replicating.thread))
         upkeep = Upkeep(self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage)
-        for name, work in {**upkeep.tasks(), "import-sweep": serving.imports.sweep}.items():
+        works = upkeep.tasks() | {"import-sweep": serving.imports.sweep}
+        indexing = Indexing(self._replicas, self._catalog, self._groups.step_sizes)
+        works["indexing"] = partial(build, indexing, self._clock)
+        for name, work in works.items():
             self._begin(name, without_end(name, work))
         return serving.edge
 
@@ -472,7 +476,7 @@ class Node:
                 me=self._me,
                 topology=lambda: self._view.current,
                 views=lambda: thread.views,
-                survey=lambda: self._survey,
+                survey=lambda: self._surveyor.last,
                 raft=lambda: thread.driver.counters,
                 reach=self._reach,
                 port=self._port,
@@ -516,7 +520,7 @@ class Node:
             reasons=tuple(reasons),
             led=tuple(sorted(view.group for view in led)),
             unsettled=tuple(sorted(view.group for view in led if not view.settled)),
-            lagging=self._survey.lagging,
+            lagging=self._surveyor.last.lagging,
             disk_free_bytes=self._stores.space.free_bytes,
             version=__version__,
             epoch=self._hosting.witnessed(view.group for view in led),
@@ -559,12 +563,6 @@ class Node:
 
     async def _group_statuses(self) -> Sequence[GroupStatus]:
         return await asyncio.wrap_future(self._replicating.thread.ask(Driver.status))
-
-    async def _watch_lag(self) -> None:
-        """Note which of the groups that this node leads have a voter that could not take over."""
-        while True:
-            self._survey = await asyncio.wrap_future(self._replicating.thread.ask(partial(survey, last=self._survey)))
-            await asyncio.sleep(_LAG_EVERY_S)
 
     async def _transfer_here(self, group: int, to: int) -> None:
         await asyncio.wrap_future(self._replicating.thread.call(lambda driver: driver.transfer_leader(group, to)))

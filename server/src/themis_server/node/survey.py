@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final
 
 from themis_server.replication.driver import Driver
+from themis_server.replication.thread import DriverThread
 from themis_server.statemachine import meta
 
+_EVERY_S: Final = 2.0
 _LAG_ENTRIES: Final = 1000
 """A voter that lacks more than so many entries which are not new could not take over the lead."""
 
@@ -35,6 +39,19 @@ class Survey:
     log_entries: int = 0
     committed: Mapping[int, int] = field(default_factory=dict)
     known_behind: Mapping[int, int] = field(default_factory=dict)
+
+
+class Surveyor:
+    """Has the latest survey. Belongs to the event loop."""
+
+    def __init__(self) -> None:
+        self.last = Survey()
+
+    async def watch(self, thread: DriverThread) -> None:
+        """Take one survey after the other, without end."""
+        while True:
+            self.last = await asyncio.wrap_future(thread.ask(partial(survey, last=self.last)))
+            await asyncio.sleep(_EVERY_S)
 
 
 def survey(driver: Driver, last: Survey) -> Survey:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Awaitable, Callable
 from typing import Final
 
@@ -15,7 +14,6 @@ from themis_server.shard import changefeed, rules
 from themis_server.shard.arranging import Arranging
 from themis_server.shard.conforming import Conforming
 from themis_server.shard.expiring import Expiring
-from themis_server.shard.indexing import Indexing
 from themis_server.shard.measuring import Measuring
 from themis_server.shard.packing import Packing
 from themis_server.shard.replicas import Replicas
@@ -26,18 +24,9 @@ _TRIM_EVERY_S: Final = 60.0
 _MEASURE_EVERY_S: Final = 10.0
 _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
-_INDEX_EVERY_S: Final = 0.2
+_CONFORM_EVERY_S: Final = 0.2
 _PAUSE_S: Final = 0.015
 """Between two rounds of work that goes on."""
-_INDEX_SHARE: Final = 0.06
-"""So much of a busy node's time goes to the steps of a build. With the caches that they cool, others lose a tenth."""
-_INDEX_STEP_S_MAX: Final = 0.125
-"""Steps are never further apart: where much is written, that is taken for their work."""
-_SETTLE_S: Final = 0.002
-"""The time of a thread is counted when it stops, which that of a step does a moment after its answer."""
-_LOOK_S: Final = 0.004
-_BUSY: Final = 0.25
-"""A node is busy if it uses this part of a core while a build pauses for `_LOOK_S`."""
 
 
 class Upkeep:
@@ -59,7 +48,6 @@ class Upkeep:
         self._trim_at_s = 0.0
         self._arranging = Arranging(replicas, catalog)
         self._measuring = Measuring(state.snapshot)
-        self._indexing = Indexing(replicas, catalog)
         self._expiring = Expiring(replicas, catalog)
         self._packing = Packing(replicas, catalog, state.snapshot)
         self._conforming = Conforming(replicas, catalog)
@@ -69,7 +57,6 @@ class Upkeep:
         return {
             "upkeep": self._keep_up,
             "measuring": self._measure,
-            "indexing": self._index,
             "expiring": self._expire,
             "packing": self._pack,
             "conforming": self._conform,
@@ -109,28 +96,4 @@ class Upkeep:
         """Have schemas go into force, and old documents checked."""
         while True:
             goes_on = await self._conforming.look(self._clock.monotonic_s())
-            await asyncio.sleep(_PAUSE_S if goes_on else _INDEX_EVERY_S)
-
-    async def _index(self) -> None:
-        """Have indexes built."""
-        while True:
-            began_s, before_s, rest_s = self._clock.monotonic_s(), _other_threads_s(), _INDEX_EVERY_S
-            async for steps in self._indexing.steps():
-                await asyncio.sleep(_SETTLE_S)
-                step_s = min((_other_threads_s() - before_s) / _INDEX_SHARE, _INDEX_STEP_S_MAX)
-                if await _is_busy():
-                    await asyncio.sleep(began_s + steps * step_s - self._clock.monotonic_s())
-                began_s, before_s, rest_s = self._clock.monotonic_s(), _other_threads_s(), 0
-            await asyncio.sleep(rest_s)
-
-
-def _other_threads_s() -> float:
-    """Return the CPU time of all threads but the event loop's: steps are applied by one of them."""
-    return time.process_time() - time.thread_time()
-
-
-async def _is_busy() -> bool:
-    """Pause, and return whether the node has had other work meanwhile."""
-    used_s = time.process_time()
-    await asyncio.sleep(_LOOK_S)
-    return time.process_time() - used_s > _BUSY * _LOOK_S
+            await asyncio.sleep(_PAUSE_S if goes_on else _CONFORM_EVERY_S)

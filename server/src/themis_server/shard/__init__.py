@@ -12,5 +12,6 @@ the catalog, or HTTP.
     wire, host           what can be asked of a node about shards, in parts
     local, remote        this node as a host of shards; another one, over the peer port
     service              the methods of the peer port
+    indexing, step_sizes indexes are built, in steps of a few milliseconds
     refusal              nothing happened, or nobody knows
 """

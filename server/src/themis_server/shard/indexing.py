@@ -7,26 +7,24 @@ leads just goes on.
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import Fill, SetIndexes, encode_command
+from themis_server.shard.step_sizes import StepSizes
+from themis_server.statemachine.command import SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
 from themis_server.storage.keys import METADATA_GROUP
-
-_ENTITIES: Final = 500
-"""So many are taken into an index at once: about 3 ms, in which nothing else is applied."""
 
 
 class Indexing:
     """Belongs to the event loop."""
 
-    def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
+    def __init__(self, replicas: Replicas, catalog: Catalog, sizes: StepSizes) -> None:
         self._replicas = replicas
         self._catalog = catalog
+        self._sizes = sizes
         self._done: dict[tuple[int, int], int] = {}
         """Shards and collections led here whose indexes are complete, as of which revision."""
 
@@ -51,16 +49,18 @@ class Indexing:
             if self._done.get(place) == revision:
                 continue
             try:
-                has_worked = await _step(replica, collection, revision)
+                has_worked = await _step(replica, collection, revision, self._sizes)
             except ThemisServerError:
                 continue
             if has_worked:
                 yield len(self._replicas.by_shard) / len(led)
             else:
                 self._done[place] = revision
+        if all(self._done.get(place) == revision for place, (_, _, revision) in wanted.items()):
+            self._sizes.forget()
 
 
-async def _step(replica: Replica, collection: Collection, revision: int) -> bool:
+async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:
     """Bring the indexes of a collection in one shard a step further; return whether there was anything to do."""
     layout = replica.indexes(collection.id)
     if layout.revision < revision:
@@ -70,5 +70,5 @@ async def _step(replica: Replica, collection: Collection, revision: int) -> bool
     lacking = next((built for built in layout.built if not built.is_complete), None)
     if lacking is None:
         return False
-    await replica.propose(encode_command(Fill(collection.id, lacking.index.number, _ENTITIES)))
+    await replica.propose(encode_command(sizes.next_step(collection.id, lacking.index.number)))
     return True

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
+
 from themis_server.models.timeseries.rows import series_of
 from themis_server.statemachine import first_rules, idempotency, patch, rules, version
 from themis_server.statemachine.changes import Change, Consumer
@@ -48,10 +51,22 @@ _PUT, _PATCH, _DELETE, _CHECK = map(int, WriteOp)
 
 
 class DataMachine:
-    """Applies the committed entries of one shard."""
+    """Applies the committed entries of one shard.
 
-    def __init__(self, shard: int, reader: Reader) -> None:
+    Args:
+        shard: Its number.
+        reader: The state.
+        stepping: Is given each step of a build and does it, once: so it can be timed by somebody who has a clock.
+    """
+
+    def __init__(
+        self,
+        shard: int,
+        reader: Reader,
+        stepping: Callable[[Fill, Callable[[], int]], object] = lambda _command, step: step(),
+    ) -> None:
         self.shard = shard
+        self._stepping = stepping
         self.state = load_state(reader, shard)
         start, end = keys.dropped_range(shard)
         self._dropped = {int.from_bytes(key[-4:]) for key, _ in reader.scan(start, end)}
@@ -98,7 +113,7 @@ class DataMachine:
                         self._schemas.set(command, overlay)
                     results.append(Mutated(()))
                 elif isinstance(command, Fill):
-                    self._indexes.fill(command, overlay)
+                    self._stepping(command, partial(self._indexes.fill, command, overlay))
                     results.append(Mutated(()))
                 elif isinstance(command, Pack):
                     self._points.pack(command, overlay)

@@ -108,7 +108,7 @@ class Indexes:
         self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row, _writer(complete), others)
 
     def _store(self, collection: int, layout: Layout, overlay: Overlay) -> None:
-        self._take_up(collection, layout)
+        self._layouts[collection] = layout
         overlay.put(keys.indexes(self._shard, collection), layouts.encode(layout))
 
     # Commands
@@ -127,15 +127,17 @@ class Indexes:
         is_empty = next(overlay.scan(*keys.entity_range(self._shard, collection), 1), None) is None
         new = COMPLETE if is_empty else b""
         built = tuple([known.get(index.number, Built(index, new)) for index in command.indexes])
-        self._store(collection, Layout(command.revision, command.namespace, built), overlay)
+        layout = Layout(command.revision, command.namespace, built)
+        self._store(collection, layout, overlay)
+        self._take_up(collection, layout)
 
-    def fill(self, command: Fill, overlay: Overlay) -> None:
-        """Take the next entities into an index."""
+    def fill(self, command: Fill, overlay: Overlay) -> int:
+        """Take the next entities into an index; return how many."""
         collection = command.collection
         indexed = self._indexed.get(collection, _NO_INDEXES)
         kept = next((one for one in indexed.kept if one.built.index.number == command.index), None)
         if kept is None or kept.built.is_complete:
-            return
+            return 0
         start, end = keys.entity_range(self._shard, collection)
         taken, size = [], 0
         for pair in overlay.scan(start + kept.built.cursor, end, command.entities):
@@ -150,14 +152,15 @@ class Indexes:
             ]
         if others:
             pending.update(kept.rows_of(others))
-        cursor = kept.built.cursor
         if len(taken) < command.entities and size < _FILL_BYTES:
-            cursor = COMPLETE
+            kept.built = Built(kept.built.index, COMPLETE)
         elif taken:
-            cursor = taken[-1][0][-_UUID_BYTES:] + b"\0"
-        layout = self._layouts[collection]
-        built = tuple([Built(one.index, cursor) if one.index.number == command.index else one for one in layout.built])
-        self._store(collection, msgspec.structs.replace(layout, built=built), overlay)
+            kept.built = Built(kept.built.index, taken[-1][0][-_UUID_BYTES:] + b"\0")
+        layout = msgspec.structs.replace(self._layouts[collection], built=tuple([one.built for one in indexed.kept]))
+        self._store(collection, layout, overlay)
+        if kept.built.is_complete:  # writes keep it in another way from now on
+            self._take_up(collection, layout)
+        return len(taken)
 
     # What writes do
 

@@ -41,6 +41,11 @@ def is_ready(asking: Asking) -> None:
     wait_for(lambda: set(states(asking).values()) == {"ready"}, "the indexes")
 
 
+def batches_applied(asking: Asking) -> float:
+    lines = asking.client.call("getMetrics", expect=200).body.decode().splitlines()
+    return next(float(line.split()[1]) for line in lines if line.startswith("themis_apply_seconds_count "))
+
+
 def is_right(asking: Asking, g: int) -> None:
     """Compare with what a scan finds, in its order."""
     params = {"g": g, "n": 100}
@@ -80,6 +85,20 @@ def test_an_index_is_built_while_documents_change_and_the_node_is_killed(things:
     stats = things.ask(LAST_OF_GROUP, params={"g": 77}, options={"cache": False}).json()["extra"]["stats"]
     assert stats["documents_scanned"] == 0
     assert 0 < stats["documents_looked_up"] < 60
+
+
+def test_a_step_of_a_build_takes_many_small_documents_and_few_with_long_arrays(things: Asking) -> None:
+    things.ask("FOR n IN 1..400 INSERT {n, members: n..(n + 999)} INTO lists")
+
+    def steps_of(collection: str, field: str) -> float:
+        where, before = WHERE | {"collection": collection}, batches_applied(things)
+        name = things.client.call("createIndex", {"fields": [field]}, expect=202, **where).json()["name"]
+        asked = {**where, "index": name}
+        wait_for(lambda: things.client.call("getIndex", expect=200, **asked).json()["state"] == "ready", name, 60)
+        return batches_applied(things) - before
+
+    assert 12000 / steps_of("things", "n") > 40
+    assert 400 / steps_of("lists", "members[*]") < 12
 
 
 def test_the_same_index_is_made_once_and_another_one_of_its_name_is_refused(things: Asking) -> None:

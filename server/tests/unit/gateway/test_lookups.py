@@ -21,6 +21,7 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NOTHING, IndexRecord
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.reading import Consistency, Level
+from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
@@ -226,7 +227,7 @@ async def indexed(asker: _Asker) -> _Asker:
     catalog = asker.node.catalog
     wanted = IndexRecord(number=0, name="team", type="persistent", fields=("team",), sparse=False, created_ms=0)
     await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NOTHING)
-    indexing = Indexing(asker.node.replicas, catalog)
+    indexing = Indexing(asker.node.replicas, catalog, StepSizes())
     while [steps async for steps in indexing.steps()]:
         pass
     return asker
