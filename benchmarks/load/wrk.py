@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import shutil
+import signal
 import subprocess
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Self
 
 import msgspec
 
 _SCRIPT = Path(__file__).with_name("replay.lua")
 _MARK = "REPORT "
 _GRACE_S = 60.0
+_ENDLESS_S = 3600
 _LOOPBACK = "127.0.0.1"
 
 
@@ -103,12 +107,7 @@ def run_spread(targets: Sequence[Target], connections: int, duration_s: float, s
     Raises:
         WrkError: wrk failed, or a request did.
     """
-    each = connections // len(targets)
-    command = ["wrk", "--threads", str(len(targets)), "--connections", str(each * len(targets))]
-    command += ["--duration", f"{duration_s:.0f}s", "--timeout", "20s", "--script", str(_SCRIPT)]
-    command += [f"http://{targets[0].host}:{targets[0].port}", "--", str(seed)]
-    for target in targets:
-        command += [target.host, str(target.port), str(target.requests)]
+    command = _command(targets, connections, duration_s, seed)
     try:
         ended = subprocess.run(command, capture_output=True, text=True, timeout=duration_s + _GRACE_S, check=False)
     except subprocess.TimeoutExpired as error:
@@ -116,3 +115,45 @@ def run_spread(targets: Sequence[Target], connections: int, duration_s: float, s
     if ended.returncode:
         raise WrkError(f"wrk ended with {ended.returncode}: {ended.stderr.strip() or ended.stdout.strip()}")
     return parse_report(ended.stdout)
+
+
+class Running:
+    """A load on a port of the loopback interface that goes on until it is ended, and can be watched meanwhile."""
+
+    def __init__(self, port: int, load: Load) -> None:
+        command = _command([Target(_LOOPBACK, port, load.requests)], load.connections, _ENDLESS_S, 0)
+        self._process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        with self._process:
+            self._process.kill()
+
+    def bytes_per_s(self, duration_s: float) -> float:
+        """Wait, and return how many bytes of answers came in a second meanwhile; raises `WrkError` if wrk has ended."""
+        before, began_s = self._read_bytes(), time.monotonic()
+        time.sleep(duration_s)
+        return (self._read_bytes() - before) / (time.monotonic() - began_s)
+
+    def end(self) -> Report:
+        """End it, and return what wrk saw; raises `WrkError` if a request failed."""
+        self._process.send_signal(signal.SIGINT)
+        return parse_report(self._process.communicate(timeout=_GRACE_S)[0])
+
+    def _read_bytes(self) -> int:
+        if self._process.poll() is not None:
+            raise WrkError(f"wrk ended with {self._process.returncode}: {self._process.communicate()[0].strip()}")
+        counters = Path(f"/proc/{self._process.pid}/io").read_text(encoding="ascii").split()
+        return int(counters[counters.index("rchar:") + 1])
+
+
+def _command(targets: Sequence[Target], connections: int, duration_s: float, seed: int) -> list[str]:
+    each = connections // len(targets)
+    command = ["wrk", "--threads", str(len(targets)), "--connections", str(each * len(targets))]
+    command += ["--duration", f"{duration_s:.0f}s", "--timeout", "20s", "--script", str(_SCRIPT)]
+    command += [f"http://{targets[0].host}:{targets[0].port}", "--", str(seed)]
+    for target in targets:
+        command += [target.host, str(target.port), str(target.requests)]
+    return command
