@@ -49,6 +49,7 @@ from themis_server.shard.service import Handler, handlers
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import Fill
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.indexes import Filled
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.memory import MemoryEngine
 
@@ -130,7 +131,7 @@ class InProcess:
         """While true, read barriers are swallowed."""
         self.down: Callable[[str], bool] = lambda node_id: False
         """Which nodes this one knows to be down."""
-        self.stepping: Callable[[Fill, Callable[[], int]], object] = lambda command, step: step()
+        self.stepping: Callable[[Fill, Callable[[], Filled]], object] = lambda command, step: step()
         """Does the steps of builds; to be set before the start."""
         self._auto = {
             "auto_create_namespaces": auto_create_namespaces,

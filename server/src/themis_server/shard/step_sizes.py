@@ -11,13 +11,15 @@ from collections.abc import Callable
 from typing import Final
 
 from themis_server.statemachine.command import Fill
+from themis_server.statemachine.indexes import Filled
 
 _STEP_S: Final = 0.003
-"""For reading documents and making their entries. To store those takes up to three times as long."""
+"""For reading documents and making their entries."""
 _FIRST: Final = 16
 _LEAST: Final = 4
 """What any step costs is not to be spent on a single document."""
 _MOST: Final = 1000
+"""Documents, and entries too: to store so many takes another 2 to 3 ms, after the step."""
 _GROWTH: Final = 4
 
 
@@ -36,13 +38,13 @@ class StepSizes:
         """Return the command that builds an index further, in any shard."""
         return Fill(collection, index, self._sizes.get((collection, index), _FIRST))
 
-    def timed(self, command: Fill, step: Callable[[], int]) -> None:
-        """Do a step, which returns how many documents it took, and learn from it."""
+    def timed(self, command: Fill, step: Callable[[], Filled]) -> None:
+        """Do a step, and learn from it."""
         before_s = self._cpu_s()
-        taken = step()
-        spent_s = self._cpu_s() - before_s
-        if spent_s > _STEP_S or taken == command.entities:  # the few that a shard ends with say nothing
-            fitting = int(taken * _STEP_S / max(spent_s, _STEP_S / _GROWTH))
+        taken, entries = step()
+        fullness = max((self._cpu_s() - before_s) / _STEP_S, entries / _MOST)
+        if fullness > 1 or taken == command.entities:  # the few that a shard ends with say nothing
+            fitting = int(taken / max(fullness, 1 / _GROWTH))
             self._sizes[command.collection, command.index] = min(max(fitting, _LEAST), _MOST)
 
     def forget(self) -> None:

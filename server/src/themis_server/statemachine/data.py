@@ -38,7 +38,7 @@ from themis_server.statemachine.command import (
     encode_arrangement,
 )
 from themis_server.statemachine.events import Events
-from themis_server.statemachine.indexes import Indexes
+from themis_server.statemachine.indexes import Filled, Indexes
 from themis_server.statemachine.machine import load_state, save_state
 from themis_server.statemachine.ownership import Owned
 from themis_server.statemachine.points import Points
@@ -63,7 +63,7 @@ class DataMachine:
         self,
         shard: int,
         reader: Reader,
-        stepping: Callable[[Fill, Callable[[], int]], object] = lambda _command, step: step(),
+        stepping: Callable[[Fill, Callable[[], Filled]], object] = lambda _command, step: step(),
     ) -> None:
         self.shard = shard
         self._stepping = stepping

@@ -86,6 +86,13 @@ def _values(texts: Sequence[bytes]) -> list[Any]:
     return found
 
 
+class Filled(NamedTuple):
+    """What a `Fill` took into an index."""
+
+    entities: int = 0
+    entries: int = 0
+
+
 class Indexes:
     """Keeps the indexes of a shard."""
 
@@ -131,13 +138,13 @@ class Indexes:
         self._store(collection, layout, overlay)
         self._take_up(collection, layout)
 
-    def fill(self, command: Fill, overlay: Overlay) -> int:
-        """Take the next entities into an index; return how many."""
+    def fill(self, command: Fill, overlay: Overlay) -> Filled:
+        """Take the next entities into an index."""
         collection = command.collection
         indexed = self._indexed.get(collection, _NO_INDEXES)
         kept = next((one for one in indexed.kept if one.built.index.number == command.index), None)
         if kept is None or kept.built.is_complete:
-            return 0
+            return Filled()
         start, end = keys.entity_range(self._shard, collection)
         taken, size = [], 0
         for pair in overlay.scan(start + kept.built.cursor, end, command.entities):
@@ -146,12 +153,14 @@ class Indexes:
             if size >= _FILL_BYTES:
                 break
         others, pending = taken, overlay.pending
+        pending_before = len(pending)
         if (write_plain := _writer([kept])) is not None:
             others = [
                 (key, stored) for key, stored in taken if not write_plain(key[-_UUID_BYTES:], None, stored, pending)
             ]
         if others:
             pending.update(kept.rows_of(others))
+        filled = Filled(len(taken), len(pending) - pending_before)
         if len(taken) < command.entities and size < _FILL_BYTES:
             kept.built = Built(kept.built.index, COMPLETE)
         elif taken:
@@ -160,7 +169,7 @@ class Indexes:
         self._store(collection, layout, overlay)
         if kept.built.is_complete:  # writes keep it in another way from now on
             self._take_up(collection, layout)
-        return len(taken)
+        return filled
 
     # What writes do
 

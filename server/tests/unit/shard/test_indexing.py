@@ -14,8 +14,10 @@ from themis_server.metadata.catalog import NOTHING, IndexRecord
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import Fill
+from themis_server.statemachine.indexes import Filled
 
 _DOCUMENTS = 8000
+_DOCUMENT = b'{"a":1,"b":2,"ten":[0,1,2,3,4,5,6,7,8,9]}'
 _ANY_STEP_S = 0.0002
 
 
@@ -30,21 +32,22 @@ class _Builder:
         self.node = InProcess()
         self.node.stepping = lambda command, step: self.sizes.timed(command, lambda: self._spend(step))
 
-    def _spend(self, step: Callable[[], int]) -> int:
-        self._taken.append(step())
-        self._cpu_s += _ANY_STEP_S + self._taken[-1] * self._document_s
-        return self._taken[-1]
+    def _spend(self, step: Callable[[], Filled]) -> Filled:
+        filled = step()
+        self._taken.append(filled.entities)
+        self._cpu_s += _ANY_STEP_S + filled.entities * self._document_s
+        return filled
 
     async def fill(self) -> None:
         self.collection = await self.node.catalog.ensure(prefix(), 5)
         self._indexing = Indexing(self.node.replicas, self.node.catalog, self.sizes)
         for first in range(0, _DOCUMENTS, 100):
-            await asyncio.gather(*[put(self.node, number, b'{"a":1,"b":2}') for number in range(first, first + 100)])
+            await asyncio.gather(*[put(self.node, number, _DOCUMENT) for number in range(first, first + 100)])
 
     async def build(self, field: str, document_s: float) -> list[int]:
         """Return how many documents each step took."""
         self._document_s, self._taken = document_s, []
-        wanted = IndexRecord(number=0, name=field, type="persistent", fields=(field,), sparse=False, created_ms=0)
+        wanted = IndexRecord(number=0, name=field[0], type="persistent", fields=(field,), sparse=False, created_ms=0)
         await indexes.create(self.node.catalog, self.collection, wanted, lambda _: NOTHING)
         while [steps async for steps in self._indexing.steps()]:
             pass
@@ -80,6 +83,10 @@ async def test_steps_over_costly_documents_are_as_long_as_any_also_after_cheap_o
     assert sum(taken) * document_s / len(taken) > 0.002
 
 
+async def test_a_step_stores_a_thousand_entries_however_fast_they_are_made(builder: _Builder) -> None:
+    assert max(await builder.build("ten[*]", 0.000_001)) == 100
+
+
 async def test_a_build_goes_on_where_one_document_takes_longer_than_a_step_should(builder: _Builder) -> None:
     first, *others = await builder.build("a", 1.0)
 
@@ -94,8 +101,8 @@ async def test_nothing_is_kept_of_a_build_that_has_ended(builder: _Builder) -> N
 
 def test_the_few_documents_that_a_shard_ends_with_do_not_shrink_the_steps_of_others() -> None:
     sizes = StepSizes(lambda: 0.0)
-    sizes.timed(Fill(1, 1, 1000), lambda: 1000)
+    sizes.timed(Fill(1, 1, 1000), lambda: Filled(1000, 1000))
 
-    sizes.timed(Fill(1, 1, 1000), lambda: 3)
+    sizes.timed(Fill(1, 1, 1000), lambda: Filled(3, 3))
 
     assert sizes.next_step(1, 1) == Fill(1, 1, 1000)
