@@ -10,8 +10,8 @@ from themis_server.clock import Clock
 from themis_server.shard.indexing import Indexing
 
 _EVERY_S: Final = 0.2
-_SHARE: Final = 0.06
-"""So much of a busy node's time goes to the steps of a build. With the caches that they cool, others lose a tenth."""
+_SHARE: Final = 0.05
+"""So much of a busy node's time goes to the steps of a build. They cool its caches: others lose up to twice that."""
 _STEP_S_MAX: Final = 0.1
 """Steps, which take about 5 ms, are never further apart: where much is written, that is taken for their work."""
 _SETTLE_S: Final = 0.002
