@@ -56,6 +56,13 @@ def test_a_file_of_a_megabyte_is_data(plant: Plant) -> None:
     assert found(sizes.check(tree)) == [("data.csv", 0)]
 
 
+@pytest.mark.parametrize("name", ["server/_generated/openapi.json", "spec/released/1.0.0.yaml"])
+def test_a_generated_file_may_have_any_size(plant: Plant, name: str) -> None:
+    tree = plant({name: "1" * (sizes.BYTES_MAX + 1)})
+
+    assert found(sizes.check(tree)) == []
+
+
 def test_ignored_files_are_not_looked_at(plant: Plant) -> None:
     tree = plant({".gitignore": "target/\n", "target/big.rs": "x\n" * 1000})
 
