@@ -31,7 +31,7 @@ _FOLDER = tree.ROOT / "robustness" / "upgrade"
 PREVIOUS = "previous"
 FIRST = "first"
 """The oldest release whose data every later one opens."""
-_ARCHIVE_BYTES_MAX = 1_000_000
+_ARCHIVE_BYTES_MAX = 2_000_000
 _PACKED = (
     "clients/java/src/main",
     "clients/javascript/src",
@@ -45,8 +45,9 @@ _PACKED = (
     "server/raft/src",
     "server/raft/themis_raft.pyi",
     "server/src",
+    ":!server/src/themis_server/console",
 )
-"""What a node is made of, and the SDKs of its time, without their tests."""
+"""What a node is made of, and the SDKs of its time, without their tests and the built console."""
 _RAFT = "server/raft"
 _RUN = "import sys; from themis_server.cli import main; sys.argv[0] = 'themis-server'; sys.exit(main())"
 

@@ -16,6 +16,6 @@ Its packages form layers, and imports go down only::
 The package itself holds nothing but the version, so that importing it costs nothing.
 """
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"
 
 __all__ = ["__version__"]

@@ -216,7 +216,7 @@ __all__ = [
     "read_as",
 ]
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"
 
 _MODULES = {
     "_generated.errors": ["ErrorCode"],
