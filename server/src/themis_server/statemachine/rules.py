@@ -17,6 +17,7 @@ the rules. Which hold is part of the replicated state. The older rules stay: the
 2  release 0.3
    - collections have indexes, and schemas
    - series have points
+3  release 0.4
 """
 
 from __future__ import annotations
@@ -27,6 +28,6 @@ FIRST: Final = 0
 INDEXES: Final = 2
 POINTS: Final = 2
 SCHEMAS: Final = 2
-NEWEST: Final = 2
-SINCE: Final = {1: "0.2", 2: "0.3"}
+NEWEST: Final = 3
+SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4"}
 """The release that all nodes of a cluster must have had before rules begin."""

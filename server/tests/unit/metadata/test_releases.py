@@ -87,7 +87,7 @@ def test_running_nodes_are_of_one_release_or_next_to_what_all_have_reached(
 
 
 def test_shards_go_by_the_newest_rules_that_all_nodes_know() -> None:
-    assert [releases.rules(reached) for reached in ("", "0.1", "0.2", "0.3", "1.0")] == [0, 0, 1, 2, 2]
+    assert [releases.rules(reached) for reached in ("", "0.1", "0.2", "0.3", "0.4", "1.0")] == [0, 0, 1, 2, 3, 3]
     assert releases.rules(__version__) == NEWEST
 
 
