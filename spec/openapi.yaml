@@ -4777,10 +4777,14 @@ components:
           description: |
             For each field an array with its value at each of the times: numbers, texts or booleans, and null where there is none.
           additionalProperties: {}
+        infinite_fields:
+          type: array
+          description: The fields in whose values the texts `Infinity` and `-Infinity` stand for those numbers.
+          items: {type: string, description: The name of a field.}
     TimeUnit:
       type: string
       description: What a time that is a number counts, since 1970.
-      enum: [s, ms, us]
+      enum: [s, ms, us, ns]
     PointsAppended:
       type: object
       description: What was appended.
@@ -4859,11 +4863,23 @@ components:
         time:
           type: array
           description: When each point is, or its window begins; ascending.
-          items: {type: integer, format: int64, minimum: -9007199254740991, maximum: 9007199254740991, description: A number of milliseconds since 1970 (or what `unit` says).}
+          items: {type: integer, format: int64, minimum: -9007199254740991, maximum: 9007199254740991, description: 'A number of milliseconds since 1970, or of `unit` if that is `s` or `us`.'}
         values:
           type: object
           description: For each field an array with its value at each of the times, null where there is none.
           additionalProperties: {}
+        time_ns:
+          type: array
+          description: |
+            With the unit `ns`, the exact times. They are too large for the numbers of many JSON parsers, so they are texts, and `time`
+            has milliseconds. The SDK for Python puts them into `time`, as integers.
+          items: {type: string, description: 'Nanoseconds since 1970, in decimal digits.'}
+        infinite_fields:
+          type: array
+          description: |
+            The numeric fields that have infinite values, which JSON has no numbers for: in `values` they are the texts `Infinity` and
+            `-Infinity`. The SDK for Python turns them into floats.
+          items: {type: string, description: The name of a field.}
     PointsFound:
       type: object
       description: What was found.

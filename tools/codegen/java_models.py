@@ -51,6 +51,8 @@ _RELEASED: Final = {
     "CollectionOptions": ("description", "cache_max_age_s", "change_feed"),
     "CollectionOptionsChange": ("description", "cache_max_age_s", "change_feed"),
     "Health": ("status",),
+    "SeriesFound": ("tags", "time", "values"),
+    "SeriesToAppend": ("tags", "time", "values"),
     "ItemError": (
         *("code", "status", "title", "detail", "retryable", "version", "pointer"),
         *("position", "limit", "expected", "owner", "epoch", "retry_after_s", "lag_ms"),

@@ -32,6 +32,8 @@ _POSITIONAL: Final = frozenset(
 )
 # The namespace may stand before the collection, as in `append_points`.
 _NAMESPACE_FIRST: Final = frozenset({"queryPoints"})
+# What JSON has no exact numbers for is converted by a function of the SDK.
+_CONVERTERS: Final = {"queryPoints": "decode_series"}
 # Classes of a program say it as well.
 _SHAPES: Final = frozenset({("setSchema", "schema")})
 # As 0.1 had it: false instead of None.
@@ -138,7 +140,10 @@ class _Emitter:
         flow = f"self._run({'ask_all' if method.is_paged else 'ask'}({', '.join(arguments)}))"
         if method.result is None or method.is_paged:
             return f"    return {flow}"
-        return f"    answer = {flow}\n    return answer.{method.result.name}"
+        result = f"answer.{method.result.name}"
+        if converter := _CONVERTERS.get(operation.operation_id):
+            result = f"{converter}({result})"
+        return f"    answer = {flow}\n    return {result}"
 
     def _path(self, method: Method) -> Iterator[tuple[str, str]]:
         if method.in_namespace and not method.namespace_in_body:
@@ -235,7 +240,7 @@ _IMPORTS: Final = {
     "themis.keys": ("as_urn",),
     "themis.methods": ("Methods",),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
-    "themis.points": ("collection_named",),
+    "themis.points": ("collection_named", "decode_series"),
     "themis.shapes": ("Shape", "shape_of"),
     "themis.surface": ("namespace_of", "read_options"),
     "themis.urn": ("Urn",),

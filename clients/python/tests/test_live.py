@@ -232,6 +232,20 @@ def test_what_is_near_can_be_read_like_a_dict(endpoint: str, connect: Connect, n
     assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc}
 
 
+def test_nanoseconds_and_infinities_come_back_exactly(endpoint: str, connect: Connect, namespace: str) -> None:
+    client, inf = connect([endpoint], namespace=namespace), float("inf")
+    times = [-(2**63) + 1, -1, 1_767_225_600_000_000_001, 1_767_225_600_000_000_002]
+    values = {"level": [inf, None, -inf, 1.5], "word": ["Infinity", "a", None, "b"]}
+    client.append_points("ticks", {"time": times, **values}, unit="ns")
+    (found,) = client.query_points("ticks", unit="ns")
+    assert (found.time, found.values) == (times, values)
+    assert client.query_points("ticks", start=times[3], unit="ns")[0].time == times[3:]
+    assert client.query("FOR p IN POINTS(ticks, @t, null, null, {unit: 'ns'}) RETURN p.time", t=times[3]) == times[3:]
+    assert client.query_points("ticks", fields=["level"], aggregates=["min"])[0].values == {"level_min": [-inf]}
+    client.append_points("one", {"time": [1, 1], "host": ["a", "b"], "level": [inf, -inf]}, tags=["host"])
+    assert [series.values for series in client.query_points("one")] == [{"level": [inf]}, {"level": [-inf]}]
+
+
 def test_points_are_asked_for_by_how_long_ago_they_were(endpoint: str, connect: Connect, namespace: str) -> None:
     client, now = connect([endpoint], namespace=namespace), datetime.now(UTC)
     client.append_points("cpu", [{"time": now - timedelta(hours=n), "ago": n} for n in (0, 2, 30)])

@@ -202,6 +202,8 @@ export const TimeUnit = {
   MS: "ms",
   /** `us`. */
   US: "us",
+  /** `ns`. */
+  NS: "ns",
 } as const;
 
 /** What a time that is a number counts, since 1970. */
@@ -1297,6 +1299,12 @@ export interface SeriesToAppend {
    * or booleans, and null where there is none.
    */
   readonly values: Record<string, unknown>;
+
+  /**
+   * The fields in whose values the texts `Infinity` and `-Infinity` stand for
+   * those numbers.
+   */
+  readonly infinite_fields?: readonly string[];
 }
 
 /** Points of some series of a collection. */
@@ -1440,6 +1448,20 @@ export interface SeriesFound {
    * there is none.
    */
   readonly values: Record<string, unknown>;
+
+  /**
+   * With the unit `ns`, the exact times. They are too large for the numbers of
+   * many JSON parsers, so they are texts, and `time` has milliseconds. The SDK
+   * for Python puts them into `time`, as integers.
+   */
+  readonly time_ns?: readonly string[];
+
+  /**
+   * The numeric fields that have infinite values, which JSON has no numbers
+   * for: in `values` they are the texts `Infinity` and `-Infinity`. The SDK for
+   * Python turns them into floats.
+   */
+  readonly infinite_fields?: readonly string[];
 }
 
 /** What was found. */

@@ -341,6 +341,8 @@ export const isSeriesFound: Shape<SeriesFound> = record<SeriesFound>({
   tags: isObject,
   time: list(integer),
   values: isObject,
+  time_ns: optional(list(text)),
+  infinite_fields: optional(list(text)),
 });
 
 export const isPointsFound: Shape<PointsFound> = record<PointsFound>({

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
+from math import inf
 from typing import Any, Final, TypeAlias, cast
 
-from themis._generated.models import PointsAppended, PointsToAppend, SeriesToAppend, TimeUnit
+from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
 from themis.calls import ask
 from themis.core import Core
 from themis.errors import ConfigurationError
@@ -14,7 +15,7 @@ from themis.flow import Flow
 from themis.options import check_name
 from themis.surface import namespace_of
 
-__all__ = ["Points", "Tags", "append", "collection_named", "parted"]
+__all__ = ["Points", "Tags", "append", "collection_named", "decode_series", "parted"]
 
 Points: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]]
 """Columns (`{"time": [...], "usage": [...]}`), or rows (`[{"time": ..., "usage": ...}]`)."""
@@ -24,10 +25,11 @@ Tags: TypeAlias = Mapping[str, str] | Sequence[str] | None
 _TIME: Final = "time"
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MICROSECOND: Final = timedelta(microseconds=1)
-_MICROSECONDS: Final[dict[str, int]] = {"s": 1_000_000, "ms": 1000, "us": 1}
+_NANOSECONDS: Final[dict[str, int]] = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 _VALUES_MAX: Final = 250_000
 """So many values go in one request, times included: about 4 MiB."""
 _POINTS_MAX: Final = 50_000
+_INFINITIES: Final = {inf: "Infinity", -inf: "-Infinity"}
 
 _Columns: TypeAlias = dict[str, list[Any]]
 
@@ -135,10 +137,40 @@ def _requests(series: Iterable[tuple[dict[str, str], _Columns]], unit: str) -> I
                 yield portion
                 portion, points, values = [], 0, 0
             cut = {name: column[start : start + step] for name, column in columns.items()}
-            portion.append(SeriesToAppend(tags=tags, time=some, values=cut))
+            portion.append(_encode_series(tags, some, cut))
             points, values = points + len(some), values + size
     if portion:
         yield portion
+
+
+def _encode_series(tags: dict[str, str], times: list[Any], columns: _Columns) -> SeriesToAppend:
+    """A series with its infinities as texts: JSON has no numbers for them."""
+    infinite = {
+        name: [_INFINITIES[value] if _is_infinite(value) else value for value in column]
+        for name, column in columns.items()
+        if any(map(_is_infinite, column))
+    }
+    return SeriesToAppend(tags=tags, time=times, values=columns | infinite, infinite_fields=list(infinite) or None)
+
+
+def _is_infinite(value: object) -> bool:
+    return isinstance(value, float) and value in _INFINITIES
+
+
+def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
+    """Series with numbers where JSON needs texts: times in nanoseconds, and infinities."""
+    return [
+        SeriesFound(
+            tags=series.tags,
+            time=series.time if series.time_ns is None else list(map(int, series.time_ns)),
+            values=series.values
+            | {
+                name: [float(value) if isinstance(value, str) else value for value in series.values[name]]
+                for name in series.infinite_fields or ()
+            },
+        )
+        for series in found
+    ]
 
 
 def _time(time: Any, unit: str) -> Any:
@@ -146,6 +178,9 @@ def _time(time: Any, unit: str) -> Any:
     if not isinstance(time, datetime):
         return time
     moment = time if time.tzinfo is not None else time.replace(tzinfo=UTC)
-    microseconds = (moment - _EPOCH) // _MICROSECOND
-    whole, rest = divmod(microseconds, _MICROSECONDS[unit])
-    return whole if not rest else microseconds / _MICROSECONDS[unit]
+    nanosecond: int = getattr(moment, "nanosecond", 0)  # of a pandas Timestamp
+    nanoseconds = (moment - _EPOCH) // _MICROSECOND * 1000 + nanosecond
+    whole, rest = divmod(nanoseconds, _NANOSECONDS[unit])
+    if nanosecond and rest:
+        return moment.isoformat()  # a float is too coarse for it
+    return nanoseconds / _NANOSECONDS[unit] if rest else whole

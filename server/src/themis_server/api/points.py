@@ -21,6 +21,7 @@ class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=Fal
     time: list[Any]
     values: dict[str, list[Any]]
     tags: T | msgspec.UnsetType = msgspec.UNSET
+    infinite_fields: tuple[str, ...] = ()
 
 
 class ToAppend(msgspec.Struct, Generic[T], forbid_unknown_fields=True):

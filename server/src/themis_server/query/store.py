@@ -11,6 +11,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.models.timeseries.fills import Fill
+from themis_server.models.timeseries.times import Unit
 from themis_server.query.values.relevance import Formula
 from themis_server.storage.indexing import Index, Span
 from themis_server.storage.packed import Packed
@@ -240,14 +241,18 @@ class PointsWanted(msgspec.Struct, frozen=True, array_like=True):
     fill: Fill = "none"
     by: tuple[str, ...] | None = None
     zone: str = "UTC"
+    unit: Unit = "ms"
+    """The unit of the times in the result."""
 
 
 class SeriesPoints(msgspec.Struct, frozen=True):
-    """Points of one series: milliseconds, and for each field as many values."""
+    """Points of one series: `SeriesFound` of the specification."""
 
     tags: dict[str, Any]
     time: list[int]
     values: dict[str, list[Any]]
+    time_ns: list[str] | None = None
+    infinite_fields: tuple[str, ...] = ()
 
 
 class Store(Protocol):

@@ -94,7 +94,7 @@ from typing import Any
 from themis.calls import ask, ask_all
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import collection_named
+from themis.points import collection_named, decode_series
 from themis.shapes import Shape, shape_of
 from themis.surface import namespace_of, read_options
 
@@ -1266,12 +1266,12 @@ class AsyncOperationMethods(AsyncMethods):
                     fill=fill,
                     by=by,
                     zone=zone,
-                    unit=None if unit is None else check_choice(unit, "unit", ("s", "ms", "us")),
+                    unit=None if unit is None else check_choice(unit, "unit", ("s", "ms", "us", "ns")),
                     namespace=namespace_of(self._core, namespace),
                 ),
             )
         )
-        return answer.series
+        return decode_series(answer.series)
 
     async def running_queries(self, *, timeout: float | None = None) -> QueryList:
         """List the queries that run now.

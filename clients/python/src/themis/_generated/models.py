@@ -215,7 +215,7 @@ VectorMetric: TypeAlias = Literal["cosine", "dot", "l2"]
 / (1 + distance). A greater score is nearer in each.
 """
 
-TimeUnit: TypeAlias = Literal["s", "ms", "us"]
+TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
 """What a time that is a number counts, since 1970."""
 
 ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual"]
@@ -1266,6 +1266,9 @@ class SeriesToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     is none.
     """
 
+    infinite_fields: list[str] | None = None
+    """The fields in whose values the texts `Infinity` and `-Infinity` stand for those numbers."""
+
 
 class PointsToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """Points of some series of a collection."""
@@ -1374,7 +1377,7 @@ class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
     """Where the collections are. Without it, `default`."""
 
 
-class SeriesFound(msgspec.Struct, kw_only=True, frozen=True):
+class SeriesFound(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Points of one series, in columns."""
 
     tags: dict[str, Any]
@@ -1385,6 +1388,16 @@ class SeriesFound(msgspec.Struct, kw_only=True, frozen=True):
 
     values: dict[str, Any]
     """For each field an array with its value at each of the times, null where there is none."""
+
+    time_ns: list[str] | None = None
+    """With the unit `ns`, the exact times. They are too large for the numbers of many JSON parsers, so they are
+    texts, and `time` has milliseconds. The SDK for Python puts them into `time`, as integers.
+    """
+
+    infinite_fields: list[str] | None = None
+    """The numeric fields that have infinite values, which JSON has no numbers for: in `values` they are the texts
+    `Infinity` and `-Infinity`. The SDK for Python turns them into floats.
+    """
 
 
 class PointsFound(msgspec.Struct, kw_only=True, frozen=True):

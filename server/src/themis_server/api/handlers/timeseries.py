@@ -20,7 +20,7 @@ from themis_server.gateway.series.appending import Appending, GivenSamples, Give
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.downsampling import downsample
 from themis_server.models.timeseries.answers import as_json
-from themis_server.models.timeseries.given import InvalidValues, given, samples
+from themis_server.models.timeseries.given import InvalidValues, given, samples, with_infinities
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 
 _POINTS_MAX: Final = 100_000
@@ -130,7 +130,8 @@ class TimeSeriesHandlers:
 def _read(one: GivenPoints[msgspec.Raw], number: int, unit: Unit) -> GivenSeries:
     """Return points of a series as the gateway takes them; raises invalid_body, which says where it is wrong."""
     try:
-        return GivenSeries(_tags(_or(one.tags, _NO_TAGS)), given(one.time, unit, one.values))
+        columns = with_infinities(one.values, one.infinite_fields) if one.infinite_fields else one.values
+        return GivenSeries(_tags(_or(one.tags, _NO_TAGS)), given(one.time, unit, columns))
     except InvalidTime as error:
         raise _unfit(str(error), f"/series/{number}/time/{error.place}") from None
     except InvalidValues as error:

@@ -355,7 +355,7 @@ class QueryData:
         found, sources = await self._of.series.ask(asked, everywhere)
         for shard, version in sources.session.items():
             self.reads.session[shard] = max(version, self.reads.session.get(shard, 0))
-        return await asyncio.to_thread(as_json, found, "ms")
+        return await asyncio.to_thread(as_json, found, wanted.unit)
 
     # Writing
 

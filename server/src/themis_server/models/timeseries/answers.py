@@ -7,23 +7,44 @@ from typing import Any, Final
 
 import numpy as np
 import orjson
+from numpy.typing import NDArray
 
 from themis_server.models.timeseries.points import Column, Series
 from themis_server.models.timeseries.times import NANOSECONDS, Unit
 
 _NUMPY: Final = orjson.OPT_SERIALIZE_NUMPY
+_INFINITIES: Final = {np.inf: "Infinity", -np.inf: "-Infinity"}
 
 
 def as_json(found: Sequence[Series], unit: Unit) -> bytes:
-    """Return series as JSON."""
-    factor = NANOSECONDS[unit]
-    series, before, times = [], b"", orjson.Fragment(b"[]")
+    """Return series as JSON: `PointsFound` of the specification."""
+    series: list[dict[str, Any]] = []
+    before, times = None, dict[str, orjson.Fragment]()
     for one in found:
         if (raw := one.points.times.tobytes()) != before:  # windows are mostly those of the series before
-            before, times = raw, orjson.Fragment(orjson.dumps(one.points.times // factor, option=_NUMPY))
-        values = {name: _shown(column) for name, column in one.points.fields.items()}
-        series.append({"tags": one.tags, "time": times, "values": values})
+            before, times = raw, _times(one.points.times, unit)
+        fields = one.points.fields
+        infinite = [name for name, column in fields.items() if _has_infinity(column)]
+        values = {name: _shown(column) for name, column in fields.items()}
+        for name in infinite:
+            values[name] = [_INFINITIES.get(value, value) for value in values[name].tolist()]
+        series.append({"tags": one.tags, **times, "values": values})
+        if infinite:
+            series[-1]["infinite_fields"] = infinite
     return orjson.dumps({"series": series}, option=_NUMPY)
+
+
+def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:
+    """Return the members for times. Nanoseconds exceed 2^53, which many JSON parsers round, so they go as texts."""
+    if unit == "ns":
+        return _times(times, "ms") | {"time_ns": orjson.Fragment(orjson.dumps(list(map(str, times.tolist()))))}
+    return {"time": orjson.Fragment(orjson.dumps(times // NANOSECONDS[unit], option=_NUMPY))}
+
+
+def _has_infinity(column: Column) -> bool:
+    if column.values.dtype.kind != "f":
+        return False
+    return bool(np.isinf(column.values if column.present is None else column.values[column.present]).any())
 
 
 def _shown(column: Column) -> Any:

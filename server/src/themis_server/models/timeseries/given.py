@@ -49,6 +49,16 @@ def given(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) ->
     return Given(found, tuple(fields), values, present)
 
 
+def with_infinities(columns: Mapping[str, list[Any]], names: Sequence[str]) -> dict[str, list[Any]]:
+    """Return columns in which the named ones have numbers for "Infinity" and "-Infinity"; raises `InvalidValues`."""
+    decoded = dict(columns)
+    for name in dict.fromkeys(names):
+        if name not in columns:
+            raise InvalidValues(f"infinite_fields names {name[:64]!r}, which has no values", name[:_NAME_MAX])
+        decoded[name] = [float(value) if value in ("Infinity", "-Infinity") else value for value in columns[name]]
+    return decoded
+
+
 def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Samples] | None:
     """Return the tags of many series as JSON and the one point of each, given the valid JSON of them all.
 

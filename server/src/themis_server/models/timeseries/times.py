@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, Final, Literal
 
-Unit = Literal["s", "ms", "us"]
+Unit = Literal["s", "ms", "us", "ns"]
 
-NANOSECONDS: Final[dict[Unit, int]] = {"s": 10**9, "ms": 10**6, "us": 1000}
+NANOSECONDS: Final[dict[Unit, int]] = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 TIME_MIN: Final = -(1 << 63)
 TIME_MAX: Final = (1 << 63) - 1
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
@@ -49,8 +49,8 @@ def _one(time: Any, unit: Unit, place: int) -> int:
     if type(time) is int:
         found = time * NANOSECONDS[unit]
     elif type(time) is float and abs(time) < TIME_MAX:
-        # A float of milliseconds is exact to microseconds, and no further.
-        found = round(time * (NANOSECONDS[unit] // 1000)) * 1000
+        # A float of seconds or milliseconds is exact to microseconds, and no further.
+        found = round(time) if unit == "ns" else round(time * (NANOSECONDS[unit] // 1000)) * 1000
     elif type(time) is str:
         found = _read(time, place)
     else:

@@ -31,6 +31,23 @@ def test_points_are_rows_with_their_tags(store: MemoryStore) -> None:
     assert store.asked == [f"{{'host': ('a', 'b'), 'dc': ('x',)}} of cpu from {10**6} to {9 * 10**9}"]
 
 
+def test_no_tag_or_field_is_hidden_by_another_of_its_name(store: MemoryStore) -> None:
+    store.series = [
+        SeriesPoints({"user": "a", "time": "late"}, [1], {"user": ["x"], "user_1": [7], "time": [0.5]}),
+        SeriesPoints({"user": "b"}, [2], {}),
+    ]
+    assert ask("FOR p IN POINTS(cpu) RETURN p", store).rows == [
+        {"time": 1, "time_1": 0.5, "time_2": "late", "user": "x", "user_1": 7, "user_2": "a"},
+        {"time": 2, "user_2": "b"},
+    ]
+
+
+def test_an_infinity_is_null_with_a_warning(store: MemoryStore) -> None:
+    store.series = [SeriesPoints({}, [1, 2], {"v": ["-Infinity", 1.5]}, infinite_fields=("v",))]
+    told = ask("FOR p IN POINTS(cpu) RETURN p.v", store)
+    assert (told.rows, told.warnings) == ([None, 1.5], [Number.NUMBER_OUT_OF_RANGE])
+
+
 def test_without_limits_all_points_are_asked_for(store: MemoryStore) -> None:
     assert ask('RETURN LENGTH(POINTS("cpu"))', store).rows == [3]
     assert store.asked == [f"{{}} of cpu from {TIME_MIN} to {TIME_MAX}"]

@@ -3,10 +3,12 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Points of one series, in columns.
@@ -15,12 +17,21 @@ import java.util.Objects;
  * @param time when each point is, or its window begins; ascending
  * @param values for each field an array with its value at each of the times, null where there is
  *     none
+ * @param timeNs with the unit {@code ns}, the exact times. They are too large for the numbers of
+ *     many JSON parsers, so they are texts, and {@code time} has milliseconds. The SDK for Python
+ *     puts them into {@code time}, as integers; null if absent
+ * @param infiniteFields the numeric fields that have infinite values, which JSON has no numbers
+ *     for: in {@code values} they are the texts {@code Infinity} and {@code -Infinity}. The SDK for
+ *     Python turns them into floats; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record SeriesFound(
     @JsonProperty(value = "tags", required = true) ObjectNode tags,
     @JsonProperty(value = "time", required = true) List<Long> time,
-    @JsonProperty(value = "values", required = true) ObjectNode values) {
+    @JsonProperty(value = "values", required = true) ObjectNode values,
+    @JsonProperty("time_ns") @Nullable List<String> timeNs,
+    @JsonProperty("infinite_fields") @Nullable List<String> infiniteFields) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -28,10 +39,30 @@ public record SeriesFound(
    * @param time when each point is, or its window begins; ascending
    * @param values for each field an array with its value at each of the times, null where there is
    *     none
+   * @param timeNs with the unit {@code ns}, the exact times. They are too large for the numbers of
+   *     many JSON parsers, so they are texts, and {@code time} has milliseconds. The SDK for Python
+   *     puts them into {@code time}, as integers; null if absent
+   * @param infiniteFields the numeric fields that have infinite values, which JSON has no numbers
+   *     for: in {@code values} they are the texts {@code Infinity} and {@code -Infinity}. The SDK
+   *     for Python turns them into floats; null if absent
    */
   public SeriesFound {
     Objects.requireNonNull(tags, "tags");
     time = List.copyOf(time);
     Objects.requireNonNull(values, "values");
+    timeNs = timeNs == null ? null : List.copyOf(timeNs);
+    infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param tags the tags of the series
+   * @param time when each point is, or its window begins; ascending
+   * @param values for each field an array with its value at each of the times, null where there is
+   *     none
+   */
+  public SeriesFound(ObjectNode tags, List<Long> time, ObjectNode values) {
+    this(tags, time, values, null, null);
   }
 }

@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -17,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param time when each point is
  * @param values for each field an array with its value at each of the times: numbers, texts or
  *     booleans, and null where there is none
+ * @param infiniteFields the fields in whose values the texts {@code Infinity} and {@code -Infinity}
+ *     stand for those numbers; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record SeriesToAppend(@Nullable ObjectNode tags, List<JsonNode> time, ObjectNode values) {
+public record SeriesToAppend(
+    @Nullable ObjectNode tags,
+    List<JsonNode> time,
+    ObjectNode values,
+    @JsonProperty("infinite_fields") @Nullable List<String> infiniteFields) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -28,9 +35,25 @@ public record SeriesToAppend(@Nullable ObjectNode tags, List<JsonNode> time, Obj
    * @param time when each point is
    * @param values for each field an array with its value at each of the times: numbers, texts or
    *     booleans, and null where there is none
+   * @param infiniteFields the fields in whose values the texts {@code Infinity} and {@code
+   *     -Infinity} stand for those numbers; null if absent
    */
   public SeriesToAppend {
     time = List.copyOf(time);
     Objects.requireNonNull(values, "values");
+    infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param tags the texts by names that tell this series from others. Without them, the one that
+   *     has none; null if absent
+   * @param time when each point is
+   * @param values for each field an array with its value at each of the times: numbers, texts or
+   *     booleans, and null where there is none
+   */
+  public SeriesToAppend(@Nullable ObjectNode tags, List<JsonNode> time, ObjectNode values) {
+    this(tags, time, values, null);
   }
 }

@@ -14,7 +14,10 @@ public enum TimeUnit {
   MS("ms"),
 
   /** {@code us}. */
-  US("us");
+  US("us"),
+
+  /** {@code ns}. */
+  NS("ns");
 
   private final String wire;
 
