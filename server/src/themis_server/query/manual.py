@@ -215,7 +215,7 @@ From the strongest to the weakest; those of a line are equally strong.
 | `a * b` `a / b` `a % b` | `/` gives fractions; by zero it gives null and a warning |
 | `a + b` `a - b` | `+` joins texts: `"a" + 1` is `"a1"` |
 | `a .. b` | the integers from `a` to `b` |
-| `a < b` `<=` `>` `>=` | any two values can be compared: null < false < true < numbers < texts < arrays < objects |
+| `a < b` `<=` `>` `>=` | any two values can be compared: null < false < true < numbers < texts < arrays < objects; a numeric string against a number gives a warning |
 | `a IN b` `NOT IN` | whether an array has a member |
 | `a == b` `!=` `LIKE` `NOT LIKE` `=~` `!~` | `LIKE` knows `%` and `_`, `=~` regular expressions; case matters |
 | `a ALL == b` `ANY` `NONE` `AT LEAST (n)` | comparisons with the members of an array |

@@ -420,7 +420,7 @@ class BlockWriter:
             ordering += f", {step.limit}"
             trimming = self._trimming(columns, ordering, descending=step.keys[0].descending, rows_max=3 * step.limit)
         rows, passed = self.gather(columns, trimming)
-        self.through([*["_"] * len(columns), *passed], f"in_order({rows}, {ordering})")
+        self.through([*["_"] * len(columns), *passed], f"in_order(run, {rows}, {ordering})")
 
     def _trimming(self, columns: list[str], ordering: str, *, descending: bool, rows_max: int) -> str:
         """Let go now and then of rows that cannot be among the first; what belongs behind them is not even taken."""
@@ -431,7 +431,7 @@ class BlockWriter:
             behind += "="
         function.line(f"if ({first} := {columns[0]}).__class__ is {kind} and {first} {behind} {last}: continue")
         columns[0] = first
-        return f"if len(@) > {rows_max} + SPARE: @[:] = in_order(@, {ordering}); {kind}, {last} = last_of(@)"
+        return f"if len(@) > {rows_max} + SPARE: @[:] = in_order(run, @, {ordering}); {kind}, {last} = last_of(@)"
 
     def _limit(self, step: Limit) -> None:
         self._in_loop()

@@ -33,7 +33,7 @@ _FUNCTIONS: Final = {
     "%": "modulo",
     "..": "span_array",
 }
-_WITH_RUN: Final = frozenset({"+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
+_WITH_RUN: Final = frozenset({"<", "<=", ">", ">=", "+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
 _MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 _KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
 _PLAIN: Final = frozenset({"+", "-", "*"})
@@ -58,14 +58,17 @@ def binary(write: Expressions, node: Binary) -> str:
             return _among(write, operator, left, literals)
     if operator in _PLAIN:
         return _arithmetic(write, operator, left, right)
-    call = _FUNCTIONS[operator]
     if operator in _MIRRORED:
         (one, again), (other, too) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: both have to get their names.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        return f"({again} {operator} {too} if {is_plain} else {call}({again}, {too}))"
-    run = "run, " if operator in _WITH_RUN else ""
-    return f"{call}({run}{write.value(left)}, {write.value(right)})"
+        return f"({again} {operator} {too} if {is_plain} else {_call(operator, again, too)})"
+    return _call(operator, write.value(left), write.value(right))
+
+
+def _call(operator: str, left: str, right: str) -> str:
+    """Return the call of the function that carries out an operator for values of any type."""
+    return f"{_FUNCTIONS[operator]}({'run, ' if operator in _WITH_RUN else ''}{left}, {right})"
 
 
 def _among(write: Expressions, operator: str, node: Node, literals: list[Any]) -> str:
@@ -143,15 +146,15 @@ def _with_constant(write: Expressions, operator: str, node: Node, constant: Node
         if kind == "bool":
             return f"({value} is {negation}{other})"
     if kind == "null" or kind == "bool":
-        return f"{_FUNCTIONS[operator]}({value}, {other})"
+        return _call(operator, value, other)
     value, again = _named(write, value)
     if operator == "==":
         return f"({value} == {other} and {again}.__class__ is not bool)"
     if operator == "!=":
         return f"({value} != {other} or {again}.__class__ is bool)"
-    below = operator[0] == "<"
-    if kind == "number":
-        others = "BELOW_NUMBERS" if below else "ABOVE_NUMBERS"
-        return f"({again} {operator} {other} if {value}.__class__ in NUMBERS else {again}.__class__ in {others})"
-    others = "BELOW_TEXTS" if below else "ABOVE_TEXTS"
-    return f"({again} {operator} {other} if {value}.__class__ is str else {again}.__class__ in {others})"
+    same, mismatching = ("in NUMBERS", "is str") if kind == "number" else ("is str", "in NUMBERS")
+    others = "BELOW_NUMBERS" if operator[0] == "<" else "ABOVE_TEXTS"
+    return (
+        f"({again} {operator} {other} if {value}.__class__ {same} "
+        f"else {_call(operator, again, other)} if {again}.__class__ {mismatching} else {again}.__class__ in {others})"
+    )

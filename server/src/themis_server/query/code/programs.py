@@ -77,8 +77,6 @@ _GLOBALS: Final[dict[str, Any]] = {
     "ORDERED": frozenset({int, float, str}),
     "NUMBERS": frozenset({int, float}),
     "BELOW_NUMBERS": frozenset({NoneType, bool}),
-    "ABOVE_NUMBERS": frozenset({str, list, dict}),
-    "BELOW_TEXTS": frozenset({NoneType, bool, int, float}),
     "ABOVE_TEXTS": frozenset({list, dict}),
 }
 

@@ -7,6 +7,7 @@ from itertools import chain
 from typing import Any, Final
 
 from themis_server.query.execution.documents import Fields
+from themis_server.query.execution.numeric_texts import mismatching_range
 from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -57,16 +58,33 @@ class Indexed:
         """
         if self._asked_max is not None and self._is_enough():
             return None
-        ways = [(way[0], _spans(*way)) for way in [(self._index, equal, low, high), *rivals]]
-        run, read = self._run, self._read
+        ways = [(way, _spans(*way)) for way in [(self._index, equal, low, high), *rivals]]
         for part in _PARTS if rivals else (PART_MAX,):
-            for index, places in ways:
-                if places is not None:
-                    covered = isinstance(read, Fields) and index.covers(read.names)
-                    pages = run.store.found(self._collection, index.number, places, part, covered=covered)
-                    if pages is not None:
-                        return chain.from_iterable(map(read, counted(run, pages)))
+            for way, places in ways:
+                if (found := self._within(way[0], places, part)) is not None:
+                    return self._or_mismatching(found, way)
         return None
+
+    def _within(self, index: Index, places: list[Span] | None, part: float) -> Iterator[Any] | None:
+        if places is None:
+            return None
+        run, read = self._run, self._read
+        covered = isinstance(read, Fields) and index.covers(read.names)
+        pages = run.store.found(self._collection, index.number, places, part, covered=covered)
+        return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
+
+    def _or_mismatching(self, found: Iterator[Any], way: Rival) -> Iterator[Any] | None:
+        """Return what a range found; if that is nothing, the documents about which a scan would warn.
+
+        Prices stored as strings are outside the range of `price < 100`. The condition drops them, and says why.
+        """
+        index, equal, low, high = way
+        mismatching = mismatching_range(*(low or ()), *(high or ()))
+        if mismatching is None:
+            return found
+        for document in found:
+            return chain([document], found)
+        return self._within(index, _spans(index, equal, mismatching[:1], mismatching[1:]), PART_MAX)
 
     def first(
         self,
@@ -84,9 +102,10 @@ class Indexed:
             return None
         run, collection = self._run, self._collection
         pages = run.store.in_order(collection, self._index.number, places[0], descends=descends)
-        return (
-            None if pages is None else chain.from_iterable(map(self._read, until(run, collection, rows, count, pages)))
-        )
+        if pages is None:
+            return None
+        found = chain.from_iterable(map(self._read, until(run, collection, rows, count, pages)))
+        return self._or_mismatching(found, (self._index, equal, low, high))
 
     def _is_enough(self) -> bool:
         """Whether it is cheaper by now to read the whole collection once."""

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.numeric_texts import check_ordering
 from themis_server.query.functions.searching import like, regex_test
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS, key_of
@@ -109,23 +110,27 @@ def span_array(run: Run, low: Any, high: Any) -> list[int]:
     return list(numbers)
 
 
-def less(left: Any, right: Any) -> bool:
+def less(run: Run, left: Any, right: Any) -> bool:
     """`left < right`."""
+    check_ordering(run, left, right)
     return compare(left, right) < 0
 
 
-def less_equal(left: Any, right: Any) -> bool:
+def less_equal(run: Run, left: Any, right: Any) -> bool:
     """`left <= right`."""
+    check_ordering(run, left, right)
     return compare(left, right) <= 0
 
 
-def greater(left: Any, right: Any) -> bool:
+def greater(run: Run, left: Any, right: Any) -> bool:
     """`left > right`."""
+    check_ordering(run, left, right)
     return compare(left, right) > 0
 
 
-def greater_equal(left: Any, right: Any) -> bool:
+def greater_equal(run: Run, left: Any, right: Any) -> bool:
     """`left >= right`."""
+    check_ordering(run, left, right)
     return compare(left, right) >= 0
 
 

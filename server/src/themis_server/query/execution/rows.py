@@ -8,6 +8,8 @@ from types import NoneType
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.numeric_texts import check_sorting
+from themis_server.query.run import Run
 from themis_server.query.values.order import sort_key
 
 ONCE: Final = (None,)
@@ -35,10 +37,11 @@ def array(value: Any, at: int) -> list[Any]:
     raise QueryError(Number.ARRAY_EXPECTED, f"FOR needs an array or a collection, this is {names.get(kind, kind)}", at)
 
 
-def in_order(rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:
+def in_order(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:
     """Sort rows by their first columns, one for each direction; equal rows stay in the order in which they came."""
     for position in reversed(range(len(descending))):
-        _sort(rows, position, reverse=descending[position])
+        if str in (kinds := _sort(rows, position, reverse=descending[position])) and kinds & _NUMBERS:
+            check_sorting(run, [row[position] for row in rows])
     return rows if limit is None else rows[:limit]
 
 
@@ -56,8 +59,8 @@ def groups(table: Iterable[Any], columns: int) -> list[Any]:
     return rows
 
 
-def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> None:
-    """Sort by a column, by its very values where Python has the order of AQL. Nulls are the least."""
+def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> set[type]:
+    """Sort by a column, by its very values where Python has the order of AQL; return the types in it."""
     kinds = {type(row[position]) for row in rows}
     if kinds <= _NUMBERS or kinds == _TEXTS:
         rows.sort(key=itemgetter(position), reverse=reverse)
@@ -68,6 +71,7 @@ def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> None:
         rows[:] = others + nulls if reverse else nulls + others
     else:
         rows.sort(key=lambda row: sort_key(row[position]), reverse=reverse)
+    return kinds
 
 
 class Once:

@@ -44,7 +44,7 @@ def by_value(run: Run, rows: list[Row], aggregates: Sequence[str], preceding: An
             yield (*[None] * len(aggregates), *row[1 + len(aggregates) :])
         else:
             placed.append((place, *row[1:]))
-    in_order(placed, (False,))
+    in_order(run, placed, (False,))
     places = [row[0] for row in placed]
     count = len(placed)
     first = last = 0

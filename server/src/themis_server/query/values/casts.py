@@ -37,6 +37,11 @@ def to_number(value: Any) -> int | float:
     return 0
 
 
+def is_numeric_text(text: str) -> bool:
+    """Whether a string is a number and nothing else, as a decimal that was stored as text is."""
+    return _NUMBER.fullmatch(text) is not None
+
+
 def _number_in(text: str) -> int | float:
     text = text.strip(_BLANKS)
     if _INTEGER.fullmatch(text):

@@ -1,0 +1,47 @@
+"""The warning for a number stored as a string and ordered against a number.
+
+AQL orders by type first, so `"9.99" > 100` is true. That is what the language defines and hardly ever what is meant.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from themis_server.query.errors import Number
+from themis_server.query.run import Run
+from themis_server.query.values.arrays import NUMBERS
+from themis_server.query.values.casts import is_numeric_text
+
+_CHARACTERS_SHOWN: Final = 40
+_NUMERIC_TEXTS: Final = ("+", ":")
+"""Bounds of the strings that begin with a sign, a point or a digit."""
+_ALL_NUMBERS: Final = (True, "")
+"""The values right below and right above all numbers."""
+
+
+def check_ordering(run: Run, left: Any, right: Any) -> None:
+    """Warn, once for each query, if one value is a number and the other one a string that holds a number."""
+    text, number = (left, right) if left.__class__ is str else (right, left)
+    if text.__class__ is str and number.__class__ in NUMBERS and is_numeric_text(text):
+        run.shared(check_ordering, lambda: _warn(run, text, number))
+
+
+def check_sorting(run: Run, values: list[Any]) -> None:
+    """Warn if the values of a sort key have numbers and numeric strings among them."""
+    number = next((value for value in values if value.__class__ in NUMBERS), None)
+    check_ordering(run, next((one for one in values if one.__class__ is str and is_numeric_text(one)), None), number)
+
+
+def _warn(run: Run, text: str, number: float) -> None:
+    run.warn(
+        Number.INVALID_ARITHMETIC_VALUE,
+        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against the number {number}, and every string is greater '
+        "than every number; use TO_NUMBER() on the string, or store the value as a number",
+    )
+
+
+def mismatching_range(*bounds: Any) -> tuple[Any, Any] | None:
+    """Return the range of the values that `check_ordering` warns of when they are compared with these bounds."""
+    if any(bound.__class__ in NUMBERS for bound in bounds):
+        return _NUMERIC_TEXTS
+    return _ALL_NUMBERS if any(bound.__class__ is str and is_numeric_text(bound) for bound in bounds) else None
