@@ -2011,7 +2011,7 @@ paths:
         and a part is atomic in each shard; if it breaks off, the error says in `writes_executed` what was written.
       x-themis-routing: any
       x-themis-idempotent: false
-      x-themis-body-limit: entity
+      x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
       x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, stale_epoch]
@@ -2128,7 +2128,7 @@ paths:
         run (it must not change data) and each step says how many rows it gave and how long it took.
       x-themis-routing: any
       x-themis-idempotent: true
-      x-themis-body-limit: entity
+      x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [explain]}
       x-themis-errors: [$every, $path, $body, $query, $read, $replica_read]
@@ -2275,7 +2275,7 @@ paths:
         The address is good for one download from the node that answered, which has to begin within a minute.
       x-themis-routing: any
       x-themis-idempotent: true
-      x-themis-body-limit: entity
+      x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: create_export
       x-themis-errors: [$every, $path, $body, $query, $read, integer_out_of_range]

@@ -46,6 +46,9 @@ def _error_codes(old: dict[str, Any], new: dict[str, Any]) -> Iterator[str]:
                 yield f"the error code {code}: {name} changed from {value} to {new[code].get(name)}"
 
 
+_WIDER_BODY_LIMIT = ("x-themis-body-limit", "entity", "query")
+"""The one change of limits that refuses nothing under any settings: a query may be as large as an entity."""
+
 Pair = tuple[dict[str, Any], dict[str, Any]]
 
 
@@ -54,7 +57,7 @@ def _operation(old: dict[str, Any], new: dict[str, Any], before: Pair, after: Pa
     if left.get("x-themis-access", right.get("x-themis-access")) != right.get("x-themis-access"):
         yield f"{where}: x-themis-access changed from {left.get('x-themis-access')} to {right.get('x-themis-access')}"
     for name in ("operationId", "x-themis-routing", "x-themis-idempotent", "x-themis-body-limit"):
-        if left.get(name) != right.get(name):
+        if left.get(name) != right.get(name) and (name, left.get(name), right.get(name)) != _WIDER_BODY_LIMIT:
             yield f"{where}: {name} changed from {left.get(name)} to {right.get(name)}"
     for code in left.get("x-themis-item-errors", ()):
         if code not in right.get("x-themis-item-errors", ()):

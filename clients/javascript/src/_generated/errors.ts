@@ -376,7 +376,8 @@ export const ErrorCode = {
    * 413: The body is larger than `limit` bytes. The server stopped reading it
    * and closes the connection.
    *
-   * What to do: Split the batch; move large content out of the document.
+   * What to do: Split the batch or the parameters; move large content out of
+   * the document.
    */
   BODY_TOO_LARGE: "body_too_large",
   /**

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Coroutine, Mapping, Sequence
+from collections.abc import Coroutine, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import Any, Final, TypeVar
 from urllib.parse import unquote
 
@@ -150,6 +151,15 @@ class Call:
             )
         return key
 
+    @contextmanager
+    def holding(self, body: bytes) -> Iterator[None]:
+        """Count a body against the budget while its request waits for a turn; raises too_many_requests."""
+        self._budget.take(len(body))
+        try:
+            yield
+        finally:
+            self._budget.give_back(len(body))
+
     async def while_wanted(self, work: Coroutine[Any, Any, T]) -> T:
         """Return what `work` returns; when the client goes away it is cancelled.
 
@@ -238,10 +248,12 @@ class Call:
 
     def body_limit(self) -> int:
         """Return how many bytes a body may have."""
-        kind = self.operation.body_limit
+        kind, limits = self.operation.body_limit, self._limits
         if kind == "entity":
-            return self._limits.body_bytes_max
-        return self._limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX
+            return limits.body_bytes_max
+        if kind == "query":
+            return min(max(limits.query_bytes_max, limits.body_bytes_max), limits.bodies_bytes_max)
+        return limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX
 
     def _check_media_type(self) -> None:
         allowed = list(self.operation.request_media_types)

@@ -201,12 +201,21 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     batch_bytes_max: Annotated[
         int, Meta(ge=_KIB, le=256 * _MIB, description="Largest body of a batch request; not below body_bytes_max.")
     ] = 8 * _MIB
+    query_bytes_max: Annotated[
+        int,
+        Meta(
+            ge=_KIB,
+            le=256 * _MIB,
+            description="Largest body of a query, with its bind parameters. Raised to body_bytes_max and capped at "
+            "bodies_bytes_max.",
+        ),
+    ] = 16 * _MIB
     bodies_bytes_max: Annotated[
         int,
         Meta(
             ge=_MIB,
             le=64 * _GIB,
-            description="Most bytes of request bodies that are being received at once, over all connections; further "
+            description="Most bytes of request bodies that are being received, or held by queries, at once; further "
             "requests are answered 429 with Retry-After, as are reads once clients have four times as much of large "
             "answers still to take. Not below batch_bytes_max.",
         ),

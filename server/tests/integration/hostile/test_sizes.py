@@ -83,6 +83,14 @@ class TestSizes:
         assert exchange(node.port, request("PUT", ENTITY, body)).status == 200
         assert exchange(node.port, request("GET", ENTITY)).body == body
 
+    def test_a_query_may_have_16_mib_of_parameters(self, node: Node) -> None:
+        embeddings = [[(row + 1) / (column + 7) for column in range(1536)] for row in range(500)]
+        query = {"query": "FOR e IN @all COLLECT AGGREGATE n = SUM(LENGTH(e)) RETURN n", "params": {"all": embeddings}}
+        body = json.dumps(query).encode().ljust(16 * MIB)
+
+        assert exchange(node.port, request("POST", "/query/aql", body)).json()["results"] == [500 * 1536]
+        assert refused(node, request("POST", "/query/aql", body + b" "), "body_too_large").json()["limit"] == 16 * MIB
+
     def test_catalogue_bodies_are_small(self, node: Node) -> None:
         body = json.dumps({"name": "n", "options": {"x": "y" * 70_000}}).encode()
         refused(node, request("POST", "/namespaces", body), "body_too_large")

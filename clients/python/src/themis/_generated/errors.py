@@ -747,8 +747,8 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=413,
         title="Body too large",
         meaning="The body is larger than `limit` bytes. The server stopped reading it and closes the connection.",
-        cause="A large document, or a batch beyond its size (8 MiB by default).",
-        remedy="Split the batch; move large content out of the document.",
+        cause="A document over 1 MiB, a batch over 8 MiB, or a query with over 16 MiB of parameters (the defaults).",
+        remedy="Split the batch or the parameters; move large content out of the document.",
         retryable="no",
     ),
     ErrorCode.TOO_MANY_ITEMS: ErrorInfo(

@@ -51,7 +51,7 @@ class Operation:
     response_model: str | None
     routing: Literal["urn", "any", "all", "leader"]
     idempotent: bool
-    body_limit: Literal["entity", "batch", "small"]
+    body_limit: Literal["entity", "batch", "query", "small"]
     access: tuple[str, str | None]
     error_codes: tuple[str, ...]
     item_codes: tuple[str, ...]
@@ -3321,7 +3321,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         response_model="QueryResult",
         routing="any",
         idempotent=False,
-        body_limit="entity",
+        body_limit="query",
         access=("reader", "namespace"),
         error_codes=(
             "bad_request",
@@ -3481,7 +3481,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         response_model="QueryPlan",
         routing="any",
         idempotent=True,
-        body_limit="entity",
+        body_limit="query",
         access=("reader", "namespace"),
         error_codes=(
             "bad_request",
@@ -3665,7 +3665,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         response_model="FileExport",
         routing="any",
         idempotent=True,
-        body_limit="entity",
+        body_limit="query",
         access=("reader", "namespace"),
         error_codes=(
             "bad_request",

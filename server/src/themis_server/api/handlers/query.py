@@ -60,7 +60,8 @@ class QueryHandlers:
             asked = self._asking.asked(raw, token)
             first = self._here.answer_now(asked)
             if first is None:
-                first = await call.while_wanted(self._here.run(asked))
+                with call.holding(raw):
+                    first = await call.while_wanted(self._here.run(asked))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         return Answer(200, first.body, head)
 
@@ -83,8 +84,10 @@ class QueryHandlers:
     async def explain(self, call: Call) -> Answer:
         """Say how a query would be carried out."""
         call.query()
-        asked = self._asking.read(await call.body(), call.header_list(session.HEADER), explains=True)
-        return Answer(200, (await call.while_wanted(self._here.run(asked))).body)
+        raw = await call.body()
+        asked = self._asking.read(raw, call.header_list(session.HEADER), explains=True)
+        with call.holding(raw):
+            return Answer(200, (await call.while_wanted(self._here.run(asked))).body)
 
     # Operating
 

@@ -27,7 +27,7 @@ class Over:
         if query.last is None or (query.state == "ended" and query.last.number == 1):
             return
         self._queries[query.token] = query
-        self._bytes += len(query.last.body)
+        self._bytes += len(query.last.body) + len(query.asked.params)
         asyncio.get_running_loop().call_later(query.asked.idle_ttl_s, self.forget, query.token)
         while self._bytes > _BYTES_MAX or len(self._queries) > _COUNT_MAX:
             self.forget(next(iter(self._queries)))
@@ -36,5 +36,5 @@ class Over:
         """Forget a query, and return it."""
         query = self._queries.pop(token, None)
         if query is not None and query.last is not None:
-            self._bytes -= len(query.last.body)
+            self._bytes -= len(query.last.body) + len(query.asked.params)
         return query

@@ -11,6 +11,7 @@ one answer is never kept, nor is what is as quickly run again.
 
 from __future__ import annotations
 
+import hashlib
 from collections import OrderedDict
 from typing import Final, NamedTuple
 
@@ -138,7 +139,7 @@ def _key(asked: Asked) -> Key:
     """Return what tells questions apart that have different answers."""
     return (
         asked.text,
-        asked.params,
+        hashlib.sha256(asked.params).digest(),  # keys outlive their requests, and parameters may be megabytes
         asked.namespace,
         asked.rows_max,
         asked.counts,

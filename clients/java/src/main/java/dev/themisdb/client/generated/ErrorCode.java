@@ -419,7 +419,7 @@ public enum ErrorCode {
    * 413: The body is larger than {@code limit} bytes. The server stopped reading it and closes the
    * connection.
    *
-   * <p>What to do: Split the batch; move large content out of the document.
+   * <p>What to do: Split the batch or the parameters; move large content out of the document.
    */
   BODY_TOO_LARGE("body_too_large", 413, "Body too large", Retryable.NO, false),
 
