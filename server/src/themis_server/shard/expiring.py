@@ -3,14 +3,16 @@
 A TTL index is one over a moment: a number of seconds since 1970, or a date as text. What lies before now, less the time
 that the index gives, is due. Only the very version that was found due is deleted, so a document that is renewed at the
 same moment stays.
+
+Text order is not time order: dates have offsets and unpadded fields, and other texts lie between them. So the index is
+swept in bounded steps with a cursor that moves past whatever is not due.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
 from contextlib import suppress
-from datetime import UTC, datetime, timedelta
-from itertools import islice
+from dataclasses import dataclass
 from math import inf
 from typing import Any, Final
 
@@ -18,19 +20,35 @@ import orjson
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection, IndexRecord
-from themis_server.query.values.calendar import read_text
+from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import keys, values
-from themis_server.storage.indexing import Asked, Index, spans, value_of
-from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage.indexing import Span, value_of
+from themis_server.storage.keys import METADATA_GROUP, after_prefix
+from themis_server.storage.sortable import sortable, text_of, text_prefix
 
 TTL: Final = "ttl"
-_AT_ONCE: Final = 200
-_A_DAY: Final = timedelta(days=1)
-"""Texts may be in any time zone: they are in the order of their time but for a day."""
+_STEP_ENTRIES: Final = 200
+_PAUSE_MS: Final = 4000
+"""Between two sweeps of a range."""
+_PAUSE_PER_SKIPPED_MS: Final = 0.5
+"""A sweep that skipped many entries is repeated less often, which bounds its share of the CPU."""
 _UUID_BYTES: Final = 16
+_YEAR: Final = re.compile(r"\s*\+?\d{4}", re.ASCII)
+"""Date functions read "30" and "12-05-30" as dates in antiquity. That is no reason to delete a document."""
+_PADDED_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
+
+
+@dataclass(slots=True)
+class _Sweep:
+    """The progress through one range of an index in one shard."""
+
+    cursor: bytes = b""
+    skipped: int = 0
+    ended_ms: int = 0
+    pause_ms: float = 0
 
 
 class Expiring:
@@ -39,52 +57,101 @@ class Expiring:
     def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
         self._replicas = replicas
         self._catalog = catalog
+        self._sweeps: dict[tuple[int, int, int, int], _Sweep] = {}
+        """By shard, collection, index and range."""
 
     async def look(self, now_ms: int) -> bool:
         """Delete some of what is due in the shards led here; return whether there may be more."""
-        goes_on = False
-        for number, known in list(self._catalog.indexes.items()):
-            collection = self._catalog.by_id.get(number)
-            for record in known.record.indexes:
-                if record.type == TTL and collection is not None:
-                    for replica in list(self._replicas.by_group.values()):
-                        if replica.view.is_leader and replica.group != METADATA_GROUP:
-                            goes_on |= await _expire(replica, collection, record, now_ms)
-        return goes_on
+        known, self._sweeps = self._sweeps, {}
+        for replica, collection, record in self._led():
+            before_ms = now_ms - record.expire_after_s * 1000
+            for number, span in enumerate(_ranges(before_ms)):
+                place = replica.group, collection.id, record.number, number
+                sweep = self._sweeps[place] = known.get(place) or _Sweep()
+                if not 0 <= now_ms - sweep.ended_ms < sweep.pause_ms:
+                    found = _advance(sweep, replica, collection.id, record.number, span, before_ms)
+                    await _delete_due(replica, collection, record, found, before_ms)
+                    if not sweep.cursor:
+                        pause_ms = max(_PAUSE_MS, sweep.skipped * _PAUSE_PER_SKIPPED_MS)
+                        self._sweeps[place] = _Sweep(ended_ms=now_ms, pause_ms=pause_ms)
+        return any(sweep.cursor for sweep in self._sweeps.values())
+
+    def _led(self) -> list[tuple[Replica, Collection, IndexRecord]]:
+        """Return the TTL indexes that are complete in the shards led here."""
+        return [
+            (replica, self._catalog.by_id[number], record)
+            for number, known in self._catalog.indexes.items()
+            for record in known.record.indexes
+            if record.type == TTL and number in self._catalog.by_id
+            for replica in self._replicas.by_group.values()
+            if replica.view.is_leader and replica.group != METADATA_GROUP
+            if any(one.index.number == record.number and one.is_complete for one in replica.indexes(number).built)
+        ]
 
 
-async def _expire(replica: Replica, collection: Collection, record: IndexRecord, now_ms: int) -> bool:
-    built = next((one for one in replica.indexes(collection.id).built if one.index.number == record.number), None)
-    if built is None or not built.is_complete:
-        return False
-    before_ms = now_ms - record.expire_after_s * 1000
+def _ranges(before_ms: int) -> tuple[Span, ...]:
+    """Return where due entries are: numbers, texts up to the deadline, and the texts behind it in the same year.
+
+    Each has its own sweep, so that the many entries to skip in the last do not delay the others.
+    """
+    deadline = sortable(calendar.write(before_ms))
+    year = calendar.write(before_ms + calendar.DAY)[:4]
+    return (
+        Span(sortable(-inf), after_prefix(sortable(before_ms / 1000))),
+        Span(sortable(""), deadline),
+        Span(deadline, after_prefix(text_prefix(year))),
+    )
+
+
+def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span: Span, before_ms: int) -> list[bytes]:
+    """Move a sweep on by one step and return the uuids that may be due. At the end its cursor is empty."""
+    prefix = keys.index_prefix(replica.group, collection, index)
+    last_day = calendar.write(before_ms + calendar.DAY)[:10]  # in any time zone
+    found: list[bytes] = []
+    left = _STEP_ENTRIES
+    sweep.cursor = max(sweep.cursor, span.start)
+    while left:
+        previous = None
+        for key, _ in replica.engine.scan(prefix + sweep.cursor, prefix + span.end, left):
+            left -= 1
+            entry = key[len(prefix) : -_UUID_BYTES]
+            sweep.cursor = key[len(prefix) :] + b"\0"
+            text = text_of(entry)
+            if text is None or _is_due(text, before_ms):
+                found.append(key[-_UUID_BYTES:])
+                continue
+            sweep.skipped += 1
+            if _PADDED_DAY.match(text) and text[:10] > last_day:
+                sweep.cursor = after_prefix(text_prefix(text[:10]))
+                break
+            if entry == previous:
+                sweep.cursor = after_prefix(entry)
+                break
+            previous = entry
+        else:
+            if left:
+                sweep.cursor = b""
+            break
+    return found
+
+
+async def _delete_due(
+    replica: Replica, collection: Collection, record: IndexRecord, uuids: list[bytes], before_ms: int
+) -> None:
     shown = collection.record.options.change_feed
     due = [
         Write(WriteOp.DELETE, collection.id, uuid, b"", (values.version_of(stored),), shown)
-        for uuid, stored in islice(_found(replica, collection.id, built.index, before_ms), _AT_ONCE)
-        if _is_due(value_of(orjson.loads(values.document_of(stored)), record.fields[0]), before_ms)
+        for uuid in uuids
+        if (stored := replica.get(collection.id, uuid)) is not None
+        and _is_due(value_of(orjson.loads(values.document_of(stored)), record.fields[0]), before_ms)
     ]
     if due:
-        with suppress(ThemisServerError):
+        with suppress(ThemisServerError):  # the next sweep finds them again
             await replica.mutate(Mutate(tuple(due), 0))
-    return len(due) == _AT_ONCE
-
-
-def _found(replica: Replica, collection: int, index: Index, before_ms: int) -> Iterator[tuple[bytes, bytes]]:
-    """Yield what may be due, the oldest first: a sparse index has no others than numbers and texts below these."""
-    latest = datetime.fromtimestamp(before_ms / 1000, UTC) + _A_DAY
-    prefix = keys.index_prefix(replica.group, collection, index.number)
-    for low, high in ((-inf, before_ms / 1000), ("", latest.isoformat())):
-        for start, end in spans(index, Asked((), low, high, has_low=True, has_high=True)) or ():
-            for key, _ in replica.engine.scan(prefix + start, prefix + end, 2 * _AT_ONCE):
-                uuid = key[-_UUID_BYTES:]
-                stored = replica.get(collection, uuid)
-                if stored is not None:
-                    yield uuid, stored
 
 
 def _is_due(moment: Any, before_ms: int) -> bool:
     if moment.__class__ is str:
-        found = read_text(moment)
+        found = calendar.read_text(moment) if _YEAR.match(moment) else None
         return found is not None and found <= before_ms
     return moment.__class__ in (int, float) and moment * 1000 <= before_ms

@@ -47,6 +47,18 @@ def sortable(value: Any) -> bytes:
     return bytes(written[:BYTES_MAX])
 
 
+def text_prefix(text: str) -> bytes:
+    """Return what the bytes of all texts begin with that begin with a short text."""
+    return _text(text)[:-2]
+
+
+def text_of(entry: bytes) -> str | None:
+    """Return the text that has these bytes; None if they are of another type, or of a text that was cut."""
+    if entry[:1] != b"\x06" or not entry.endswith(b"\x00\x01"):
+        return None
+    return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
+
+
 def _write(value: Any, written: bytearray, depth: int) -> None:
     if len(written) > BYTES_MAX:
         raise _Enough
