@@ -69,3 +69,11 @@ def test_a_chain_of_langchain_asks_it(themis_db: ThemisClient) -> None:
     answer = chain.invoke({"query": "Who wrote about the engine?"})
     assert answer["result"] == "It was Ada."
     assert answer["intermediate_steps"][1] == {"context": ["Ada"]}
+
+
+def test_a_later_value_replaces_a_property_whole(themis_db: ThemisClient) -> None:
+    graph = ThemisGraph(client=themis_db)
+    for home in ({"city": "London", "street": "Strand"}, {"city": "Ockham"}):
+        ada = Node(id="Ada", properties={"home": home})
+        graph.add_graph_documents([GraphDocument(nodes=[ada], relationships=[], source=TEXT)])
+    assert graph.query("FOR n IN langchain_nodes RETURN n.properties") == [{"home": {"city": "Ockham"}}]

@@ -12,7 +12,7 @@ from langchain_core.vectorstores import VectorStore
 from langchain_tests.integration_tests.vectorstores import VectorStoreIntegrationTests
 from langchain_themisdb import ThemisVectorStore
 
-from themis import ThemisClient
+from themis import QueryWarning, ThemisClient
 
 ANIMALS = {"cat": [1.0, 0.0, 0.0], "lynx": [0.9, 0.1, 0.0], "dog": [0.6, 0.8, 0.0], "stone": [-1.0, 0.0, 0.1]}
 
@@ -104,3 +104,70 @@ def test_what_is_stored_can_be_asked_for_in_aql(store: ThemisVectorStore, themis
         "dog",
         "lynx",
     ]
+
+
+FILTERS: list[tuple[dict[str, Any], set[str]]] = [
+    ({"legs": 4}, {"cat", "lynx", "dog"}),
+    ({"legs": {"$lt": 5}}, {"cat", "lynx", "dog"}),
+    ({"home": {"$gt": 0}}, set()),
+    ({"legs": {"$not": {"$gte": 4}}}, {"stone"}),
+    ({"home.kind": {"$nin": "hut"}}, {"cat", "lynx", "stone"}),
+    ({"home.kind": {"$in": ("hut", "house")}}, {"cat", "dog"}),
+    ({"$or": [{"home.kind": "hut"}, {"legs": None}]}, {"dog", "stone"}),
+    ({"$and": [{"legs": 4}, {"$not": {"home": {"kind": "hut"}}}]}, {"cat", "lynx"}),
+    ({'x"] || true || d["y': 1}, set()),
+]
+
+
+@pytest.mark.parametrize(("where", "wanted"), FILTERS)
+def test_a_filter_deletes_what_it_finds(
+    store: ThemisVectorStore, themis_db: ThemisClient, where: dict[str, Any], wanted: set[str]
+) -> None:
+    assert set(ids(store.similarity_search("cat", filter=where))) == wanted
+    store.delete(filter=where)
+    assert set(themis_db.query("FOR a IN animals RETURN a.id")) == set(ANIMALS) - wanted
+
+
+async def test_ids_and_a_filter_must_both_match(store: ThemisVectorStore) -> None:
+    await store.adelete(["cat", "stone"], filter={"legs": 4})
+    store.delete([], filter={"legs": 4})
+    assert ids(store.similarity_search("cat")) == ["lynx", "dog", "stone"]
+
+
+def test_a_delete_that_is_not_understood_deletes_nothing(store: ThemisVectorStore) -> None:
+    malformed: list[Any] = [{}, {"$or": []}, {"$and": [{}]}, {"$nor": [{"legs": 4}]}, {"$not": [{"legs": 4}]}, "legs"]
+    malformed += [{"legs": {"$neq": 4}}, {"legs": {"gte": 4}}, {"legs": {"$nin": None}}, {"legs": {"$not": 4}}]
+    malformed += [{"home": {"kind": {"$ne": "hut"}}}, {"legs.$ne": 4}, lambda document: False]
+    calls: list[dict[str, Any]] = [{"where": {"legs": 2}}, {"id": "cat"}, {"where": None}, {"ids": "cat"}]
+    for arguments in [*calls, *({"filter": one} for one in malformed)]:
+        with pytest.raises((TypeError, ValueError)):
+            store.delete(**arguments)
+    assert len(store.get_by_ids(list(ANIMALS))) == 4
+
+
+async def test_no_argument_is_ignored(store: ThemisVectorStore, themis_db: ThemisClient) -> None:
+    assert ids(store.similarity_search("cat", score_threshold=0.9)) == ["cat", "lynx"]
+    assert ids(await store.asimilarity_search("cat", score_threshold=0.9, fetch_k=9)) == ["cat", "lynx"]
+    assert len(store.max_marginal_relevance_search("cat", k=3, fetch_k=2)) == 3
+    for kind in ("similarity", "mmr"):
+        with pytest.raises(TypeError, match="argument where"):
+            store.search("cat", kind, where={"legs": 2})
+        with pytest.raises(TypeError, match="argument where"):
+            await store.asearch("cat", kind, where={"legs": 2})
+    with pytest.raises(TypeError, match="argument namespace"):
+        store.add_texts(["cat"], namespace="other")
+    with pytest.raises(TypeError, match="argument collection_name"):
+        ThemisVectorStore.from_texts(["cat"], Known(), client=themis_db, collection_name="other")
+
+
+def test_a_vector_of_another_model_is_an_error(store: ThemisVectorStore) -> None:
+    with pytest.warns(QueryWarning), pytest.raises(ValueError, match="has 2 dimensions, those in 'animals' have 3"):
+        store.similarity_search_by_vector([1.0, 0.0])
+
+
+def test_ids_and_metadata_come_back_as_stored(store: ThemisVectorStore) -> None:
+    names: list[Any] = ["caf\u00e9", "cafe\u0301", 0]
+    metadata = {"a.b": 1, "big": 2**53 + 1, "none": None, "_key": "x", "list": [1.5, {}]}
+    stored = store.add_texts(["cat"] * 3, [metadata] * 3, ids=names, batch_size=100)
+    assert stored == ids(store.get_by_ids(stored)) == ["caf\u00e9", "cafe\u0301", "0"]
+    assert [one.metadata for one in store.similarity_search("cat", filter={"a.b": 1})] == [metadata] * 3

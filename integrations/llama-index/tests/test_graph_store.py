@@ -114,3 +114,27 @@ def test_an_index_of_llamaindex_works_on_it(themis_db: ThemisClient) -> None:
     assert "toast" in retriever.retrieve("bread")[0].text
     index.delete_ref_doc("book")
     assert "Toast is made" not in str(store.get())
+
+
+def test_the_limit_cuts_off_the_farthest_relations(store: ThemisPropertyGraphStore) -> None:
+    engine, england = EntityNode(name="Engine/1"), EntityNode(name="England")
+    assert [relation.label for _, relation, _ in store.get_rel_map([engine, england], depth=3, limit=2)] == [
+        "wrote about",
+        "lies in",
+    ]
+
+
+def test_a_vector_query_keeps_to_the_named_documents(store: ThemisPropertyGraphStore) -> None:
+    source = {NodeRelationship.SOURCE: RelatedNodeInfo(node_id="book")}
+    store.upsert_llama_nodes([TextNode(id_="page", text="A page", embedding=[0.0, 1.0], relationships=source)])
+    nodes, _ = store.vector_query(VectorStoreQuery(query_embedding=[1.0, 0.0], similarity_top_k=5, doc_ids=["book"]))
+    assert [node.id for node in nodes] == ["page"]
+
+
+def test_a_name_with_quotes_is_found(store: ThemisPropertyGraphStore) -> None:
+    ship = EntityNode(name='The "Beagle"')
+    store.upsert_nodes([ship])
+    store.upsert_relations([Relation(label="left", source_id=ship.id, target_id="England")])
+    assert shown(store.get_triplets(entity_names=[ship.name])) == [(ship.id, "left", "England")]
+    store.delete(entity_names=[ship.name])
+    assert store.get(ids=[ship.id]) == []

@@ -15,9 +15,10 @@ from llama_index.core.vector_stores.types import (
     VectorStoreQuery,
     VectorStoreQueryMode,
 )
+from llama_index.core.vector_stores.utils import build_metadata_filter_fn, node_to_metadata_dict
 from llama_index.vector_stores.themisdb import ThemisVectorStore
 
-from themis import ThemisClient
+from themis import QueryWarning, ThemisClient
 
 
 def node(name: str, vector: list[float], document: str = "book", **metadata: Any) -> TextNode:
@@ -49,9 +50,8 @@ def test_nodes_come_back_as_they_were_the_nearest_first(store: ThemisVectorStore
     assert found.ids == ["cats/1", "dogs"]
     assert found.similarities == pytest.approx([1.0, 0.8])
     assert found.nodes is not None
-    assert [one.to_dict() | {"embedding": None} for one in found.nodes] == [
-        one.to_dict() | {"embedding": None} for one in NODES[:2]
-    ]
+    assert [one.to_dict() for one in found.nodes] == [one.to_dict() for one in NODES[:2]]
+    assert store.get_nodes([one.node_id for one in NODES]) == NODES
 
 
 @pytest.mark.parametrize(
@@ -128,3 +128,69 @@ def test_an_index_keeps_its_nodes_there(themis_db: ThemisClient) -> None:
     again = VectorStoreIndex.from_vector_store(store, embed_model=model)
     (found,) = again.as_retriever().retrieve("bread")
     assert found.text == "Baking bread"
+
+
+def test_filters_mean_what_they_mean_to_llamaindex(themis_db: ThemisClient) -> None:
+    values: list[Any] = [None, "", "a", "Ab", "1", 0, 1, 2.5, [], ["a"], ["a", "b"], [1], {}]
+    metadata = {str(at): {"x": value} for at, value in enumerate(values)} | {"missing": {}}
+    store = ThemisVectorStore(client=themis_db)
+    store.add([node(name, [1.0], **one) for name, one in metadata.items()])
+    lists: list[Any] = [[], ["a"], ["a", "b"], [1]]
+    ranges = (">", ">=", "<", "<=")
+    operands: dict[str, list[Any]] = {
+        **{operator: ["", "a", 1] for operator in ("==", "!=", "contains", *ranges)},
+        **dict.fromkeys(("in", "nin", "any", "all"), lists),
+        **{operator: ["", "a", "1"] for operator in ("text_match", "text_match_insensitive")},
+        "is_empty": [None],
+    }
+
+    def matches(filters: MetadataFilters, name: str) -> bool:
+        try:
+            return build_metadata_filter_fn(metadata.__getitem__, filters)(name)
+        except TypeError:  # values that Python cannot compare
+            return False
+
+    for operator, some in operands.items():
+        for value in some:
+            filters = MetadataFilters(filters=[MetadataFilter(key="x", operator=FilterOperator(operator), value=value)])
+            found = {one.node_id for one in store.get_nodes(filters=filters)}
+            assert found == {name for name in metadata if matches(filters, name)}, (operator, value)
+
+
+def test_one_value_is_a_list_of_one_and_an_empty_group_is_no_condition(store: ThemisVectorStore) -> None:
+    not_four = MetadataFilter(key="legs", operator=FilterOperator.NIN, value=4)
+    filters = MetadataFilters(filters=[not_four, MetadataFilters(filters=[])], condition=FilterCondition.OR)
+    assert nearest(store, filters=filters) == ["birds", "stones"]
+    assert nearest(store, doc_ids=[]) == []
+    assert len(nearest(store, mode="default") or ()) == 4
+
+
+async def test_a_delete_that_is_not_understood_deletes_nothing(store: ThemisVectorStore) -> None:
+    no_value = MetadataFilter(key="legs", operator=FilterOperator.NIN, value=None)
+    for filters in ([], [MetadataFilters(filters=[])], [no_value]):
+        with pytest.raises(ValueError, match=r"are empty|needs a value"):
+            store.delete_nodes(filters=MetadataFilters.model_validate({"filters": filters}))
+    with pytest.raises(TypeError, match="argument where"):
+        await store.adelete_nodes(["dogs"], where={"legs": 2})
+    with pytest.raises(TypeError, match="argument namespace"):
+        await store.adelete("book", namespace="other")
+    assert len(store.get_nodes()) == 4
+
+
+def test_own_metadata_is_not_confused_with_the_source(store: ThemisVectorStore, themis_db: ThemisClient) -> None:
+    store.add([node("fish", [1.0, 1.0], "sea", doc_id=7, ref_doc_id="atlas"), TextNode(id_="x", embedding=[1.0, 1.0])])
+    assert nearest(store, filters=MetadataFilters(filters=[MetadataFilter(key="doc_id", value=7)])) == ["fish"]
+    as_of_0_3 = node_to_metadata_dict(node("old", [], "atlas"), remove_text=True)
+    themis_db.put("vector", "things", "old", {"id": "old", "text": "", "metadata": as_of_0_3, "embedding": [1, 1]})
+    store.delete("atlas")
+    store.delete("None")
+    assert {one.node_id for one in store.get_nodes()} == {"cats/1", "dogs", "fish", "x"}
+
+
+def test_a_query_that_cannot_be_honoured_is_an_error(store: ThemisVectorStore) -> None:
+    with pytest.warns(QueryWarning), pytest.raises(ValueError, match="has 3 dimensions, those in 'things' have 2"):
+        store.query(VectorStoreQuery(query_embedding=[1.0, 0.0, 0.0]))
+    with pytest.raises(ValueError, match="not in 'title'"):
+        nearest(store, embedding_field="title")
+    with pytest.raises(TypeError, match="argument where"):
+        store.query(VectorStoreQuery(query_embedding=[1.0, 0.0]), where={"legs": 2})

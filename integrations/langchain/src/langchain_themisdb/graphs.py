@@ -41,7 +41,8 @@ class ThemisGraph(GraphStore):
 
         GraphCypherQAChain.from_llm(llm, graph=graph, cypher_prompt=graph.aql_prompt, allow_dangerous_requests=True)
 
-    A node is known by its id: of two with the same one the properties come together.
+    A node is known by its id: of two with the same one the properties come together, and of a property
+    that both have the later value stays.
 
     Args:
         client: Whom to ask; without one, the node that THEMIS_URL names, else `http://127.0.0.1:8080`. It is not closed
@@ -91,7 +92,10 @@ class ThemisGraph(GraphStore):
     def _merge(self, collection: str, entities: Sequence[dict[str, Any]]) -> None:
         text = """
             FOR e IN @entities
-              UPSERT {_key: e._key} INSERT e UPDATE (e.type == @usual ? UNSET(e, "type") : e) IN @@into"""
+              UPSERT {_key: e._key} INSERT e
+              UPDATE MERGE(e, {
+                type: e.type == @usual ? OLD.type : e.type, properties: MERGE(OLD.properties, e.properties)
+              }) IN @@into OPTIONS {mergeObjects: false}"""
         for begin in range(0, len(entities), _AT_ONCE):
             piece = entities[begin : begin + _AT_ONCE]
             self._client.query(text, {"@into": collection, "entities": piece, "usual": _USUAL_TYPE})

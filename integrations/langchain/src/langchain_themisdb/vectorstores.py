@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from itertools import repeat
-from typing import Any, Self
+from typing import Any, Final, Self
 from uuid import uuid4
 
 import numpy as np
@@ -15,10 +14,14 @@ from langchain_core.runnables.config import run_in_executor
 from langchain_core.vectorstores import VectorStore
 from langchain_core.vectorstores.utils import maximal_marginal_relevance
 
+from langchain_themisdb.filters import Condition
 from langchain_themisdb.keys import key_of_id
 from themis import AlreadyExists, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
+
+_HINTS: Final = frozenset({"batch_size", "fetch_k", "lambda_mult"})
+"""Arguments that LangChain and its retrievers pass along, and that change no result where they are not declared."""
 
 
 class ThemisVectorStore(VectorStore):
@@ -27,8 +30,10 @@ class ThemisVectorStore(VectorStore):
     Each entity has `text`, `metadata` and `embedding`, and can be asked for in AQL like any other:
     `FOR d IN articles FILTER d.metadata.year > 2020 RETURN d.text`.
 
-    `filter` of the searches says what the metadata must have: `{"lang": "en"}`, or with `$eq`, `$ne`, `$gt`, `$gte`,
-    `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. Members of objects have paths: `{"author.name": "A"}`.
+    `filter` of the searches and of `delete` says what the metadata must have: `{"lang": "en"}`, or with `$eq`, `$ne`,
+    `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. `$and`, `$or` and `$not` join filters.
+    Members of objects have paths: `{"author.name": "A"}`. All searches take `score_threshold`, the least relevance
+    from 0 to 1. An argument that the store does not know raises `TypeError`.
 
     Args:
         embedding: The model that makes vectors of texts.
@@ -62,7 +67,8 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> list[str]:
         """Store texts, in place of those with the same ids; returns the ids, new ones where none are given."""
-        texts = list(texts)
+        _refuse_unknown(kwargs)
+        texts = _listed(texts, "texts")
         return self._store(texts, self._embedding.embed_documents(texts), metadatas, ids)
 
     async def aadd_texts(
@@ -74,7 +80,8 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> list[str]:
         """Like `add_texts`."""
-        texts = list(texts)
+        _refuse_unknown(kwargs)
+        texts = _listed(texts, "texts")
         vectors = await self._embedding.aembed_documents(texts)
         return await run_in_executor(None, self._store, texts, vectors, metadatas, ids)
 
@@ -85,61 +92,79 @@ class ThemisVectorStore(VectorStore):
         metadatas: list[dict[str, Any]] | None,
         ids: Sequence[str | None] | None,
     ) -> list[str]:
-        for name, given in (("metadatas", metadatas), ("ids", ids)):
-            if given is not None and len(given) != len(texts):
+        metadatas = [{}] * len(texts) if metadatas is None else metadatas
+        ids = [None] * len(texts) if ids is None else _listed(ids, "ids")
+        for name, given in (("metadatas", metadatas), ("ids", ids), ("embeddings", vectors)):
+            if len(given) != len(texts):
                 raise ValueError(f"there are {len(texts)} texts and {len(given)} {name}")
-        chosen = [one or str(uuid4()) for one in ids or repeat(None, len(texts))]
+        chosen = [str(uuid4() if one in (None, "") else one) for one in ids]
+        # LangChain's validation refuses now what could not be read back later.
+        documents = [
+            Document(id=one, page_content=text, metadata=metadata or {})
+            for one, text, metadata in zip(chosen, texts, metadatas, strict=True)
+        ]
         self._collection.put_many(
-            (key_of_id(one), {"id": one, "text": text, "metadata": metadata, "embedding": _plain(vector)})
-            for one, text, metadata, vector in zip(chosen, texts, metadatas or repeat({}), vectors, strict=False)
+            (key, {"id": one.id, "text": one.page_content, "metadata": one.metadata, "embedding": _plain(vector)})
+            for key, one, vector in zip(_keys(chosen), documents, vectors, strict=True)
         )
         return chosen
 
-    def delete(self, ids: list[str] | None = None, **kwargs: Any) -> bool:
-        """Delete texts by their ids, or all; ids that are not there are passed over."""
-        if ids is None:
-            self._client.query("FOR d IN @@all REMOVE d IN @@all", {"@all": self._collection.name})
-        else:
-            keys = [key_of_id(one) for one in ids]
-            self._client.batch_delete("vector", self._collection.name, keys).raise_for_errors()
+    def delete(self, ids: list[str] | None = None, *, filter: Mapping[str, Any] | None = None, **kwargs: Any) -> bool:
+        """Delete the texts that have one of these ids and meet the filter; without either, all.
+
+        Ids that are not there are passed over. An empty filter without ids raises `ValueError`.
+        """
+        _refuse_unknown(kwargs)
+        if ids is not None and filter is None:
+            self._client.batch_delete("vector", self._collection.name, _keys(ids)).raise_for_errors()
+            return True
+        if ids is None and filter == {}:
+            raise ValueError("the filter is empty: to delete all texts, call delete() without arguments")
+        condition = Condition(filter)
+        params = {"@all": self._collection.name, **condition.params}
+        among = ""
+        if ids is not None:
+            among, params["ids"] = "FILTER d.id IN @ids", [str(one) for one in _listed(ids, "ids")]
+        self._client.query(f"FOR d IN @@all {among} FILTER {condition.text} REMOVE d IN @@all", params)
         return True
 
     # Reading
 
     def get_by_ids(self, ids: Sequence[str], /) -> list[Document]:
         """The texts with these ids, without those that are not there."""
-        found = self._client.batch_get("vector", self._collection.name, [key_of_id(one) for one in ids])
+        found = self._client.batch_get("vector", self._collection.name, _keys(ids))
         return [_document(entity) for entity in found if entity is not None]
 
     def similarity_search(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Document]:
         """The texts that are most similar to another one."""
-        return [document for document, _ in self.similarity_search_with_score(query, k, filter)]
+        return [document for document, _ in self.similarity_search_with_score(query, k, filter, **kwargs)]
 
     async def asimilarity_search(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Document]:
         """Like `similarity_search`."""
-        return [document for document, _ in await self.asimilarity_search_with_score(query, k, filter)]
+        return [document for document, _ in await self.asimilarity_search_with_score(query, k, filter, **kwargs)]
 
     def similarity_search_with_score(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[tuple[Document, float]]:
         """The texts that are most similar to another one, each with the cosine between them."""
-        return self._nearest(self._embedding.embed_query(query), k, filter)
+        return _scored(self._nearest(self._embedding.embed_query(query), k, filter, **kwargs))
 
     async def asimilarity_search_with_score(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[tuple[Document, float]]:
         """Like `similarity_search_with_score`."""
-        return await run_in_executor(None, self._nearest, await self._embedding.aembed_query(query), k, filter)
+        vector = await self._embedding.aembed_query(query)
+        return _scored(await run_in_executor(None, self._nearest, vector, k, filter, **kwargs))
 
     def similarity_search_by_vector(
         self, embedding: list[float], k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Document]:
         """The texts whose vectors are nearest to one."""
-        return [document for document, _ in self._nearest(embedding, k, filter)]
+        return [_document(row) for row in self._nearest(embedding, k, filter, **kwargs)]
 
     def max_marginal_relevance_search(
         self,
@@ -152,7 +177,7 @@ class ThemisVectorStore(VectorStore):
     ) -> list[Document]:
         """Texts that are similar to another one and not to each other, chosen among the `fetch_k` most similar."""
         vector = self._embedding.embed_query(query)
-        return self.max_marginal_relevance_search_by_vector(vector, k, fetch_k, lambda_mult, filter)
+        return self.max_marginal_relevance_search_by_vector(vector, k, fetch_k, lambda_mult, filter, **kwargs)
 
     def max_marginal_relevance_search_by_vector(
         self,
@@ -164,21 +189,46 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> list[Document]:
         """Like `max_marginal_relevance_search`, for a vector."""
-        ids = [document.id or "" for document, _ in self._nearest(embedding, fetch_k, filter)]
-        entities = self._client.batch_get("vector", self._collection.name, [key_of_id(one) for one in ids])
-        found = [entity for entity in entities if entity is not None]
-        vectors = [entity["embedding"] for entity in found]
+        found = self._nearest(embedding, max(k, fetch_k), filter, with_vectors=True, **kwargs)
+        vectors = [row["embedding"] for row in found]
         chosen = maximal_marginal_relevance(np.array(embedding, np.float32), vectors, lambda_mult, k) if found else []
         return [_document(found[place]) for place in chosen]
 
     def _select_relevance_score_fn(self) -> Callable[[float], float]:
-        # What points away is as good as unrelated: scores are to be between 0 and 1.
-        return lambda cosine: min(max(cosine, 0.0), 1.0)
+        return _relevance
 
-    def _nearest(self, vector: list[float], k: int, where: Mapping[str, Any] | None) -> list[tuple[Document, float]]:
-        wanted = {f"metadata.{path}": value for path, value in (where or {}).items()}
-        found = self._client.vector_search(_plain(vector), k, wanted, collection=self._collection.name)
-        return [(_document(match.doc), match.score) for match in found]
+    def _nearest(
+        self,
+        vector: list[float],
+        k: int,
+        where: Mapping[str, Any] | None,
+        /,
+        *,
+        with_vectors: bool = False,
+        score_threshold: float | None = None,
+        **kwargs: Any,
+    ) -> list[dict[str, Any]]:
+        _refuse_unknown(kwargs)
+        wanted, condition = _plain(vector), Condition(where)
+        if not any(wanted):
+            raise ValueError("the query's embedding is empty or all zeros, so it has no cosine with any other")
+        text = f"""
+            FOR d IN @@all FILTER {condition.text}
+              LET score = APPROX_NEAR_COSINE(d.embedding, @wanted)
+              SORT score DESC
+              LIMIT @k
+              RETURN {{
+                id: d.id, text: d.text, metadata: d.metadata, score, dimension: LENGTH(d.embedding),
+                embedding: {"d.embedding" if with_vectors else "null"}
+              }}"""
+        rows = self._client.query(text, {"@all": self._collection.name, "wanted": wanted, "k": k, **condition.params})
+        found = [row for row in rows if row["score"] is not None]
+        if not found and (others := {row["dimension"] for row in rows} - {0, len(wanted)}):
+            raise ValueError(
+                f"the query's embedding has {len(wanted)} dimensions, those in {self._collection.name!r} have "
+                f"{min(others)}: use the model that made them"
+            )
+        return [row for row in found if score_threshold is None or _relevance(row["score"]) >= score_threshold]
 
     @classmethod
     def from_texts(
@@ -193,9 +243,34 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> Self:
         """A store with these texts."""
+        _refuse_unknown(kwargs)
         store = cls(embedding, client=client, collection=collection)
         store.add_texts(texts, metadatas, ids=ids)
         return store
+
+
+def _refuse_unknown(arguments: Mapping[str, Any]) -> None:
+    if unknown := sorted(arguments.keys() - _HINTS):
+        raise TypeError(f"ThemisVectorStore does not support the argument {', '.join(unknown)}")
+
+
+def _listed(values: Iterable[Any], name: str) -> list[Any]:
+    if isinstance(values, str):  # it would be taken letter by letter
+        raise TypeError(f"{name} is a list, not the string {values[:50]!r}")
+    return list(values)
+
+
+def _keys(ids: Iterable[str]) -> list[str]:
+    return [key_of_id(str(one)) for one in _listed(ids, "ids")]
+
+
+def _relevance(cosine: float) -> float:
+    # What points away is as good as unrelated: scores are to be between 0 and 1.
+    return min(max(cosine, 0.0), 1.0)
+
+
+def _scored(rows: Iterable[Mapping[str, Any]]) -> list[tuple[Document, float]]:
+    return [(_document(row), float(row["score"])) for row in rows]
 
 
 def _plain(vector: Iterable[float]) -> list[float]:
@@ -204,4 +279,4 @@ def _plain(vector: Iterable[float]) -> list[float]:
 
 
 def _document(entity: Mapping[str, Any]) -> Document:
-    return Document(id=entity["id"], page_content=entity["text"], metadata=entity["metadata"])
+    return Document(id=entity["id"], page_content=entity["text"], metadata=entity["metadata"] or {})

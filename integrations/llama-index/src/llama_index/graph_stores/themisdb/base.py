@@ -16,9 +16,11 @@ from llama_index.core.graph_stores.types import (
     Triplet,
 )
 from llama_index.core.prompts import PromptTemplate
-from llama_index.core.vector_stores.types import VectorStoreQuery, VectorStoreQueryMode
+from llama_index.core.vector_stores.types import VectorStoreQuery
+from llama_index.vector_stores.themisdb.arguments import listed, refuse_unknown
 from llama_index.vector_stores.themisdb.conditions import Conditions
 from llama_index.vector_stores.themisdb.keys import key_of_node
+from llama_index.vector_stores.themisdb.nearest import nearest
 
 from themis import AlreadyExists, ThemisClient
 
@@ -100,10 +102,10 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         ids: list[str] | None = None,
     ) -> None:
         """Delete relations by label; nodes, with all their relations, by name, id or any of some properties."""
+        gone = {*_ids_of(entity_names), *listed(ids)}
         if relation_names:
             remove = "FOR r IN @@relations FILTER r.label IN @names REMOVE r IN @@relations"
-            self._client.query(remove, {"@relations": self.relations, "names": relation_names})
-        gone = {*(entity_names or ()), *(ids or ())}
+            self._client.query(remove, {"@relations": self.relations, "names": listed(relation_names)})
         if properties:
             gone |= {node.id for node in self.get(properties)}
         if gone:
@@ -120,7 +122,7 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         """The nodes that have one of these ids, and any of some properties."""
         conditions = Conditions("properties")
         if ids:
-            conditions.among("_key", [key_of_node(one) for one in ids])
+            conditions.among("d._key", map(key_of_node, listed(ids)))
         conditions.have_any(properties or {})
         found = self._client.stream(
             f"FOR d IN @@nodes {conditions} RETURN d", {"@nodes": self.nodes, **conditions.params}
@@ -140,14 +142,14 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         params: dict[str, Any] = {"@relations": self.relations}
         text = "FOR r IN @@relations"
         if entity_names or ids:
-            params["places"] = [self._place(one) for one in entity_names or ids or ()]
+            params["places"] = [self._place(one) for one in _ids_of(entity_names) or listed(ids)]
             text = "FOR r IN UNIQUE(FLATTEN(FOR p IN @places RETURN (FOR v, e IN ANY p @@relations RETURN e)))"
         if relation_names:
-            params["labels"] = relation_names
+            params["labels"] = listed(relation_names)
             text += " FILTER r.label IN @labels"
         triplets = self._triplets(text, params)
         if entity_names and ids:
-            triplets = [one for one in triplets if one[0].id in ids or one[2].id in ids]
+            triplets = [one for one in triplets if {one[0].id, one[2].id} & set(listed(ids))]
         if properties:
             wanted = properties.items()
             triplets = [one for one in triplets if any(part.properties.get(k) == v for part in one for k, v in wanted)]
@@ -161,34 +163,34 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         ignore_rels: list[str] | None = None,
     ) -> list[Triplet]:
         """The relations up to so many steps around some nodes, the nearest first."""
-        text = """
-            FOR r IN UNIQUE(FLATTEN(
-              FOR p IN @places
-                RETURN (FOR v, e IN 1..@depth ANY p @@relations OPTIONS {order: "bfs"}
-                  FILTER e.label NOT IN @ignored LIMIT @limit RETURN e)))
-              LIMIT @limit"""
-        places = [self._place(node.id) for node in graph_nodes]
-        params = {"places": places, "depth": depth, "ignored": ignore_rels or [], "limit": limit}
-        return self._triplets(text, {"@relations": self.relations, **params}) if places and depth > 0 else []
+        # One step at a time, from all nodes at once: only so does the limit cut off the farthest.
+        step = """
+            FOR place IN @places
+              FOR v, e IN ANY place @@relations
+                RETURN {key: e._key, label: e.label, end: e._from == place ? e._to : e._from}"""
+        ignored, keys = listed(ignore_rels), dict[str, None]()
+        frontier = list(dict.fromkeys(self._place(node.id) for node in graph_nodes))
+        seen = set(frontier)
+        for _ in range(depth):
+            if not frontier or len(keys) >= limit:
+                break
+            edges = self._client.query(step, {"@relations": self.relations, "places": frontier})
+            keys |= dict.fromkeys(edge["key"] for edge in edges if edge["label"] not in ignored)
+            frontier = sorted({edge["end"] for edge in edges} - seen)
+            seen.update(frontier)
+        text = "FOR key IN @keys FOR r IN @@relations FILTER r._key == key"
+        return self._triplets(text, {"@relations": self.relations, "keys": list(keys)[:limit]})
 
-    def vector_query(self, query: VectorStoreQuery, **_: Any) -> tuple[list[LabelledNode], list[float]]:
+    def vector_query(self, query: VectorStoreQuery, **kwargs: Any) -> tuple[list[LabelledNode], list[float]]:
         """The nodes whose embeddings are nearest, with the cosine between them."""
-        if query.mode is not VectorStoreQueryMode.DEFAULT or query.query_embedding is None:
-            raise ValueError(f"ThemisDB searches by vectors, and not in the mode {query.mode.value!r}")
+        refuse_unknown(kwargs)
         conditions = Conditions("properties")
         if query.node_ids:
-            conditions.among("_key", [key_of_node(one) for one in query.node_ids])
+            conditions.among("d._key", map(key_of_node, listed(query.node_ids)))
+        conditions.among("d.properties.ref_doc_id", query.doc_ids)
         conditions.meet(query.filters)
-        text = f"""
-            FOR d IN @@nodes {conditions} FILTER d.embedding != null
-              LET near = COSINE_SIMILARITY(d.embedding, @wanted)
-              SORT near DESC
-              LIMIT @most
-              RETURN {{d, near}}"""
-        wanted = [float(number) for number in query.query_embedding]
-        params = {"@nodes": self.nodes, "wanted": wanted, "most": query.similarity_top_k, **conditions.params}
-        rows = self._client.query(text, params)
-        return [_node(row["d"]) for row in rows], [row["near"] for row in rows]
+        found = nearest(self._client, self.nodes, query, conditions)
+        return [_node(entity) for entity, _ in found], [score for _, score in found]
 
     def structured_query(self, query: str, param_map: dict[str, Any] | None = None) -> list[Any]:
         """The rows of a query in AQL."""
@@ -218,6 +220,11 @@ An edge is followed by: FOR node, edge IN 1..2 ANY start {self.relations}, where
             relation = Relation(label=label, source_id=source.id, target_id=target.id, properties=properties)
             triplets.append((source, relation, target))
         return triplets
+
+
+def _ids_of(names: list[str] | None) -> list[str]:
+    """The ids that nodes with these names may have: LlamaIndex takes quotes out of a name, a relation does not."""
+    return sorted({one for name in listed(names) for one in (name, EntityNode(name=name).id)})
 
 
 def _written(node: LabelledNode) -> dict[str, Any]:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import warnings
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import Any
+from typing import Any, Final
 
 from llama_index.core.bridge.pydantic import PrivateAttr
 from llama_index.core.schema import BaseNode, MetadataMode
@@ -13,16 +14,22 @@ from llama_index.core.vector_stores.types import (
     BasePydanticVectorStore,
     MetadataFilters,
     VectorStoreQuery,
-    VectorStoreQueryMode,
     VectorStoreQueryResult,
 )
 from llama_index.core.vector_stores.utils import metadata_dict_to_node, node_to_metadata_dict
+from llama_index.vector_stores.themisdb.arguments import listed, refuse_unknown
 from llama_index.vector_stores.themisdb.conditions import Conditions
 from llama_index.vector_stores.themisdb.keys import key_of_node
+from llama_index.vector_stores.themisdb.nearest import nearest
 
 from themis import AlreadyExists, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
+
+_SOURCE: Final = 'HAS(d, "ref_doc_id") ? d.ref_doc_id : d.metadata.ref_doc_id'
+"""The id of a node's document. What release 0.3 stored has it in the metadata only."""
+_SOURCE_KEYS: Final = ("doc_id", "document_id", "ref_doc_id")
+"""Where LlamaIndex writes that id over the node's own metadata."""
 
 
 class ThemisVectorStore(BasePydanticVectorStore):
@@ -59,15 +66,18 @@ class ThemisVectorStore(BasePydanticVectorStore):
 
     # Writing
 
-    def add(self, nodes: Sequence[BaseNode], **_: Any) -> list[str]:
+    def add(self, nodes: Sequence[BaseNode], **kwargs: Any) -> list[str]:
         """Store nodes, in place of those with the same ids; returns the ids."""
+        if kwargs:  # no error: an index hands on whatever its constructor did not know
+            warnings.warn(f"ThemisVectorStore.add has no use for {', '.join(sorted(kwargs))}", stacklevel=2)
         self._client.collection(self.collection, model="vector").put_many(
             (
                 key_of_node(node.node_id),
                 {
                     "id": node.node_id,
                     "text": node.get_content(metadata_mode=MetadataMode.NONE),
-                    "metadata": node_to_metadata_dict(node, remove_text=True),
+                    "ref_doc_id": node.ref_doc_id,
+                    "metadata": _metadata(node),
                     "embedding": [float(number) for number in node.get_embedding()],  # some models give numpy's
                 },
             )
@@ -75,16 +85,24 @@ class ThemisVectorStore(BasePydanticVectorStore):
         )
         return [node.node_id for node in nodes]
 
-    def delete(self, ref_doc_id: str, **_: Any) -> None:
+    def delete(self, ref_doc_id: str, **kwargs: Any) -> None:
         """Delete the nodes of a document."""
+        refuse_unknown(kwargs)
+        if not isinstance(ref_doc_id, str):
+            raise TypeError(f"ref_doc_id is the id of one document, not {ref_doc_id!r}")
         conditions = Conditions()
-        conditions.among("metadata.ref_doc_id", [ref_doc_id])
+        conditions.among(_SOURCE, [ref_doc_id])
         self._ask(conditions, "REMOVE d IN @@all")
 
-    def delete_nodes(self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None, **_: Any) -> None:
+    def delete_nodes(
+        self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None, **kwargs: Any
+    ) -> None:
         """Delete the nodes that have one of these ids and meet the filters; without either, none."""
-        if node_ids is not None or filters is not None:
-            self._ask(_chosen(node_ids, filters), "REMOVE d IN @@all")
+        refuse_unknown(kwargs)
+        if conditions := _chosen(node_ids, filters):
+            self._ask(conditions, "REMOVE d IN @@all")
+        elif filters is not None:
+            raise ValueError("the filters are empty: to delete all nodes, call clear()")
 
     def clear(self) -> None:
         """Delete all nodes."""
@@ -93,51 +111,42 @@ class ThemisVectorStore(BasePydanticVectorStore):
     # Reading
 
     def get_nodes(self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None) -> list[BaseNode]:
-        """The nodes that have one of these ids and meet the filters."""
-        return [
-            _node(row) for row in self._ask(_chosen(node_ids, filters), "RETURN {text: d.text, metadata: d.metadata}")
-        ]
+        """The nodes that have one of these ids and meet the filters, in the order of the ids."""
+        places = {node_id: place for place, node_id in enumerate(listed(node_ids))}
+        entities = self._ask(_chosen(node_ids, filters), "RETURN d")
+        return [_node(entity) for entity in sorted(entities, key=lambda entity: places.get(entity["id"], 0))]
 
-    def query(self, query: VectorStoreQuery, **_: Any) -> VectorStoreQueryResult:
+    def query(self, query: VectorStoreQuery, **kwargs: Any) -> VectorStoreQueryResult:
         """The nodes whose vectors are nearest, with the cosine between them."""
-        if query.mode is not VectorStoreQueryMode.DEFAULT or query.query_embedding is None:
-            raise ValueError(f"ThemisDB searches by vectors, and not in the mode {query.mode.value!r}")
-        # Its retrievers say by an empty list that any will do.
+        refuse_unknown(kwargs)
+        # Its retrievers say by an empty list of nodes that any will do.
         conditions = _chosen(query.node_ids or None, query.filters)
-        conditions.among("metadata.ref_doc_id", query.doc_ids or None)
-        nearest = """\
-            LET near = COSINE_SIMILARITY(d.embedding, @wanted)
-            SORT near DESC
-            LIMIT @most
-            RETURN {id: d.id, text: d.text, metadata: d.metadata, near}"""
-        rows = self._ask(
-            conditions, nearest, wanted=[float(number) for number in query.query_embedding], most=query.similarity_top_k
-        )
+        conditions.among(_SOURCE, query.doc_ids)
+        found = nearest(self._client, self.collection, query, conditions)
         return VectorStoreQueryResult(
-            nodes=[_node(row) for row in rows],
-            similarities=[row["near"] for row in rows],
-            ids=[row["id"] for row in rows],
+            nodes=[_node(entity) for entity, _ in found],
+            similarities=[score for _, score in found],
+            ids=[entity["id"] for entity, _ in found],
         )
 
-    def _ask(self, conditions: Conditions, what: str, **params: Any) -> list[Any]:
-        text = f"FOR d IN @@all {conditions} {what}"
-        return self._client.query(text, {"@all": self.collection, **conditions.params, **params})
+    def _ask(self, conditions: Conditions, what: str) -> list[Any]:
+        return self._client.query(f"FOR d IN @@all {conditions} {what}", {"@all": self.collection, **conditions.params})
 
     # The same for event loops
 
-    async def async_add(self, nodes: Sequence[BaseNode], **_: Any) -> list[str]:
+    async def async_add(self, nodes: Sequence[BaseNode], **kwargs: Any) -> list[str]:
         """Like `add`."""
-        return await asyncio.to_thread(self.add, nodes)
+        return await asyncio.to_thread(self.add, nodes, **kwargs)
 
-    async def adelete(self, ref_doc_id: str, **_: Any) -> None:
+    async def adelete(self, ref_doc_id: str, **kwargs: Any) -> None:
         """Like `delete`."""
-        await asyncio.to_thread(self.delete, ref_doc_id)
+        await asyncio.to_thread(self.delete, ref_doc_id, **kwargs)
 
     async def adelete_nodes(
-        self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None, **_: Any
+        self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None, **kwargs: Any
     ) -> None:
         """Like `delete_nodes`."""
-        await asyncio.to_thread(self.delete_nodes, node_ids, filters)
+        await asyncio.to_thread(self.delete_nodes, node_ids, filters, **kwargs)
 
     async def aclear(self) -> None:
         """Like `clear`."""
@@ -149,17 +158,24 @@ class ThemisVectorStore(BasePydanticVectorStore):
         """Like `get_nodes`."""
         return await asyncio.to_thread(self.get_nodes, node_ids, filters)
 
-    async def aquery(self, query: VectorStoreQuery, **_: Any) -> VectorStoreQueryResult:
+    async def aquery(self, query: VectorStoreQuery, **kwargs: Any) -> VectorStoreQueryResult:
         """Like `query`."""
-        return await asyncio.to_thread(self.query, query)
+        return await asyncio.to_thread(self.query, query, **kwargs)
 
 
 def _chosen(node_ids: list[str] | None, filters: MetadataFilters | None) -> Conditions:
     conditions = Conditions()
-    conditions.among("id", node_ids)
+    conditions.among("d.id", node_ids)
     conditions.meet(filters)
     return conditions
 
 
-def _node(row: dict[str, Any]) -> BaseNode:
-    return metadata_dict_to_node(row["metadata"], text=row["text"])
+def _metadata(node: BaseNode) -> dict[str, Any]:
+    own = {key: node.metadata[key] for key in _SOURCE_KEYS if key in node.metadata}
+    return node_to_metadata_dict(node, remove_text=True) | own
+
+
+def _node(entity: dict[str, Any]) -> BaseNode:
+    node = metadata_dict_to_node(entity["metadata"], text=entity["text"])
+    node.embedding = entity.get("embedding")
+    return node

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hashlib import sha256
+from unicodedata import is_normalized
 
 from themis import InvalidUrn
 from themis.names import key_of
@@ -12,8 +13,13 @@ __all__ = ["key_of_node"]
 
 def key_of_node(node_id: str) -> str:
     """The key of a node: its id, or what stands for it where that can be no key, as a path or an address."""
+    return node_id if _is_key(node_id) else f"sha256:{sha256(node_id.encode()).hexdigest()}"
+
+
+def _is_key(text: str) -> bool:
     try:
-        key_of(node_id)
+        key_of(text)
     except InvalidUrn:
-        return f"sha256:{sha256(node_id.encode()).hexdigest()}"
-    return node_id
+        return False
+    # Names are normalised, and two ids must not share a key.
+    return is_normalized("NFC", text)

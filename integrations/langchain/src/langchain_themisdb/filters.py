@@ -1,0 +1,108 @@
+"""Metadata filters as conditions in AQL. Names and values are bind parameters, never parts of the query's text.
+
+The language is that of the server's vector search. Searches and deletes share this translation, so they always agree.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+__all__ = ["Condition"]
+
+_JUNCTIONS: Final = {"$and": " && ", "$or": " || "}
+_EQUALITIES: Final = {"$eq": "==", "$ne": "!="}
+_RANGES: Final = {"$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
+_MEMBERSHIPS: Final = {"$in": "IN", "$nin": "NOT IN"}
+_COMPARISONS: Final = (*_EQUALITIES, *_RANGES, *_MEMBERSHIPS, "$not")
+
+
+class Condition:
+    """A filter on the metadata of the document `d`.
+
+    Attributes:
+        text: The condition in AQL.
+        params: Its bind parameters.
+
+    Raises:
+        TypeError: The filter is no dict.
+        ValueError: It has an unknown or malformed operator.
+    """
+
+    def __init__(self, where: Mapping[str, Any] | None) -> None:
+        self.params: dict[str, Any] = {}
+        self.text = "true" if where is None or where == {} else self._filter(where)
+
+    def _filter(self, where: object) -> str:
+        if not isinstance(where, Mapping):
+            raise TypeError(f'a filter is a dict such as {{"lang": "en"}}, not {where!r}')
+        if not where:
+            raise ValueError("a filter inside $and, $or or $not needs at least one condition")
+        return f"({' && '.join(self._member(str(name), operand) for name, operand in where.items())})"
+
+    def _member(self, name: str, operand: Any) -> str:
+        if name in _JUNCTIONS:
+            if not isinstance(operand, list | tuple) or not operand:
+                raise ValueError(f"{name} needs a list of at least one filter, not {operand!r}")
+            return f"({_JUNCTIONS[name].join(map(self._filter, operand))})"
+        if name == "$not":
+            return f"!{self._filter(operand)}"
+        if name.startswith("$"):
+            raise ValueError(f"{name!r} cannot join filters: use $and, $or or $not")
+        return self._comparisons(self._attribute(name), operand if _has_operators(operand) else {"$eq": operand})
+
+    def _attribute(self, path: str) -> str:
+        names = path.split(".")
+        if any(name in _COMPARISONS for name in names):
+            raise ValueError(f'{path!r} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
+        whole = f"d.metadata[{self._bind(path)}]"
+        if len(names) == 1:
+            return whole
+        # Loaders also write flat keys with dots in them.
+        return f"NOT_NULL({whole}, d.metadata{''.join(f'[{self._bind(name)}]' for name in names)})"
+
+    def _comparisons(self, attribute: str, operators: Mapping[str, Any]) -> str:
+        return f"({' && '.join(self._comparison(attribute, *one) for one in operators.items())})"
+
+    def _comparison(self, attribute: str, operator: str, value: Any) -> str:
+        if operator == "$not":
+            if not _has_operators(value):
+                raise ValueError(f'$not of an attribute needs comparisons such as {{"$gt": 5}}, not {value!r}')
+            return f"!{self._comparisons(attribute, value)}"
+        if operator not in _COMPARISONS:
+            raise ValueError(f"{operator!r} is no comparison: there are {', '.join(_COMPARISONS)}")
+        _refuse_operators_in(value)
+        if operator in _EQUALITIES:
+            return f"{attribute} {_EQUALITIES[operator]} {self._bind(value)}"
+        if isinstance(value, Mapping) or (value is None and operator in _MEMBERSHIPS):
+            raise ValueError(f"{operator} cannot compare with {value!r}")
+        if operator in _MEMBERSHIPS:
+            values = [value] if isinstance(value, str) or not hasattr(value, "__iter__") else list(value)
+            return f"{attribute} {_MEMBERSHIPS[operator]} {self._bind(values)}"
+        bound = self._bind(value)
+        # AQL orders values of different types, too: a missing year would be less than 2020, and any text greater.
+        same_type = "" if value is None else f"TYPENAME({attribute}) == TYPENAME({bound}) && "
+        return f"{same_type}{attribute} {_RANGES[operator]} {bound}"
+
+    def _bind(self, value: Any) -> str:
+        name = f"p{len(self.params)}"
+        self.params[name] = value
+        return f"@{name}"
+
+
+def _has_operators(operand: object) -> bool:
+    """Whether an operand is meant as comparisons, also where their `$` was forgotten."""
+    if not isinstance(operand, Mapping) or not operand:
+        return False
+    return any(str(name).startswith("$") for name in operand) or all(f"${name}" in _COMPARISONS for name in operand)
+
+
+def _refuse_operators_in(value: object) -> None:
+    if isinstance(value, Mapping):
+        for name, member in value.items():
+            if name in _COMPARISONS or name in _JUNCTIONS:
+                raise ValueError(f'{name} is inside a value: name members by their path, as in "author.name"')
+            _refuse_operators_in(member)
+    elif isinstance(value, list | tuple):
+        for member in value:
+            _refuse_operators_in(member)

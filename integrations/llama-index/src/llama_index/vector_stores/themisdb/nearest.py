@@ -1,0 +1,45 @@
+"""The similarity search of both stores."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from llama_index.core.vector_stores.types import VectorStoreQuery, VectorStoreQueryMode
+from llama_index.vector_stores.themisdb.conditions import Conditions
+
+from themis import ThemisClient
+
+__all__ = ["nearest"]
+
+
+def nearest(
+    client: ThemisClient, collection: str, query: VectorStoreQuery, conditions: Conditions
+) -> list[tuple[dict[str, Any], float]]:
+    """The entities that meet some conditions and are nearest to the query's embedding, each with the cosine.
+
+    Raises:
+        ValueError: The query asks for another kind of search, or its embedding cannot be compared with the stored.
+    """
+    mode = VectorStoreQueryMode(query.mode)
+    if mode is not VectorStoreQueryMode.DEFAULT:
+        raise ValueError(f"ThemisDB searches by vectors, and not in the mode {mode.value!r}")
+    if query.embedding_field not in (None, "embedding"):
+        raise ValueError(f"the vectors are in the field 'embedding', not in {query.embedding_field!r}")
+    wanted = [] if query.query_embedding is None else [float(number) for number in query.query_embedding]
+    if not any(wanted):
+        raise ValueError("the query needs an embedding that is not all zeros")
+    text = f"""
+        FOR d IN @@all {conditions} FILTER d.embedding != null
+          LET score = COSINE_SIMILARITY(d.embedding, @wanted)
+          SORT score DESC
+          LIMIT @most
+          RETURN [d, score]"""
+    params = {"@all": collection, "wanted": wanted, "most": query.similarity_top_k, **conditions.params}
+    rows = client.query(text, params)
+    found = [(entity, float(score)) for entity, score in rows if score is not None]
+    if not found and (others := {len(entity["embedding"]) for entity, _ in rows} - {len(wanted)}):
+        raise ValueError(
+            f"the query's embedding has {len(wanted)} dimensions, those in {collection!r} have {min(others)}: "
+            "use the model that made them"
+        )
+    return found
