@@ -131,6 +131,7 @@ nav:
       - AQL, operations and functions: reference/aql.md
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
+      - Limits: reference/limits.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - Commands: reference/cli.md
@@ -146,7 +147,7 @@ nav:
       - Replication: internals/replication.md
       - Nodes as a cluster: internals/cluster.md
       - Versions, on the wire and on disk: internals/versions.md
-      - Limits: internals/limits.md
+      - Scaling limits: internals/limits.md
       - The log and recovery: internals/log.md
       - Key layout: internals/keys.md
       - The state machine: internals/state-machine.md

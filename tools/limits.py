@@ -1,0 +1,160 @@
+"""The reference page of limits. Each figure is read from where it is enforced, so the page cannot drift."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+from importlib import resources
+from operator import attrgetter
+from pkgutil import resolve_name
+from typing import Any, Final, NamedTuple
+
+from themis_server.config import Config
+
+_OPENING: Final = """\
+# Limits
+
+<!-- Rendered by tools/limits.py; change it there. -->
+
+A request that exceeds a limit is refused with an [error](errors.md) that names it. A limit with a setting can be
+[configured](configuration.md); the others are fixed. What bounds the size of a cluster is in
+[Scaling limits](../internals/limits.md).
+"""
+_BYTE_UNITS: Final = (("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10))
+
+
+class Limit(NamedTuple):
+    """A row of the page.
+
+    `source` is a setting (`section.key`), a constant of the server (`module:NAME`), or a keyword in the schemas of
+    the API (`Schema/property/keyword`).
+    """
+
+    subject: str
+    source: str
+    unit: str = ""
+
+
+_SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
+    "Documents and names": (
+        Limit("document", "limits.body_bytes_max", "bytes"),
+        Limit("nesting of arrays and objects", "limits.json_depth_max", "levels"),
+        Limit("integer in a document", "api.codec:_INT_MAX"),
+        Limit("key", "EntityNameText/maxLength", "bytes"),
+        Limit("name of a namespace or collection", "Name/maxLength", "characters"),
+    ),
+    "Requests": (
+        Limit("items of a batch", "limits.batch_items_max"),
+        Limit("body of a batch or of points", "limits.batch_bytes_max", "bytes"),
+        Limit("response to a batch", "limits.batch_response_bytes_max", "bytes"),
+        Limit("body of a catalogue or administration request", "api.call:_SMALL_BODY_BYTES_MAX", "bytes"),
+        Limit("URL", "limits.uri_bytes_max", "bytes"),
+        Limit("headers", "limits.headers_max"),
+        Limit("one header", "limits.header_bytes_max", "bytes"),
+        Limit("time to send the headers", "limits.header_timeout_s", "s"),
+        Limit("time to send the body", "limits.body_timeout_s", "s"),
+        Limit("time of a request other than a query", "limits.request_timeout_s", "s"),
+        Limit("idle connection", "limits.idle_timeout_s", "s"),
+        Limit("connections from one address", "limits.connections_per_address_max"),
+        Limit("request bodies that a node holds at once", "limits.bodies_bytes_max", "bytes"),
+        Limit("writes that wait for their commit", "limits.proposals_max"),
+        Limit("size of those writes", "limits.proposal_bytes_max", "bytes"),
+        Limit("retention of an idempotency key", "idempotency.retention_s", "s"),
+        Limit("idempotency keys of a shard; the oldest go first", "idempotency.records_max"),
+    ),
+    "Queries": (
+        Limit("body of a query, with its bind parameters", "limits.query_bytes_max", "bytes"),
+        Limit("query text", "query.text_bytes_max", "bytes"),
+        Limit("run time, unless `max_runtime_ms` is given", "query.runtime_max_s", "s"),
+        Limit("memory, unless `memory_limit` is given", "query.memory_bytes_max", "bytes"),
+        Limit("memory of all queries of a node", "query.memory_total_bytes_max", "bytes"),
+        Limit("running queries of a node; others wait", "query.running_max"),
+        Limit("waiting queries of a node", "query.waiting_max"),
+        Limit("open cursors of a node", "query.cursors_max"),
+        Limit("rows of one response; a cursor has the rest", "QueryRequest/batch_size/maximum"),
+        Limit("idle time of a cursor (`idle_ttl_s`)", "QueryOptions/idle_ttl_s/maximum", "s"),
+        Limit("nested brackets; a subquery counts twice", "query.parser.reader:NESTING_MAX", "levels"),
+        Limit("operators in one chain", "query.parser.depth:DEPTH_MAX"),
+        Limit("array that a range or a function builds", "query.values.arrays:MEMBERS_MAX", "elements"),
+        Limit("string that a function builds", "query.values.texts:CHARACTERS_MAX", "characters"),
+        Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
+        Limit("saved queries of a namespace", "api.handlers.saved:_QUERIES_MAX"),
+    ),
+    "Indexes and schemas": (
+        Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
+        Limit("fields of an index", "IndexCreate/fields/maxItems"),
+        Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
+        Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
+        Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
+        Limit("one check", "query.checks:TEXT_MAX", "characters"),
+    ),
+    "Graphs and vectors": (
+        Limit("vertices that `graph_traverse` returns", "GraphTraversal/limit/maximum"),
+        Limit("paths that `graph_paths` returns", "GraphPathSearch/k/maximum"),
+        Limit("dimensions of a vector search", "VectorSearch/embedding/maxItems"),
+        Limit("results of a vector search", "VectorSearch/k/maximum"),
+        Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
+    ),
+    "Time series": (
+        Limit("points of one request; the SDKs split larger calls", "SeriesToAppend/time/maxItems"),
+        Limit("tags of a series", "models.timeseries.tags:TAGS_MAX"),
+        Limit("size of those tags", "models.timeseries.tags:TAG_BYTES_MAX", "bytes"),
+        Limit("fields of a point", "models.timeseries.line_values:FIELDS_MAX"),
+        Limit("series that one query reads", "gateway.series.reading:SERIES_MAX"),
+        Limit("stored points that one query reads", "gateway.series.reading:_BYTES_MAX", "bytes"),
+        Limit("windows that a fill makes", "models.timeseries.steps:WINDOWS_MAX"),
+        Limit("aggregates of one query", "PointsQuery/aggregates/maxItems"),
+    ),
+    "Imports and exports over HTTP": (
+        Limit("file of an import, as it is sent", "files.import_bytes_max", "bytes"),
+        Limit("imports that a node keeps", "files.imports_max"),
+        Limit("running imports of a node; others wait", "files.imports_running_max"),
+        Limit("idle time of an import before it is deleted", "files.import_idle_s", "s"),
+        Limit("exports of a node", "files.exports_max"),
+        Limit("time to begin a download", "files.export_wait_s", "s"),
+        Limit("memory to read a file or write CSV", "files.memory_bytes_max", "bytes"),
+        Limit("run time of a preview, an import or an export", "files.runtime_max_s", "s"),
+    ),
+}
+
+
+def render() -> str:
+    """Return the page as Markdown."""
+    return "\n".join([_OPENING, *_lines()])
+
+
+def _lines() -> Iterator[str]:
+    for title, limits in _SECTIONS.items():
+        yield from (f"## {title}", "", "| what | at most | setting |", "|---|---|---|")
+        for subject, source, unit in limits:
+            value, setting = _read(source)
+            yield f"| {subject} | {_amount(value, unit)} | {setting} |"
+        yield ""
+
+
+def _read(source: str) -> tuple[float, str]:
+    """Return the value of a limit and, if it has one, its setting."""
+    if ":" in source:
+        return resolve_name(f"themis_server.{source}"), ""
+    if "/" not in source:
+        return attrgetter(source)(Config()), f"`{source}`"
+    name, *properties, keyword = source.split("/")
+    schema = _schemas()[name]
+    for member in properties:
+        schema = schema["properties"][member]
+    return schema[keyword], ""
+
+
+@cache
+def _schemas() -> Any:
+    specification = resources.files("themis_server._generated") / "openapi.json"
+    return json.loads(specification.read_bytes())["components"]["schemas"]
+
+
+def _amount(value: float, unit: str) -> str:
+    if unit == "bytes":
+        for name, size in _BYTE_UNITS:
+            if value % size == 0:
+                return f"{int(value // size):,} {name}"
+    return f"{int(value):,} {unit}".rstrip()
