@@ -1672,7 +1672,8 @@ paths:
       description: |
         Compares the vector in an attribute of each document with `embedding`, and answers the nearest that meet `filter`, as many as
         there are up to `k`. What was written before is found; entities without a vector of this length are not. Among very many vectors
-        a few of the nearest may be missed: see `recall`.
+        a few of the nearest may be missed: see `recall`. If there are documents, but none has a vector of this length in `attribute`, the
+        answer is `invalid_body`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -4691,7 +4692,8 @@ components:
           type: object
           description: |
             What the documents must have: values by names or paths (`address.city`), or objects of comparisons: `{"year": {"$gte": 2020}}`
-            with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`.
+            with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of the bound's type. `$and` and `$or`
+            join arrays of filters, `$not` negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
           additionalProperties: {}
         collection: {description: 'Where to look. Without it, in all collections of model vector.', $ref: '#/components/schemas/Name'}
         attribute: {type: string, minLength: 1, maxLength: 1024, description: 'The attribute that has the vectors. Without it, `embedding`.'}

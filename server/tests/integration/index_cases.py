@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from server.tests.integration.cases import Call, Case, Stage, call, name, reused
+from server.tests.integration.cases import Call, Case, Stage, call, name, reused, urn
 from themis_server.metadata.indexes import INDEXES_MAX
 
 _AT: Mapping[str, str] = {"namespace": "spec", "collection": "docs"}
@@ -77,8 +77,15 @@ _INDEXES = [
 
 _NEAR = {"embedding": [1.0, 0.5], "namespace": "spec", "collection": "docs"}
 
+
+def _near_something(stage: Stage) -> Call:
+    stage.client.call("putEntity", {"embedding": [1, 1]}, urn=urn(), expect=201)
+    return call(_NEAR)
+
+
 _VECTORS = [
-    Case("vectorSearch", 200, lambda _: call(_NEAR)),
+    Case("vectorSearch", 200, _near_something),
+    Case("vectorSearch", "invalid_body", lambda _: call(_NEAR | {"attribute": "nothing"})),
     *[
         Case("vectorSearch", "invalid_body", lambda _, wrong=wrong: call(_NEAR | {"filter": wrong}))  # type: ignore[misc]
         for wrong in ([None, None], None, "a", {"": 1}, {"a": {"$near": 1}})

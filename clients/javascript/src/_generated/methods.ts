@@ -376,7 +376,9 @@ export interface VectorSearchOptions extends CallOptions, NamespaceOption {
   /**
    * What the documents must have: values by names or paths (`address.city`), or
    * objects of comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`,
-   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`.
+   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of
+   * the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a
+   * filter or comparisons. At most 256 comparisons, nested 16 deep.
    */
   readonly filter?: Record<string, unknown>;
 
@@ -1440,7 +1442,8 @@ export abstract class OperationMethods {
    * answers the nearest that meet `filter`, as many as there are up to `k`.
    * What was written before is found; entities without a vector of this length
    * are not. Among very many vectors a few of the nearest may be missed: see
-   * `recall`.
+   * `recall`. If there are documents, but none has a vector of this length in
+   * `attribute`, the answer is `invalid_body`.
    *
    * @param embedding The vector.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

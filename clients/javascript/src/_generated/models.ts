@@ -1226,7 +1226,9 @@ export interface VectorSearch {
   /**
    * What the documents must have: values by names or paths (`address.city`), or
    * objects of comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`,
-   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`.
+   * `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values of
+   * the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a
+   * filter or comparisons. At most 256 comparisons, nested 16 deep.
    */
   readonly filter?: Record<string, unknown>;
 

@@ -1215,7 +1215,9 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     filter: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """What the documents must have: values by names or paths (`address.city`), or objects of comparisons: `{"year":
-    {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`.
+    {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values
+    of the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a filter or comparisons. At most
+    256 comparisons, nested 16 deep.
     """
 
     collection: (

@@ -1090,14 +1090,16 @@ class OperationMethods(Methods):
 
         Compares the vector in an attribute of each document with `embedding`, and answers the nearest that meet
         `filter`, as many as there are up to `k`. What was written before is found; entities without a vector of this
-        length are not. Among very many vectors a few of the nearest may be missed: see `recall`.
+        length are not. Among very many vectors a few of the nearest may be missed: see `recall`. If there are
+        documents, but none has a vector of this length in `attribute`, the answer is `invalid_body`.
 
         Args:
             embedding: The vector.
             top_k: How many are answered at most. Without it, 10.
             metadata_filter: What the documents must have: values by names or paths (`address.city`), or objects of
                 comparisons: `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and
-                `$nin`.
+                `$nin`. Ranges match only values of the bound's type. `$and` and `$or` join arrays of filters, `$not`
+                negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
             collection: Where to look. Without it, in all collections of model vector.
             attribute: The attribute that has the vectors. Without it, `embedding`.
             metric: How two vectors are compared. Without it, cosine.

@@ -1189,7 +1189,9 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     filter: dict[str, Any] | None = None
     """What the documents must have: values by names or paths (`address.city`), or objects of comparisons: `{"year":
-    {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`.
+    {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges match only values
+    of the bound's type. `$and` and `$or` join arrays of filters, `$not` negates a filter or comparisons. At most
+    256 comparisons, nested 16 deep.
     """
 
     collection: str | None = None

@@ -6,20 +6,19 @@ also has the files made that are looked into here.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import partial
+from collections.abc import Iterator, Mapping, Sequence
 from math import isfinite
 from operator import itemgetter
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.queries.matrices import Matrices
 from themis_server.gateway.queries.reads import Reads, as_known
+from themis_server.gateway.queries.vector_filters import Comparison, Condition
 from themis_server.metadata.catalog import Collection
-from themis_server.query.store import Near, Test
-from themis_server.query.values.order import compare, equal, sort_key
+from themis_server.query.store import Near
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.indexing import value_at
@@ -35,54 +34,27 @@ _MEMBERS_MAX: Final = 256
 """Of an array that a value has to be in."""
 _NULL: Final = b"null"
 
-_TESTS: Final[Mapping[str, Callable[[Any], Test]]] = {
-    "==": lambda other: lambda value: equal(value, other),
-    "!=": lambda other: lambda value: not equal(value, other),
-    ">": lambda other: lambda value: compare(value, other) > 0,
-    ">=": lambda other: lambda value: compare(value, other) >= 0,
-    "<": lambda other: lambda value: compare(value, other) < 0,
-    "<=": lambda other: lambda value: compare(value, other) <= 0,
-    "IN": lambda others: partial(_is_among, frozenset(map(sort_key, others)), True),
-    "NOT IN": lambda others: partial(_is_among, frozenset(map(sort_key, others)), False),
-}
-
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _value: Final = msgspec.json.Decoder().decode
-
-
-class Condition(NamedTuple):
-    """What a document must have: the names that lead to a value, an operator of AQL, and what stands behind it."""
-
-    names: Sequence[str]
-    operator: str
-    value: Any
-
-    @property
-    def is_plain(self) -> bool:
-        """Whether it compares with a few simple values, and nothing that AQL treats in its own way, like `_from`."""
-        values = self.value if self.operator.endswith("IN") else [self.value]
-        return (
-            isinstance(values, list)
-            and len(values) <= _MEMBERS_MAX
-            and not any([isinstance(value, list | dict) for value in values])
-            and not any([name.startswith("_") for name in self.names])
-        )
 
 
 class Nearby:
     """One such search in one collection."""
 
-    def __init__(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> None:
-        """Prepare; the conditions are plain."""
+    def __init__(self, collection: Collection, near: Near, comparisons: Sequence[Comparison]) -> None:
+        """Prepare; the comparisons are plain."""
         self._collection = collection
-        self._tests = [(names, _TESTS[operator](value)) for names, operator, value in conditions]
+        self._tests = [(one.names, one.predicate()) for one in comparisons]
         self._near = near._replace(tests=[(names[0], test) for names, test in self._tests if len(names) == 1])
 
-    @staticmethod
-    def takes(near: Near, conditions: Sequence[Condition]) -> bool:
-        """Whether a search may be answered in this way."""
+    @classmethod
+    def of(cls, collection: Collection, near: Near, conditions: Sequence[Condition]) -> Nearby | None:
+        """Return the search, if it may be answered in this way."""
+        plain = [one for one in conditions if isinstance(one, Comparison) and _is_plain(one)]
         is_small = near.first <= _DOCUMENTS_MAX and len(conditions) <= _CONDITIONS_MAX
-        return is_small and not near.attribute.startswith("_") and all([one.is_plain for one in conditions])
+        if is_small and not near.attribute.startswith("_") and len(plain) == len(conditions):
+            return cls(collection, near, plain)
+        return None
 
     def rows(self, matrices: Matrices, reads: Reads) -> list[Any] | None:
         """Return `urn`, `score` and `doc` of the nearest; None if the query has to be run. Raises `NotProven`."""
@@ -124,8 +96,14 @@ class Nearby:
         return found
 
 
-def _is_among(keys: frozenset[Any], wanted: bool, value: Any) -> bool:
-    return (sort_key(value) in keys) is wanted
+def _is_plain(comparison: Comparison) -> bool:
+    """Whether it compares with a few simple values, and nothing that AQL treats in its own way, like `_from`."""
+    values = comparison.value if comparison.operator.endswith("IN") else [comparison.value]
+    return (
+        len(values) <= _MEMBERS_MAX
+        and not any([isinstance(value, list | dict) for value in values])
+        and not any([name.startswith("_") for name in comparison.names])
+    )
 
 
 def _at(document: Mapping[str, msgspec.Raw], names: Sequence[str]) -> Any:

@@ -9,9 +9,10 @@ from typing import Any, Final, Literal, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.freshness import Freshness
-from themis_server.gateway.queries.nearby import Condition, Nearby
+from themis_server.gateway.queries.nearby import Nearby
 from themis_server.gateway.queries.queries import Queries
 from themis_server.gateway.queries.questions import Questions
+from themis_server.gateway.queries.vector_filters import Condition, as_aql, parse
 from themis_server.metadata.catalog import Collection
 from themis_server.query.execution.nearest import RECALL
 from themis_server.query.store import Near
@@ -29,9 +30,6 @@ _MEASURES: Final = {
     "distance": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
 }
 """What compares two vectors, where the nearest stand, and a score that is greater for what is nearer."""
-_COMPARISONS: Final = {
-    "$eq": "==", "$ne": "!=", "$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<=", "$in": "IN", "$nin": "NOT IN",
-}  # fmt: skip
 _TEXT: Final = """\
 FOR d IN @@where{filters}
   LET near = {measure}
@@ -45,6 +43,8 @@ FOR d IN @@where
   SORT BM25(d) DESC
   LIMIT @k
   RETURN {{urn: URN(d), score: BM25(d), doc: UNSET(d, @by)}}"""
+_HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
+_HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
 _RANKED: Final = 50
 """At least so many of each kind are merged: what is good in both may be among the very best in neither."""
 _DAMPING: Final = 60
@@ -85,7 +85,7 @@ class VectorQuestions:
         Args:
             embedding: the vector to compare with.
             k: how many are wanted.
-            where: what the documents must have: values by their paths, or objects of comparisons (`{"$gte": 5}`).
+            where: what the documents must have: see `vector_filters`.
             namespace: where collections are looked for.
             collection: where to look; None: in all collections of model vector.
             attribute: has the vectors.
@@ -94,26 +94,67 @@ class VectorQuestions:
             words: what is looked for as well; the score is then made of the ranks in both searches.
 
         Raises:
-            ThemisServerError: the query cannot be carried out.
+            ThemisServerError: the query cannot be carried out, or no document has such a vector or text.
         """
-        conditions = _conditions(where)
+        conditions = parse(where)
         if words is not None and words.analyzer not in ANALYZERS:
             detail = f"{words.analyzer!r} is no analyzer: there are {', '.join(sorted(ANALYZERS))}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/analyzer")
+        if metric == "cosine" and not any(embedding):
+            detail = "a vector of zeros has no direction, and no cosine with another: use the metric l2 or dot"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
         near = Near(attribute, embedding, _METRICS[metric], k if words is None else max(k, _RANKED), recall)
         collections = await self._collections(namespace, collection)
         nearest = _best([await self._near(one, near, conditions) for one in collections], near.first)
+        if not nearest:
+            await self._require_vectors(collections, near)
         if words is None:
             return nearest
         worded = _best([await self._worded(one, near, conditions, words) for one in collections], near.first)
+        if not worded and words.text.strip():
+            await self._require_texts(collections, words.attribute)
         return _fused(nearest, worded)[:k]
 
+    async def _require_vectors(self, collections: Sequence[Collection], near: Near) -> None:
+        """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
+        attribute, dimension = near.attribute, len(near.to)
+        if await self._first(collections, f"{_HAS_VECTOR} && LENGTH(d.@by) == @n", by=attribute, n=dimension):
+            return
+        if other := await self._first(collections, _HAS_VECTOR, "LENGTH(d.@by)", by=attribute):
+            detail = (
+                f"the embedding has {dimension} dimensions, the vectors in {attribute!r} have {other}: "
+                "use the model that made them"
+            )
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
+        if await self._first(collections, "true"):
+            detail = (
+                f"no document of {_names(collections)} has a vector in the attribute {attribute!r}: "
+                "name a top-level attribute that has an array of numbers"
+            )
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/attribute")
+
+    async def _require_texts(self, collections: Sequence[Collection], attribute: str) -> None:
+        """Raise invalid_body if there are documents, but none with a text in an attribute."""
+        if not await self._first(collections, _HAS_TEXT, by=attribute) and await self._first(collections, "true"):
+            detail = f"no document of {_names(collections)} has a text in {attribute!r}: name another text_attribute"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/text_attribute")
+
+    async def _first(
+        self, collections: Sequence[Collection], condition: str, result: str = "true", **params: Any
+    ) -> Any:
+        """Return an expression for the first document that meets a condition; None if there is none."""
+        text = f"FOR d IN @@where FILTER {condition} LIMIT 1 RETURN {result}"
+        for one in collections:
+            if rows := await self._questions.rows(text, {**params, "@where": one.name}, one.namespace):
+                return rows[0]
+        return None
+
     async def _near(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> list[Any]:
-        if Nearby.takes(near, conditions):
-            found = await self._queries.nearby(Nearby(collection, near, conditions))
+        if (search := Nearby.of(collection, near, conditions)) is not None:
+            found = await self._queries.nearby(search)
             if found is not None:
                 return found
-        filters, params = _filters(conditions)
+        filters, params = as_aql(conditions)
         measure, way, score = _MEASURES[near.metric]
         text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
         return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
@@ -121,7 +162,7 @@ class VectorQuestions:
     async def _worded(
         self, collection: Collection, near: Near, conditions: Sequence[Condition], words: Words
     ) -> list[Any]:
-        filters, params = _filters(conditions)
+        filters, params = as_aql(conditions)
         text = _BY_WORDS.format(filters=filters, analyzer=words.analyzer)
         return await self._rows(text, params | {"within": words.attribute, "text": words.text}, collection, near)
 
@@ -142,6 +183,10 @@ class VectorQuestions:
         return found
 
 
+def _names(collections: Sequence[Collection]) -> str:
+    return ", ".join([repr(one.name) for one in collections])
+
+
 def _best(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
     """Return the rows with the greatest scores, of those of several collections."""
     return sorted(chain.from_iterable(found), key=itemgetter("score"), reverse=True)[:count]
@@ -154,28 +199,3 @@ def _fused(*rankings: Sequence[Any]) -> list[Any]:
         for rank, row in enumerate(ranking, 1):
             rows.setdefault(row["urn"], {**row, "score": 0.0})["score"] += 1 / (_DAMPING + rank)
     return sorted(rows.values(), key=lambda row: -row["score"])
-
-
-def _conditions(where: Mapping[str, Any]) -> list[Condition]:
-    """Read a filter; raises invalid_body."""
-    found = []
-    for path, wanted in where.items():
-        names = path.split(".")
-        if not all(names):
-            raise ThemisServerError(ErrorCode.INVALID_BODY, f"{path!r} is no path of names", pointer="/filter")
-        compares = isinstance(wanted, dict) and any(name.startswith("$") for name in wanted)
-        for name, value in (wanted if compares else {"$eq": wanted}).items():
-            if name not in _COMPARISONS:
-                detail = f"{name!r} is no comparison: there are {', '.join(_COMPARISONS)}"
-                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/filter")
-            found.append(Condition(names, _COMPARISONS[name], value))
-    return found
-
-
-def _filters(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
-    """Return conditions as operations of AQL, and the values of their parameters."""
-    text, params = "", dict[str, Any]()
-    for at, (names, operator, value) in enumerate(conditions):
-        params |= {f"f{at}": names, f"v{at}": value}
-        text += f"\n  FILTER d.@f{at} {operator} @v{at}"
-    return text, params

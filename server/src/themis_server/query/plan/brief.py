@@ -60,7 +60,7 @@ _OPERATORS: Final = frozenset(
     {"&&", "||", "==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "+", "-", "*", "/", "%"}
 )  # fmt: skip
 _FUNCTIONS: Final = frozenset(
-    {"CONCAT", "DOCUMENT", "HAS", "IS_NUMBER", "KEEP", "MERGE", "NOT_NULL", "ROW_KEY", "UNSET", "URN"}
+    {"CONCAT", "DOCUMENT", "HAS", "IS_NUMBER", "KEEP", "MERGE", "NOT_NULL", "ROW_KEY", "TYPENAME", "UNSET", "URN"}
     | {"APPROX_NEAR_COSINE", "APPROX_NEAR_INNER_PRODUCT", "APPROX_NEAR_L2", "COSINE_SIMILARITY", "L2_DISTANCE"}
 )
 

@@ -190,7 +190,8 @@ abstract class OperationCalls extends FileCalls {
    * <p>Compares the vector in an attribute of each document with {@code embedding}, and answers the
    * nearest that meet {@code filter}, as many as there are up to {@code k}. What was written before
    * is found; entities without a vector of this length are not. Among very many vectors a few of
-   * the nearest may be missed: see {@code recall}.
+   * the nearest may be missed: see {@code recall}. If there are documents, but none has a vector of
+   * this length in {@code attribute}, the answer is {@code invalid_body}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or what any call fails with.

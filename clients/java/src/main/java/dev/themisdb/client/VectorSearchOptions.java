@@ -60,7 +60,9 @@ public final class VectorSearchOptions {
   /**
    * What the documents must have: values by names or paths ({@code address.city}), or objects of
    * comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt},
-   * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}.
+   * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only values
+   * of the bound's type. {@code $and} and {@code $or} join arrays of filters, {@code $not} negates
+   * a filter or comparisons. At most 256 comparisons, nested 16 deep.
    *
    * @return what was named, null if it was not
    */
@@ -162,7 +164,9 @@ public final class VectorSearchOptions {
     /**
      * What the documents must have: values by names or paths ({@code address.city}), or objects of
      * comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne}, {@code $gt},
-     * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}.
+     * {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges match only
+     * values of the bound's type. {@code $and} and {@code $or} join arrays of filters, {@code $not}
+     * negates a filter or comparisons. At most 256 comparisons, nested 16 deep.
      *
      * @param filter what to take
      * @return this

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param k how many are answered at most. Without it, 10; null if absent
  * @param filter what the documents must have: values by names or paths ({@code address.city}), or
  *     objects of comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne},
- *     {@code $gt}, {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}; null if
- *     absent
+ *     {@code $gt}, {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges
+ *     match only values of the bound's type. {@code $and} and {@code $or} join arrays of filters,
+ *     {@code $not} negates a filter or comparisons. At most 256 comparisons, nested 16 deep; null
+ *     if absent
  * @param collection where to look. Without it, in all collections of model vector; null if absent
  * @param attribute the attribute that has the vectors. Without it, {@code embedding}; null if
  *     absent
@@ -50,8 +52,10 @@ public record VectorSearch(
    * @param k how many are answered at most. Without it, 10; null if absent
    * @param filter what the documents must have: values by names or paths ({@code address.city}), or
    *     objects of comparisons: {@code {"year": {"$gte": 2020}}} with {@code $eq}, {@code $ne},
-   *     {@code $gt}, {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}; null if
-   *     absent
+   *     {@code $gt}, {@code $gte}, {@code $lt}, {@code $lte}, {@code $in} and {@code $nin}. Ranges
+   *     match only values of the bound's type. {@code $and} and {@code $or} join arrays of filters,
+   *     {@code $not} negates a filter or comparisons. At most 256 comparisons, nested 16 deep; null
+   *     if absent
    * @param collection where to look. Without it, in all collections of model vector; null if absent
    * @param attribute the attribute that has the vectors. Without it, {@code embedding}; null if
    *     absent

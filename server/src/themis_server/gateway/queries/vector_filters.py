@@ -1,0 +1,177 @@
+"""The filter of a vector search: parsed and validated once, then written as AQL or evaluated as predicates."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from operator import ge, gt, le, lt
+from typing import Any, Final, NamedTuple
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.query.store import Test
+from themis_server.query.values.order import compare, equal, sort_key
+
+DEPTH_MAX: Final = 16
+COMPARISONS_MAX: Final = 256
+
+_JUNCTIONS: Final = {"$and": "&&", "$or": "||"}
+_COMPARISONS: Final = {
+    "$eq": "==", "$ne": "!=", "$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<=", "$in": "IN", "$nin": "NOT IN",
+}  # fmt: skip
+_NOT: Final = "$not"
+_OPERATORS: Final = frozenset({*_JUNCTIONS, *_COMPARISONS, _NOT})
+_RANGES: Final[Mapping[str, Callable[[int, int], bool]]] = {">": gt, ">=": ge, "<": lt, "<=": le}
+_TYPES: Final = {bool: "bool", int: "number", float: "number", str: "string", list: "array"}
+"""As AQL's TYPENAME has them."""
+_SHOWN_MAX: Final = 100
+
+
+class Comparison(NamedTuple):
+    """The path of an attribute, an operator of AQL, and its right operand."""
+
+    names: Sequence[str]
+    operator: str
+    value: Any
+
+    @property
+    def required_type(self) -> str | None:
+        """The type that the attribute must have: else a missing year would be less than 2020, and a text greater."""
+        return _TYPES.get(type(self.value)) if self.operator in _RANGES else None
+
+    def predicate(self) -> Test:
+        """Return the test of an attribute's value that gives what the AQL of `as_aql` gives."""
+        operator, other, required = self.operator, self.value, self.required_type
+        if operator in _RANGES:
+            holds = _RANGES[operator]
+            return lambda value: required in (None, _TYPES.get(type(value))) and holds(compare(value, other), 0)
+        wanted = operator in ("==", "IN")
+        if operator in ("==", "!="):
+            return lambda value: equal(value, other) is wanted
+        members = frozenset(map(sort_key, other))
+        return lambda value: (sort_key(value) in members) is wanted
+
+
+class Junction(NamedTuple):
+    """`&&` or `||` of conditions, or `!` of their conjunction."""
+
+    operator: str
+    operands: Sequence[Comparison | Junction]
+
+
+Condition = Comparison | Junction
+
+
+def parse(where: Mapping[str, Any]) -> list[Condition]:
+    """Return the conditions that must all hold; raises invalid_body."""
+    return _Parser().filter(where, 0) if where else []
+
+
+def as_aql(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
+    """Return conditions on the document `d` as FILTER operations, and their bind parameters."""
+    params: dict[str, Any] = {}
+
+    def written(condition: Condition) -> str:
+        if isinstance(condition, Junction):
+            operands = map(written, condition.operands)
+            if condition.operator == "!":
+                return f"!({' && '.join(operands)})"
+            return f"({f' {condition.operator} '.join(operands)})"
+        at = len(params)
+        params.update({f"f{at}": condition.names, f"v{at}": condition.value})
+        text, required = f"d.@f{at} {condition.operator} @v{at}", condition.required_type
+        return text if required is None else f'({text} && TYPENAME(d.@f{at}) == "{required}")'
+
+    return "".join([f"\n  FILTER {written(condition)}" for condition in conditions]), params
+
+
+class _Parser:
+    def __init__(self) -> None:
+        self._comparisons = 0
+
+    def filter(self, where: Any, depth: int) -> list[Condition]:
+        if not isinstance(where, dict) or not where:
+            raise _invalid(f'a filter is an object with a condition, such as {{"lang": "en"}}, not {_shown(where)}')
+        _check_depth(depth)
+        found: list[Condition] = []
+        for name, operand in where.items():
+            if name in _JUNCTIONS:
+                if not isinstance(operand, list) or not operand:
+                    raise _invalid(f"{name} needs an array of at least one filter, not {_shown(operand)}")
+                filters = [self.filter(one, depth + 1) for one in operand]
+                if name == "$and":
+                    found += [condition for one in filters for condition in one]
+                else:
+                    found.append(Junction("||", [Junction("&&", one) for one in filters]))
+            elif name == _NOT:
+                found.append(Junction("!", self.filter(operand, depth + 1)))
+            elif name.startswith("$"):
+                raise _invalid(f"{_shown(name)} cannot join filters: use $and, $or or $not")
+            else:
+                found += self._attribute(_path(name), operand if _has_operators(operand) else {"$eq": operand}, depth)
+        return found
+
+    def _attribute(self, names: Sequence[str], operators: Mapping[str, Any], depth: int) -> list[Condition]:
+        _check_depth(depth)
+        found: list[Condition] = []
+        for name, value in operators.items():
+            if name != _NOT:
+                found.append(self._comparison(names, name, value))
+            elif _has_operators(value):
+                found.append(Junction("!", self._attribute(names, value, depth + 1)))
+            else:
+                raise _invalid(f'$not of an attribute needs comparisons such as {{"$gt": 5}}, not {_shown(value)}')
+        return found
+
+    def _comparison(self, names: Sequence[str], name: str, value: Any) -> Comparison:
+        self._comparisons += 1
+        if self._comparisons > COMPARISONS_MAX:
+            raise _invalid(f"the filter has more than {COMPARISONS_MAX} comparisons: use $in for many values")
+        if name not in _COMPARISONS:
+            raise _invalid(f"{_shown(name)} is no comparison: there are {', '.join(_COMPARISONS)}, {_NOT}")
+        _refuse_operators_in(value)
+        is_membership = name in ("$in", "$nin")
+        if (isinstance(value, dict) and name not in ("$eq", "$ne")) or (value is None and is_membership):
+            raise _invalid(f"{name} cannot compare with {_shown(value)}")
+        if is_membership and not isinstance(value, list):
+            value = [value]
+        return Comparison(names, _COMPARISONS[name], value)
+
+
+def _path(text: str) -> list[str]:
+    names = text.split(".")
+    if not all(names):
+        raise _invalid(f"{_shown(text)} is no path of names")
+    if not _OPERATORS.isdisjoint(names):
+        raise _invalid(f'{_shown(text)} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
+    return names
+
+
+def _has_operators(operand: Any) -> bool:
+    """Whether an operand is meant as comparisons, also where their `$` was forgotten."""
+    if not isinstance(operand, dict) or not operand:
+        return False
+    return any(name.startswith("$") for name in operand) or all(f"${name}" in _OPERATORS for name in operand)
+
+
+def _refuse_operators_in(value: Any) -> None:
+    pending = [value]
+    while pending:
+        one = pending.pop()
+        if isinstance(one, dict):
+            if misplaced := _OPERATORS.intersection(one):
+                raise _invalid(f'{min(misplaced)} is inside a value: name members by their path, as in "author.name"')
+            pending += one.values()
+        elif isinstance(one, list):
+            pending += one
+
+
+def _check_depth(depth: int) -> None:
+    if depth > DEPTH_MAX:
+        raise _invalid(f"the filter nests $and, $or and $not more than {DEPTH_MAX} deep: flatten it")
+
+
+def _shown(value: Any) -> str:
+    return repr(value)[:_SHOWN_MAX]
+
+
+def _invalid(detail: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/filter")
