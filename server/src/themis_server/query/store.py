@@ -326,7 +326,7 @@ class Store(Protocol):
     def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one, the nearest first.
 
-        Pieces end where the order is certain. Entities without such a vector come where their null belongs.
+        Pieces end where the order is certain. Entities without such a vector come last.
         None if that cannot be said cheaply.
         """
         ...

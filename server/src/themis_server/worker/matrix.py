@@ -68,7 +68,7 @@ class Search:
         """Yield places in the matrix, the nearest first: those in groups that are near, and then all others.
 
         Fresh vectors have places behind the last.
-        Those that cannot be compared stand among the others where AQL sorts null; `with_nulls`: or may be left out.
+        Those that cannot be compared come last; without `with_nulls` they may be left out.
         """
         measure, ranking, count = Measure(near.metric, list(near.to)), Ranking(near.first), len(self._vectors.uuids)
         if self._fresh is not None:
@@ -78,9 +78,9 @@ class Search:
             self._rank(ranking, measure, spans, len(near.to))
             yield from pages(ranking)
         self._rank(ranking, measure, _between(spans, count), len(near.to))
-        others = nulls(ranking) if with_nulls else iter(())
-        is_ascending = near.metric == "distance"
-        yield from chain(others, pages(ranking)) if is_ascending else chain(pages(ranking), others)
+        yield from pages(ranking)
+        if with_nulls:
+            yield from nulls(ranking)
 
     def _groups(self, near: Near, measure: Measure) -> Spans:
         """Return where the groups are that are likely to have what is wanted; none if all are to be looked at."""

@@ -95,9 +95,46 @@ def test_what_cannot_be_searched_is_refused(shop: Asking, articles: dict[str, di
     refused("invalid_body", embedding=[1], recall=1.1)
     refused("invalid_body", embedding=[1], filter={"a..b": 1})
     refused("invalid_body", embedding=[1], filter={"a": {"$near": 1}})
+    refused("invalid_body", embedding=[0] * 6)
     refused("collection_not_found", embedding=[1], collection="nothing")
     shop.client.call("createNamespace", {"name": "empty"}, expect=201)
     refused("collection_not_found", embedding=[1], namespace="empty")
+
+
+@pytest.mark.usefixtures("articles")
+def test_a_wrong_dimension_or_attribute_is_an_error(shop: Asking) -> None:
+    def problem(**body: Any) -> str:
+        body = {"namespace": NAMESPACE, "embedding": vector(), **body}
+        return str(shop.client.call("vectorSearch", body, expect="invalid_body").json()["detail"])
+
+    for _ in range(2):  # the second time there is a matrix
+        assert "has 3 dimensions, the vectors in 'embedding' have" in problem(embedding=[1, 2, 3], metric="l2")
+        assert "no document of 'articles' has a vector in the attribute 'embeding'" in problem(attribute="embeding")
+    assert "has a vector in the attribute 'lang'" in problem(attribute="lang", text="de", text_attribute="lang")
+    assert "has a text in 'body'" in problem(text="de", text_attribute="body")
+    assert len(search(shop, embedding=vector(), text="xx", text_attribute="lang")) == 10
+    shop.client.call("createCollection", {"name": "unused", "model": "document"}, namespace=NAMESPACE, expect=201)
+    assert search(shop, embedding=[1], collection="unused", text="de") == []
+
+
+def test_filters_are_joined(shop: Asking, articles: dict[str, dict[str, Any]]) -> None:
+    wanted = vector()
+    where = {"$or": [{"lang": {"$nin": "de"}, "meta.year": 2001}, {"$not": {"meta.year": {"$lt": 2024}}}]}
+    near = {
+        key: dist(one["embedding"], wanted)
+        for key, one in articles.items()
+        if "meta" in one and ((one["lang"] != "de" and one["meta"]["year"] == 2001) or one["meta"]["year"] >= 2024)
+    }
+    found = search(shop, embedding=wanted, k=20, filter=where, metric="l2", collection="articles")
+    assert [key for key, _ in found] == sorted(near, key=near.__getitem__)[:20]
+
+
+def test_documents_without_a_vector_are_not_the_nearest(shop: Asking, articles: dict[str, dict[str, Any]]) -> None:
+    text = "FOR d IN articles SORT APPROX_NEAR_L2(d.embedding, @to) LIMIT 5 RETURN d._key"
+    for _ in range(3):  # by a worker, then by the node
+        to = vector()
+        near = {key: dist(one["embedding"], to) for key, one in articles.items() if "meta" in one}
+        assert shop.rows(text, params={"to": to}) == sorted(near, key=near.__getitem__)[:5]
 
 
 @pytest.fixture(scope="module")
@@ -119,6 +156,7 @@ def test_the_node_answers_as_the_query_would(shop: Asking, metric: str) -> None:
     filters: list[dict[str, Any]] = [{}, {"x": "few"}, {"x": "nothing"}, {"x": 1, "y": {"$ne": None}}]
     filters += [{"x": {how: value}} for how in ("$eq", "$ne", "$gt", "$gte", "$lte") for value in (None, True, 1, "1")]
     filters += [{"x": {"$lt": 1}}, {"x": {"$in": [True, 0, "é"]}}, {"x": {"$nin": [None, 1]}}, {"y.a": None}]
+    filters += [{"x": {"$nin": "é"}}, {"$and": [{"x": {"$gte": 0}}, {"y": {"$lt": "z"}}]}]
 
     def found(where: dict[str, Any], to: list[float]) -> Any:
         asked = {"namespace": NAMESPACE, "collection": "mixed", "attribute": "v", "metric": metric, "k": 5}

@@ -204,8 +204,7 @@ class MemoryStore:
         vectors, lengths = VectorReader(near.attribute, len(near.to)).read([stored for _, stored in pairs])
         ranking = Ranking(3)
         Matrix(vectors, lengths).rank(ranking, Measure(near.metric, list(near.to)))
-        without, found = list(nulls(ranking)), list(pages(ranking))
-        order = without + found if near.metric == "distance" else found + without
+        order = [*pages(ranking), *nulls(ranking)]
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
     def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:

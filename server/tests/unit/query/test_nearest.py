@@ -13,7 +13,7 @@ from server.tests.unit.query.memory_store import MemoryStore
 
 _NUMBERS = st.sampled_from([0, 1, -1, 0.5, 0.1, 3, 1e-9, 1 + 1e-9, 1e-77, 1e-300, -1e30, 1e300]) | st.floats(-5, 5)
 _VECTORS = st.lists(_NUMBERS, min_size=2, max_size=2)
-_ODD = st.sampled_from([None, [], [1], [1, "2"], [1, True], "12", [0, 0], {"a": 1}])
+_ODD = st.sampled_from([None, [], [1], [1, "2"], [1, True], "12", [0, 0], {"a": 1}, [[1, 0]]])
 _DOCUMENTS = st.lists(st.fixed_dictionaries({"n": st.integers(0, 3)}, optional={"v": _VECTORS | _ODD}), max_size=25)
 
 
@@ -60,3 +60,47 @@ def test_only_the_nearest_come_in_that_order(sort: str, is_near: bool) -> None:
     ask(f"FOR d IN things SORT {sort} LIMIT 1 RETURN d", store)
 
     assert store.asked == (["nearest of things"] if is_near else ["scan things"])
+
+
+_SONGS: list[dict[str, Any]] = [{}, {"v": [9, 1]}, {"v": None}, {"v": [10, 10]}, {"v": [1]}, {"v": [1, "1"]}]
+_NEAR, _FAR = "k3", "k1"
+
+
+@pytest.mark.parametrize("rules", [[], ["-all"]])
+@pytest.mark.parametrize(
+    "order",
+    [
+        "SORT APPROX_NEAR_L2(d.v, @to)",
+        "SORT l2_distance(@to, d.v) ASC, d._key",
+        "SORT L1_DISTANCE(d.v, @to)",
+        "LET a = L2_DISTANCE(d.v, @to) SORT a",
+        "LET a = L2_DISTANCE(d.v, @to) LET b = a SORT b",
+        "LET a = L2_DISTANCE(d.v, @to) LET score = 1 / (1 + a) SORT score DESC",
+        "SORT -L2_DISTANCE(d.v, FIRST(FOR one IN [@to] RETURN one)) DESC",
+        "SORT APPROX_NEAR_COSINE(d.v, @to) DESC",
+        "SORT APPROX_NEAR_INNER_PRODUCT(d.v, @to) DESC",
+        "LET a = COSINE_SIMILARITY(d.v, @to) - 2 SORT a DESC",
+        "SORT APPROX_NEAR_INNER_PRODUCT(d.v, @to) * -1 + 1000 DESC LIMIT 2 SORT d._key DESC",
+        "SORT COSINE_SIMILARITY(d.v, @to) LIMIT 2 SORT d._key DESC",
+    ],
+)
+def test_documents_without_a_vector_come_last(order: str, rules: list[str]) -> None:
+    def rows(text: str) -> list[Any]:
+        return ask(text, store_of(_SONGS), {"to": [11, 11]}, rules=rules).rows
+
+    assert rows(f"FOR d IN things {order} LIMIT 2 RETURN d._key") == [_NEAR, _FAR]
+    (nested,) = rows(f"RETURN (FOR d IN things {order} RETURN d._key)")
+    assert nested[:2] == [_NEAR, _FAR]
+    assert len(nested) == (2 if "LIMIT" in order else len(_SONGS))
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "FILTER L2_DISTANCE(d.v, @to) < 2",
+        "LET a = L2_DISTANCE(d.v, @to) FILTER d._key != 1 && 2 >= a",
+        "FILTER 1 / (1 + APPROX_NEAR_L2(d.v, @to)) > 0.3",
+    ],
+)
+def test_documents_without_a_vector_are_within_no_radius(condition: str) -> None:
+    assert ask(f"FOR d IN things {condition} RETURN d._key", store_of(_SONGS), {"to": [11, 11]}).rows == [_NEAR]

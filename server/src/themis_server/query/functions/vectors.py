@@ -1,6 +1,8 @@
 """Vectors and scores.
 
 A vector is an array of numbers. Where one of two arguments is an array of vectors, so is the result an array.
+Vectors that cannot be compared give null and a warning; `SORT` puts that null last, and it is
+within no bound of a `FILTER`.
 """
 
 from __future__ import annotations
@@ -121,8 +123,10 @@ def _compared(run: Run, name: str, measure: Compare, x: Any, y: Any) -> Any:
 
 
 def _measured(run: Run, name: str, measure: Compare, x: Any, y: list[Any]) -> Any:
-    if x.__class__ is not list or y.__class__ is not list or len(x) != len(y):
-        return refuse(run, name, "the vectors differ in length")
+    if x.__class__ is not list or y.__class__ is not list:
+        return refuse(run, name, "two arrays are needed")
+    if len(x) != len(y):
+        return refuse(run, name, f"the vectors differ in length: {len(x)} and {len(y)}")
     found = measure(x, y)
     return refuse(run, name, "a vector has nothing but numbers") if found is None else finite(run, found, name)
 

@@ -9,6 +9,7 @@ import msgspec
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.plan.changes import Changes
+from themis_server.query.plan.distances import Distances
 from themis_server.query.plan.graphs import Graphs
 from themis_server.query.plan.options import Options, constant_of
 from themis_server.query.plan.parameters import Parameters
@@ -70,6 +71,7 @@ class Builder:
         """Prepare; collections are looked up in the store of `run`, and warnings go there."""
         self._parameters = parameters
         self._scopes = Scopes()
+        self._distances = Distances()
         self.collections = Collections(run.store, parameters)
         self._options = Options(parameters, run)
         self._resolve = Resolver(self._scopes, parameters, self.collections, self.block)
@@ -85,7 +87,7 @@ class Builder:
         self._scopes.open()
         steps: list[Step] = []
         for operation in query.operations:
-            steps += self._steps(operation, steps)
+            steps += map(self._distances.nulls_last, self._steps(operation, steps))
         self._scopes.close()
         return Block(steps=tuple(steps), at=query.at)
 

@@ -7,6 +7,7 @@ from typing import Literal as OneOf
 
 import msgspec
 
+from themis_server.query.plan.distances import unguarded
 from themis_server.query.plan.facts import is_pure, used_in
 from themis_server.query.plan.steps import Compute, Keep, Nearest, Scan, Sort, Step
 from themis_server.query.tree import Attribute, Call, Literal, Node
@@ -35,7 +36,11 @@ def nearest_first(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
             case Keep():
                 pass
             case Sort(keys=(key,), limit=limit) if limit is not None:
-                compared = computed.get(getattr(key.value, "id", 0), key.value)
+                # The nearest are read with nulls last, which an ascending key has only if it is guarded.
+                value = key.value if key.descending else unguarded(key.value)
+                if value is None:
+                    return steps
+                compared = computed.get(getattr(value, "id", 0), value)
                 nearest = _nearest(compared, first, limit, descends=key.descending)
                 return steps if nearest is None else (msgspec.structs.replace(first, nearest=nearest), *steps[1:])
             case _:
