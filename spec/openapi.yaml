@@ -3445,8 +3445,7 @@ components:
       name: key
       in: path
       description: |
-        The name of the entity, percent-encoded, or its uuid. A name is text of 1 to 254 bytes in UTF-8 (and in Unicode's form
-        C) without `/` and control characters, neither `.` nor `..`; text of 34 to 38 hex digits and hyphens that is no uuid
+        The name of the entity, percent-encoded, or its uuid. A name is text of 1 to 254 bytes in UTF-8 (normalised to NFC) without `/` and control characters, neither `.` nor `..`; text of 34 to 38 hex digits and hyphens that is no uuid
         is refused, for it was meant to be one.
       required: true
       schema: {type: string, minLength: 1, maxLength: 254}
@@ -4729,6 +4728,7 @@ components:
         score: {type: number, description: How near it is.}
         urn: {description: Its URN., $ref: '#/components/schemas/UrnText'}
         doc: {type: object, description: 'The document as AQL has it, without the vector.', additionalProperties: {}}
+        key: {type: string, description: 'Its name, or its uuid if it has none. Nodes before release 0.4 leave it out.'}
     VectorMatches:
       type: object
       description: What a search has found.
@@ -4903,6 +4903,7 @@ components:
         min_depth: {type: integer, format: int32, minimum: 1, maximum: 1000000, description: 'How many edges away it must be. Without it, 1.'}
         direction: {description: 'How edges are followed. Without it, outbound.', $ref: '#/components/schemas/EdgeDirection'}
         limit: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'How many entities are answered at most. Without it, all; more than 100,000 are an error.'}
+        ids: {type: boolean, description: 'Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without it, false.'}
         namespace: {description: 'Where collections are looked for, unless `start` is a URN and names another. Without it, `default`.', $ref: '#/components/schemas/Name'}
     GraphNodes:
       type: object
@@ -4911,8 +4912,8 @@ components:
       properties:
         nodes:
           type: array
-          description: The URNs of the entities, the nearest first.
-          items: {$ref: '#/components/schemas/UrnText'}
+          description: The entities, the nearest first.
+          items: {type: string, description: 'The URN of an entity, or with `ids` its collection and key.'}
     GraphPathSearch:
       type: object
       description: Two entities, and which paths between them are wanted.
@@ -4940,6 +4941,14 @@ components:
           description: The URNs of the edges between them.
           items: {$ref: '#/components/schemas/UrnText'}
         weight: {type: number, description: 'What its edges weigh together; without a `weight`, how many there are.'}
+        node_ids:
+          type: array
+          description: The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out.
+          items: {type: string, description: The `_id` of an entity.}
+        edge_ids:
+          type: array
+          description: The edges by collection and key, likewise.
+          items: {type: string, description: The `_id` of an edge.}
     GraphPathList:
       type: object
       description: Paths.

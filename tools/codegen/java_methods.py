@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final
 
+from themis.patterns import rule_of
 from tools.codegen.ir import Api, Named, Operation, Scalar
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options
@@ -206,7 +207,9 @@ class _Method:
         for argument in self.method.arguments:
             option = self._given[argument.name]
             value = option.sent(None if option in form else self._holder)
-            parts = [quoted(argument.name), value, self._pattern(argument)]
+            check, declaration = _check(argument, option.name)
+            lines += declaration
+            parts = [quoted(argument.name), value, check]
             lines.append(listed(f"ask.{_PLACES[argument.place]}(", parts, ");", "    "))
         if self.method.namespace_in_body:
             lines.append("    ask.namespace();")
@@ -222,14 +225,6 @@ class _Method:
         if self.method.is_paged:
             parts.append(f"{model}::cursor")
         return running(f"ask.{'pages' if self.method.is_paged else 'answer'}({', '.join(parts)})", "    ")
-
-    def _pattern(self, argument: Argument) -> str:
-        if argument.type == _MODEL:
-            return 'String.join("|", Urn.MODELS)'
-        pattern = argument.type.constraints.pattern if isinstance(argument.type, Scalar) else None
-        if pattern is None:
-            return "null"
-        return "Ask.NAME" if pattern == _NAME_PATTERN else quoted(pattern.removeprefix("^").removesuffix("$"))
 
     def _head(self, form: Sequence[Option], *, last: bool) -> str:
         parameters = [each.parameter for each in form]
@@ -281,6 +276,19 @@ class _Method:
         ]
         if told:
             yield f"Fails with {', '.join(told)}, or what any call fails with."
+
+
+def _check(argument: Argument, name: str) -> tuple[str, list[str]]:
+    """The expression that checks an argument, and the statement that must stand before it, if any."""
+    if argument.type == _MODEL:
+        return "Ask.MODEL", []
+    pattern = argument.type.constraints.pattern if isinstance(argument.type, Scalar) else None
+    if pattern is None:
+        return "null", []
+    if pattern == _NAME_PATTERN:
+        return "Ask.NAME", []
+    parts = [quoted(pattern.removeprefix("^").removesuffix("$")), quoted(rule_of(pattern))]
+    return f"{name}Form", [listed(f"var {name}Form = Ask.form(", parts, ");", "    ")]
 
 
 def _third_person(summary: str) -> str:

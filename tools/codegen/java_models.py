@@ -50,6 +50,8 @@ _RELEASED: Final = {
     "BatchItem": ("urn", "version", "doc", "error"),
     "CollectionOptions": ("description", "cache_max_age_s", "change_feed"),
     "CollectionOptionsChange": ("description", "cache_max_age_s", "change_feed"),
+    "GraphPath": ("nodes", "edges", "weight"),
+    "GraphTraversal": ("start", "max_depth", "edge_type", "min_depth", "direction", "limit", "namespace"),
     "Health": ("status",),
     "SeriesFound": ("tags", "time", "values"),
     "SeriesToAppend": ("tags", "time", "values"),
@@ -65,6 +67,7 @@ _RELEASED: Final = {
     ),
     "QueryStep": ("id", "depth", "operation", "text", "note", "rows_estimated", "rows", "time_s"),
     "Topology": ("epoch", "nodes", "shards", "tokens"),
+    "VectorMatch": ("uuid", "score", "urn", "doc"),
 }
 # Records that are made for people to read, and the member with their text.
 _TEXTS: Final = {"QueryPlan": "text"}

@@ -11,7 +11,7 @@ from tools.codegen.source import SpecError
 
 __all__ = ["SHARED", "copy_for_server"]
 
-SHARED: Final = ("names", "placement", "urn")
+SHARED: Final = ("names", "patterns", "placement", "urn")
 """The modules, each of which imports none but these."""
 
 # The root of the SDK's errors is nothing to the server.

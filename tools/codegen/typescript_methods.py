@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from themis.errors import api_error
+from themis.patterns import rule_of
 from tools.codegen.ir import Alias, Api, Array, ErrorCodeInfo, FreeMap, Named, Operation, Scalar, Struct, Type
 from tools.codegen.methods import Argument, Method, Place, read_methods
 from tools.codegen.typescript_models import type_text
@@ -228,7 +229,9 @@ class _Method:
         pattern = kind.constraints.pattern
         if pattern is None:
             return ()
-        return ("checkName",) if pattern == _NAME_PATTERN else ("checkText", "/" + pattern.replace("/", r"\/") + "/")
+        if pattern == _NAME_PATTERN:
+            return ("checkName",)
+        return "checkText", "/" + pattern.replace("/", r"\/") + "/", text_literal(rule_of(pattern))
 
     def _alias(self, argument: Argument) -> Alias | None:
         name = argument.type.name if isinstance(argument.type, Named) else None

@@ -27,6 +27,7 @@ class RefusedError(Exception):
 
 def read_key(text: str) -> tuple[str, str | None]:
     """The reference: the uuid that a text stands for, and the name if it is one; raises `RefusedError`."""
+    text = unicodedata.normalize("NFC", text)
     groups = text.split("-")
     if tuple(map(len, groups)) == _GROUPS and set("".join(groups)) <= set(hexdigits):
         if text == _NIL:
@@ -38,8 +39,6 @@ def read_key(text: str) -> tuple[str, str | None]:
         raise RefusedError("its characters")
     if 34 <= len(text) <= 38 and set(text) <= {*hexdigits, "-"}:
         raise RefusedError("a uuid with a typing error")
-    if unicodedata.normalize("NFC", text) != text:
-        raise RefusedError("its form")
     return _uuid5(json.dumps([text], ensure_ascii=False)), text
 
 
@@ -57,13 +56,14 @@ def suite() -> Suite:
     return Suite(
         rule="name",
         description=(
-            "A key is a uuid (36 characters, in any case, not nil) or a name. A name is text of 1 to 254 bytes in "
-            "UTF-8, in Unicode's form C (NFC), without / and control characters (category Cc), not . or .. and not "
-            "34 to 38 hex digits and hyphens, which are a uuid with a typing error. It stands for a uuid: version 5 "
+            "A key is a uuid (36 characters, in any case, not nil) or a name. A name is first normalised to NFC; it is "
+            "then text of 1 to 254 bytes in UTF-8, without / and control characters (category Cc), "
+            "not . or .. and not 34 to 38 hex digits and hyphens, which are a uuid with a typing error. "
+            "It stands for a uuid: version 5 "
             f"(SHA-1) in the namespace {NAMESPACE}, of the JSON array that has the name as its one string, in UTF-8, "
             'without blanks, with nothing escaped but " and \\ (by a backslash).'
         ),
-        operations={"key": "{text} -> {uuid: in lower case, name: the text, null if it is a uuid}, or refused {}"},
+        operations={"key": "{text} -> {uuid: in lower case, name: in NFC, null if it is a uuid}, or refused {}"},
         vectors=(*(_accepted(*case) for case in _valid()), *(_refused(*case) for case in _invalid())),
     )
 
@@ -140,6 +140,12 @@ def _valid_forms() -> Iterator[tuple[str, str]]:
     yield "a mark without a letter", "\u0301a"
     yield "a composition that form C excludes, taken apart", "\u0915\u093c"
     yield "a soft hyphen", "a\u00adb"
+    yield "a letter and its mark that have a composed form", "Mu\u0308nchen"
+    yield "two marks out of order", "q\u0307\u0323"
+    yield "the sign for angstrom, which is a letter in form C", "\u212b"
+    yield "Korean letters that make a syllable", "\u1109\u1165"
+    yield "a composition that form C excludes", "\u0958"
+    yield "254 bytes once composed", "u\u0308" * 127
 
 
 def _invalid() -> Iterator[tuple[str, str]]:
@@ -164,8 +170,3 @@ def _invalid() -> Iterator[tuple[str, str]]:
     yield "a uuid with a hyphen too few", _UUID.replace("-", "", 1)
     yield "a uuid with a hyphen displaced", "550e840-0e29b-41d4-a716-446655440000"
     yield "a uuid in upper case without its last digit", _UUID.upper()[:-1]
-    yield "a letter and its mark that have a composed form", "Mu\u0308nchen"
-    yield "two marks out of order", "q\u0307\u0323"
-    yield "the sign for angstrom, which is a letter in form C", "\u212b"
-    yield "Korean letters that make a syllable", "\u1109\u1165"
-    yield "a composition that form C excludes", "\u0958"

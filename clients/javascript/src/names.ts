@@ -29,18 +29,22 @@ const UUID = /^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A
 const ALMOST_A_UUID = /^[0-9A-Fa-f-]{34,38}$/;
 // What needs no further look: short, without anything that a name may not have or that is written in several ways.
 const PLAIN = /^[\w:@-][\w:@.-]{0,32}$/;
+// A character decomposes into at most four, so longer text is no name in any form.
+const DECOMPOSED_CHARS_MAX = 4 * NAME_BYTES_MAX;
 const SHOWN_CHARS = 64;
 const encoder = new TextEncoder();
 
 /**
- * Read a key: what looks like a uuid is one, everything else is a name.
+ * Read a key: what looks like a uuid is one, everything else is a name. A name is normalised to NFC, so that a macOS file
+ * name (NFD) and the same name typed are one key.
  *
  * @throws InvalidNameError for what can be neither.
  */
 export function keyOf(text: string): Key {
   if (!UUID.test(text)) {
-    checkEntityName(text);
-    return { uuid: uuidOfName(text), name: text };
+    const name = text.length > DECOMPOSED_CHARS_MAX ? text : text.normalize("NFC");
+    checkEntityName(name);
+    return { uuid: uuidOfName(name), name };
   }
   if (text === NIL_UUID) {
     throw new InvalidNameError("the nil UUID names nothing");
@@ -109,9 +113,5 @@ function mistakeOf(name: string): string | null {
   if (/\p{Control}/u.test(name)) {
     return "it has a control character";
   }
-  if (looksLikeUuid(name)) {
-    return "it looks like a uuid with a typing error";
-  }
-  // One that is written in two ways would be two.
-  return name === name.normalize("NFC") ? null : "write it in Unicode's form C (NFC)";
+  return looksLikeUuid(name) ? "it looks like a uuid with a typing error" : null;
 }

@@ -286,9 +286,9 @@ export function checkName(name: unknown, what: string): string {
 }
 
 /** A text of a certain form, unchanged; throws ConfigurationError. */
-export function checkText(text: string, what: string, form: RegExp): string {
+export function checkText(text: string, what: string, form: RegExp, rule: string): string {
   if (typeof text !== "string" || !form.test(text)) {
-    throw new ConfigurationError(`${what} is a text that matches ${String(form)}`);
+    throw new ConfigurationError(`${what} must be ${rule}`);
   }
   return text;
 }

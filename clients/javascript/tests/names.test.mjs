@@ -76,7 +76,6 @@ test("what is no key is refused before anything is sent", async (t) => {
     ["orders/alice", InvalidNameError],
     ["..", InvalidNameError],
     ["a\u0000", InvalidNameError],
-    ["Mu\u0308nchen", InvalidNameError],
     ["\ud800", InvalidNameError],
     ["ä".repeat(128), InvalidNameError],
     [URN.replace("users", "orders"), InvalidNameError],

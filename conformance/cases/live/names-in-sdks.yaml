@@ -69,7 +69,6 @@ cases:
   - {id: a-control-character, with: {key: "a\tb"}}
   - {id: too-long, with: {key: {$make: {text: 255}}}}
   - {id: too-many-bytes, with: {key: {$make: {text: 128, of: ü}}}}
-  - {id: another-form-of-an-umlaut, with: {key: "Ko\u0308ln"}}
   - {id: almost-a-uuid, with: {key: c716cffc-3698-5d45-a7e4-e4321a9dd9a}}
   - {id: the-nil-uuid, with: {key: 00000000-0000-0000-0000-000000000000}}
   - {id: of-another-collection, with: {key: "urn:themis:document:${namespace}:others:c716cffc-3698-5d45-a7e4-e4321a9dd9a8"}}

@@ -11,7 +11,6 @@ cases:
   - {id: a-slash, with: {key: a/b, code: *name}}
   - {id: a-control-character, with: {key: "a\tb", code: *name}}
   - {id: too-long, with: {key: {$make: {text: 255}}, code: invalid_parameter}}
-  - {id: another-form-of-an-umlaut, with: {key: "Ko\u0308ln", code: *name}}
   - {id: almost-a-uuid, with: {key: c716cffc-3698-5d45-a7e4-e4321a9dd9a, code: *name}}
   - {id: the-nil-uuid, with: {key: 00000000-0000-0000-0000-000000000000, code: *name}}
   steps:

@@ -64,3 +64,19 @@ cases:
   - {call: put, args: {model: document, collection: users, uuid: alice, data: {n: 2}, if_none_match: "*"}, error: {type: PreconditionFailed}}
   - {call: put, args: {model: document, collection: users, uuid: bob, data: {n: 2}, if_none_match: "*"}, value: {$$subset: {created: true}}, save: {v: version}}
   - {call: delete, args: {model: document, collection: users, uuid: bob, if_match: "${v}"}, value: {$$subset: {created: false}}}
+
+- name: a-name-is-normalised
+  about: A name in NFD, as macOS has file names, is the same key as in NFC; it is stored in NFC.
+  steps:
+  - {call: put, args: {model: document, collection: users, uuid: "Ko\u0308ln", data: {n: 1}}, value: {$$subset: {created: true}}}
+  - {call: get, args: {model: document, collection: users, uuid: "K\u00f6ln"}, value: {n: 1}}
+  - {call: get, args: {model: document, collection: users, uuid: "Ko\u0308ln"}, value: {n: 1}}
+  - {query: FOR u IN users RETURN u._key, rows: ["K\u00f6ln"]}
+
+- name: a-duplicate-key-is-named
+  about: The error of a write that must create says that the entity exists, and by its name.
+  documents: {users: {alice: {n: 1}}}
+  steps:
+  - call: put
+    args: {model: document, collection: users, uuid: alice, data: {n: 2}, if_none_match: "*"}
+    error: {type: PreconditionFailed, message: {$$contains: users/alice already exists}}

@@ -115,6 +115,11 @@ def collection_not_found(namespace: str, collection: str) -> ThemisServerError:
     )
 
 
+def duplicate_key(entity: str, version: int) -> ThemisServerError:
+    """Say that an entity which a write was to create exists; `entity` is its `_id`."""
+    return ThemisServerError(ErrorCode.PRECONDITION_FAILED, f"{entity} already exists.", version=version)
+
+
 def precondition_failed(version: int | None) -> ThemisServerError:
     """Say that If-Match or If-None-Match did not hold; `version` is the current one, None when there is no entity."""
     state = "the entity does not exist" if version is None else f"the entity is at version {version}"

@@ -345,6 +345,12 @@ export interface GraphTraverseOptions extends CallOptions, NamespaceOption {
    * are an error.
    */
   readonly limit?: number;
+
+  /**
+   * Whether entities are answered by collection and key, as in `airports/JFK`,
+   * instead of by URN. Without it, false.
+   */
+  readonly ids?: boolean;
 }
 
 /** Options of `graphPaths`. */
@@ -832,7 +838,7 @@ export interface QueryOptions extends CallOptions {
 export function queryAqlBody(options: QueryOptions): Record<string, unknown> {
   return {
     batch_size: options.batchSize,
-    query_id: ifGiven(checkText, options.queryId, "query id", /^[A-Za-z0-9._-]+$/),
+    query_id: ifGiven(checkText, options.queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only"),
     options: {
       full_count: options.fullCount,
       count: options.count,
@@ -1398,6 +1404,7 @@ export abstract class OperationMethods {
         min_depth: options.minDepth,
         direction: ifGiven(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
         limit: options.limit,
+        ids: options.ids,
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });
@@ -1557,7 +1564,7 @@ export abstract class OperationMethods {
    */
   async stopQuery(queryId: string, options: CallOptions = {}): Promise<QueryStopped> {
     return ask(this.#core, "queryStop", isQueryStopped, options, {
-      path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/) },
+      path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only") },
     });
   }
 
@@ -1601,8 +1608,8 @@ export abstract class OperationMethods {
         params: options.params,
         format: ifGiven(checkChoice, options.format, "format", Object.values(ExportFormat)),
         file_name: options.fileName,
-        separator: ifGiven(checkText, options.separator, "separator", /^[,;|\t]$/),
-        decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
+        separator: ifGiven(checkText, options.separator, "separator", /^[,;|\t]$/, "a comma, a semicolon, a bar or a tab"),
+        decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/, "a point or a comma"),
         memory_limit: options.memoryLimit,
         namespace: namespaceOf(this.#core, options.namespace),
       },
@@ -1634,7 +1641,9 @@ export abstract class OperationMethods {
    */
   async getImport(importId: string, options: GetImportOptions = {}): Promise<FileImport> {
     return ask(this.#core, "getImport", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
       query: { max_wait_ms: options.maxWaitMs },
     });
   }
@@ -1649,7 +1658,9 @@ export abstract class OperationMethods {
    */
   async deleteImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     return ask(this.#core, "deleteImport", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
     });
   }
 
@@ -1666,7 +1677,9 @@ export abstract class OperationMethods {
    */
   async sendImportPart(importId: string, options: SendImportPartOptions): Promise<FileImport> {
     return ask(this.#core, "sendImportPart", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
       body: { part: options.part, data: options.data },
     });
   }
@@ -1685,7 +1698,9 @@ export abstract class OperationMethods {
    */
   async previewImport(importId: string, options: PreviewImportOptions = {}): Promise<FileImport> {
     return ask(this.#core, "previewImport", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
       body: {
         options: {
           key: options.key,
@@ -1700,8 +1715,8 @@ export abstract class OperationMethods {
           separator: options.separator,
           header: options.header,
           last_row: options.lastRow,
-          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
-          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/),
+          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/, "a point or a comma"),
+          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/, "day-first, month-first or year-first"),
           types: options.types,
           nulls: options.nulls,
           sheet: options.sheet,
@@ -1725,7 +1740,9 @@ export abstract class OperationMethods {
    */
   async startImport(importId: string, options: StartImportOptions): Promise<FileImport> {
     return ask(this.#core, "startImport", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
       body: {
         collection: checkName(options.collection, "collection"),
         options: {
@@ -1741,8 +1758,8 @@ export abstract class OperationMethods {
           separator: options.separator,
           header: options.header,
           last_row: options.lastRow,
-          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/),
-          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/),
+          decimal: ifGiven(checkText, options.decimal, "decimal", /^[.,]$/, "a point or a comma"),
+          dates: ifGiven(checkText, options.dates, "dates", /^(day|month|year)-first$/, "day-first, month-first or year-first"),
           types: options.types,
           nulls: options.nulls,
           sheet: options.sheet,
@@ -1764,7 +1781,9 @@ export abstract class OperationMethods {
    */
   async cancelImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     return ask(this.#core, "cancelImport", isFileImport, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
     });
   }
 
@@ -1779,7 +1798,9 @@ export abstract class OperationMethods {
    */
   async listImportRejects(importId: string, options: CallOptions = {}): Promise<RejectedRow[]> {
     return askAll(this.#core, "listImportRejects", isRejectList, options, {
-      path: { import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/) },
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
     });
   }
 
@@ -1822,8 +1843,8 @@ export abstract class OperationMethods {
     return ask(this.#core, "adminMetrics", isAdminMetrics, options, {
       query: {
         node_id: ifGiven(checkName, options.nodeId, "node id"),
-        span: ifGiven(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/),
-        nodes: ifGiven(checkText, options.nodes, "nodes", /^all$/),
+        span: ifGiven(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
+        nodes: ifGiven(checkText, options.nodes, "nodes", /^all$/, "the word all"),
       },
     });
   }

@@ -1277,6 +1277,12 @@ export interface VectorMatch {
 
   /** The document as AQL has it, without the vector. */
   readonly doc: Record<string, unknown>;
+
+  /**
+   * Its name, or its uuid if it has none. Nodes before release 0.4 leave it
+   * out.
+   */
+  readonly key?: string;
 }
 
 /** What a search has found. */
@@ -1502,6 +1508,12 @@ export interface GraphTraversal {
   readonly limit?: number;
 
   /**
+   * Whether entities are answered by collection and key, as in `airports/JFK`,
+   * instead of by URN. Without it, false.
+   */
+  readonly ids?: boolean;
+
+  /**
    * Where collections are looked for, unless `start` is a URN and names
    * another. Without it, `default`.
    */
@@ -1510,7 +1522,7 @@ export interface GraphTraversal {
 
 /** What a traversal has met. */
 export interface GraphNodes {
-  /** The URNs of the entities, the nearest first. */
+  /** The entities, the nearest first. */
   readonly nodes: readonly string[];
 }
 
@@ -1560,6 +1572,15 @@ export interface GraphPath {
 
   /** What its edges weigh together; without a `weight`, how many there are. */
   readonly weight: number;
+
+  /**
+   * The entities by collection and key, as in `airports/JFK`. Nodes before
+   * release 0.4 leave it out.
+   */
+  readonly node_ids?: readonly string[];
+
+  /** The edges by collection and key, likewise. */
+  readonly edge_ids?: readonly string[];
 }
 
 /** Paths. */

@@ -316,6 +316,8 @@ export const isGraphPath: Shape<GraphPath> = record<GraphPath>({
   nodes: list(text),
   edges: list(text),
   weight: number,
+  node_ids: optional(list(text)),
+  edge_ids: optional(list(text)),
 });
 
 export const isGraphPathList: Shape<GraphPathList> = record<GraphPathList>({
@@ -327,6 +329,7 @@ export const isVectorMatch: Shape<VectorMatch> = record<VectorMatch>({
   score: number,
   urn: text,
   doc: isObject,
+  key: optional(text),
 });
 
 export const isVectorMatches: Shape<VectorMatches> = record<VectorMatches>({

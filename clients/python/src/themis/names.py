@@ -14,9 +14,21 @@ from uuid import UUID
 
 from themis.urn import NIL_UUID, InvalidUrn, InvalidUrnReason
 
-__all__ = ["NAME_BYTES_MAX", "InvalidName", "Key", "check_name", "key_of", "looks_like_uuid", "uuid_of_name"]
+__all__ = [
+    "NAME_BYTES_MAX",
+    "InvalidName",
+    "Key",
+    "check_name",
+    "exact_key_of",
+    "key_of",
+    "looks_like_uuid",
+    "normalized",
+    "uuid_of_name",
+]
 
 NAME_BYTES_MAX: Final = 254
+# A character decomposes into at most four, so longer text is no name in any form. Normalising it can be quadratic.
+_DECOMPOSED_CHARS_MAX: Final = 4 * NAME_BYTES_MAX
 _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35").bytes
 _UUID: Final = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}")
 _ALMOST_A_UUID: Final = re.compile(r"[0-9a-fA-F-]{34,38}")
@@ -46,7 +58,20 @@ class Key(NamedTuple):
 
 
 def key_of(text: str) -> Key:
-    """Read a key: what looks like a uuid is one (in lower case), everything else is a name; raises `InvalidName`."""
+    """Read a key: what looks like a uuid is one (in lower case), everything else is a name; raises `InvalidName`.
+
+    A name is normalised to NFC, so that a macOS file name (NFD) and the same name typed are one key.
+    """
+    return exact_key_of(normalized(text))
+
+
+def normalized(name: str) -> str:
+    """A name in Unicode's form C (NFC), in which names are stored."""
+    return name if name.isascii() or len(name) > _DECOMPOSED_CHARS_MAX else unicodedata.normalize("NFC", name)
+
+
+def exact_key_of(text: str) -> Key:
+    """`key_of` for stored text, whose meaning must not change: a name that is not in NFC raises `InvalidName`."""
     if len(text) == 36 and _UUID.fullmatch(text):
         if text == NIL_UUID:
             raise InvalidName("the nil UUID names nothing")
@@ -60,7 +85,7 @@ def looks_like_uuid(text: str) -> bool:
 
 
 def uuid_of_name(name: str) -> str:
-    """The uuid that a name stands for, in lower case; raises `InvalidName` if it is none."""
+    """The uuid that a normalised name stands for, in lower case; raises `InvalidName` if it is none."""
     check_name(name)
     if "\\" in name or '"' in name:
         name = name.replace("\\", "\\\\").replace('"', '\\"')

@@ -15,6 +15,7 @@ import msgspec
 from themis._generated.models import QueryRequest
 from themis.errors import ConfigurationError
 from themis.hooks import Hooks
+from themis.patterns import rule_of
 from themis.retry import RetryBudget, RetryPolicy
 from themis.transport.message import Endpoint
 from themis.urn import MODELS
@@ -177,7 +178,7 @@ def check_name(name: str, what: str) -> str:
 def check_text(value: str, what: str, pattern: str) -> str:
     """A text of a certain form, unchanged; raises ConfigurationError."""
     if not re.fullmatch(pattern, value):
-        raise ConfigurationError(f"{value!r} is no {what}: it does not match {pattern}")
+        raise ConfigurationError(f"{what} must be {rule_of(pattern)}, not {value!r:.80}")
     return value
 
 

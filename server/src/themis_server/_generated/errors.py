@@ -303,7 +303,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=400,
         title="Invalid name",
         meaning="The text given cannot be the name of an entity, or is not the one whose uuid the URN ends with.",
-        cause="A slash or a control character, more than 254 bytes, text that is not in Unicode's form C, or a uuid with a typing error.",
+        cause="A slash or a control character, more than 254 bytes, or a uuid with a typing error.",
         remedy="Correct the name. The SDKs check names before they send them.",
         retryable="no",
     ),

@@ -1255,7 +1255,7 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Where the collection is. Without it, `default`."""
 
 
-class VectorMatch(msgspec.Struct, kw_only=True, frozen=True):
+class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """An entity that is near."""
 
     uuid: str
@@ -1269,6 +1269,9 @@ class VectorMatch(msgspec.Struct, kw_only=True, frozen=True):
 
     doc: msgspec.Raw
     """The document as AQL has it, without the vector."""
+
+    key: str | None = None
+    """Its name, or its uuid if it has none. Nodes before release 0.4 leave it out."""
 
 
 class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
@@ -1474,6 +1477,11 @@ class GraphTraversal(
     limit: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
     """How many entities are answered at most. Without it, all; more than 100,000 are an error."""
 
+    ids: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without it,
+    false.
+    """
+
     namespace: (
         Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
         | msgspec.UnsetType
@@ -1485,7 +1493,7 @@ class GraphNodes(msgspec.Struct, kw_only=True, frozen=True):
     """What a traversal has met."""
 
     nodes: list[str]
-    """The URNs of the entities, the nearest first."""
+    """The entities, the nearest first."""
 
 
 class GraphPathSearch(
@@ -1523,7 +1531,7 @@ class GraphPathSearch(
     """Where collections are looked for, unless `start` is a URN and names another. Without it, `default`."""
 
 
-class GraphPath(msgspec.Struct, kw_only=True, frozen=True):
+class GraphPath(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A path from one entity to another."""
 
     nodes: list[str]
@@ -1534,6 +1542,12 @@ class GraphPath(msgspec.Struct, kw_only=True, frozen=True):
 
     weight: float
     """What its edges weigh together; without a `weight`, how many there are."""
+
+    node_ids: list[str] | None = None
+    """The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out."""
+
+    edge_ids: list[str] | None = None
+    """The edges by collection and key, likewise."""
 
 
 class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):

@@ -14,6 +14,7 @@ from aiohttp.http import HttpVersion11
 
 from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import Operation, Param
+from themis_server._generated.patterns import rule_of
 from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.request import Request
 from themis_server.config import Limits
@@ -321,7 +322,7 @@ def _check_text(param: Param, text: str) -> None:
     if param.max_length is not None and len(text) > param.max_length:
         raise _refused(param, text, f"at most {param.max_length} characters long")
     if param.pattern is not None and not re.search(param.pattern, text):
-        raise _refused(param, text, f"of the form {param.pattern}")
+        raise _refused(param, text, rule_of(param.pattern))
 
 
 def _refused(param: Param, given: str, wanted: str, **fields: list[str]) -> ThemisServerError:

@@ -15,6 +15,7 @@ import msgspec
 import orjson
 
 from themis_server._generated.errors import ErrorCode
+from themis_server.api.validation import explained
 from themis_server.errors import ThemisServerError
 from themis_server.statemachine.version import VERSION_MAX
 
@@ -161,7 +162,8 @@ def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, 
         return decoder.decode(raw)
     except msgspec.ValidationError as error:
         message, _, path = str(error).partition(" - at `$")
-        raise ThemisServerError(ErrorCode.INVALID_BODY, message, pointer=_pointer(path.rstrip("`"))) from None
+        path = path.rstrip("`")
+        raise ThemisServerError(ErrorCode.INVALID_BODY, explained(message, path), pointer=_pointer(path)) from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
         raise _invalid_json(raw, error) from None
 
@@ -169,7 +171,7 @@ def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, 
 def check_count(items: Sized, pointer: str, most: int) -> None:
     """Make sure that an array of a body has 1 to `most` members; raises invalid_body."""
     if not 1 <= len(items) <= most:
-        detail = f"this has {len(items):,} members, and may have 1 to {most:,}"
+        detail = f"{pointer.removeprefix('/')} has {len(items):,} members, and may have 1 to {most:,}"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 from urllib.parse import quote
 
-from themis_server._generated.names import InvalidName, uuid_of_name
+from themis_server._generated.names import InvalidName, normalized, uuid_of_name
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.storage import values
 
 
-def check_name(name: str, uuid: str) -> None:
-    """Raise invalid_name if a text can be no name, or is not the one that a uuid (in lower case) stands for."""
+def checked_name(text: str, uuid: str) -> str:
+    """Return a name in NFC; raise invalid_name if it is none, or not the one that a uuid (lower case) stands for."""
+    name = normalized(text)
     try:
         found = uuid_of_name(name)
     except InvalidName as error:
         raise ThemisServerError(ErrorCode.INVALID_NAME, str(error)) from None
     if found != uuid:
         raise ThemisServerError(ErrorCode.INVALID_NAME, f"{name!r} stands for another uuid than the one of the URN")
+    return name
 
 
 def head_of_name(stored: bytes) -> str:

@@ -76,9 +76,4 @@ def render_reference() -> str:
 
 def _facts(setting: Setting) -> list[str]:
     default = "(hidden)" if setting.secret else f"`{_toml(setting.default)}`"
-    return [f"- Value: {_markdown(setting.allowed)}", f"- Default: {default}", f"- Variable: `{setting.variable}`"]
-
-
-def _markdown(allowed: str) -> str:
-    words, matches, pattern = allowed.partition(" that matches ")
-    return f"{words} that matches `{pattern}`" if matches else allowed
+    return [f"- Value: {setting.allowed}", f"- Default: {default}", f"- Variable: `{setting.variable}`"]

@@ -6,6 +6,7 @@ from typing import Final, Literal, TypeAlias
 
 from msgspec import Struct, inspect
 
+from themis_server._generated.patterns import rule_of
 from themis_server.config.sections import Config
 
 __all__ = ["SECTIONS", "SETTINGS", "Kind", "Section", "Setting", "Unit", "Value"]
@@ -62,7 +63,7 @@ class Setting(Struct, frozen=True, kw_only=True):
         if self.kind == "number":
             return f"a number from {self.minimum:g} to {self.maximum:g}"
         if self.pattern is not None:
-            return f"a string that matches {self.pattern}"
+            return f"a string of {rule_of(self.pattern)}"
         kind = "path" if self.path else self.kind
         return f"a {kind} that is not empty" if self.length_min else f"a {kind}"
 

@@ -462,7 +462,7 @@ class Batches:
             replayed = replayed and mutated.replayed
             greatest = 0
             for placed, ended in zip(part.placed, mutated.outcomes, strict=True):
-                failure = outcome_error(ended, placed.collection, placed.urn, self._writer.limits)
+                failure = outcome_error(ended, placed.collection, placed.urn, self._writer.limits, placed.write)
                 results[placed.position] = ItemResult(placed.urn, ended.version, failure)
                 greatest = max(greatest, ended.version or mutated.version)
                 if ended.status == Status.COLLECTION_DROPPED:

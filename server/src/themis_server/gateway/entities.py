@@ -213,7 +213,7 @@ class Entities:
                 if await self._router.renewed(collection):  # this node had not heard of the drop
                     continue
             served = Served(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
-            failure = outcome_error(outcome, collection, prefix + uuid, self._writer.limits)
+            failure = outcome_error(outcome, collection, prefix + uuid, self._writer.limits, write)
             if failure is not None:
                 raise NotWritten(failure, served, replayed=result.replayed)
             return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid)

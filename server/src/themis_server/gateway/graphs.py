@@ -59,7 +59,7 @@ class GraphChanges:
 
     def _refuse(self, namespace: str, name: str) -> None:
         if name in self._catalog.graphs.of(namespace):
-            raise ThemisServerError(ErrorCode.GRAPH_EXISTS, f"there is a graph {name!r} already")
+            raise ThemisServerError(ErrorCode.GRAPH_EXISTS, f"the graph {name!r} already exists")
 
     async def _ensure(self, prefix: UrnPrefix, now_ms: int) -> None:
         try:

@@ -7,16 +7,19 @@ from hashlib import blake2b
 
 import msgspec
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import (
     ErrorCode,
     ThemisServerError,
     collection_not_found,
+    duplicate_key,
     entity_not_found,
     not_ready,
     precondition_failed,
 )
 from themis_server.gateway.checking import UNCHECKED, Checked
+from themis_server.gateway.edge_ends import with_normalized_ends
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import SUCCEEDED, KeyReused, Mutate, Mutated, Outcome, Status, Write
@@ -74,9 +77,10 @@ class Writer:
         limits = self.limits
         if any([write.name and len(write.name.encode()) > NAME_BYTES_MAX for write in writes]):
             raise ValueError(f"a name has at most {NAME_BYTES_MAX} bytes")
+        stored = tuple(map(with_normalized_ends, writes))
         if key is None:
             return Mutate(
-                writes,
+                stored,
                 limits.document_bytes_max,
                 atomic=atomic,
                 table_epoch=table_epoch,
@@ -84,7 +88,7 @@ class Writer:
                 merged_with=checked.merged_with,
             )
         return Mutate(
-            writes,
+            stored,
             limits.document_bytes_max,
             digest(key, part),
             fingerprint(checked.said or writes, atomic=atomic),
@@ -159,12 +163,16 @@ def rules_lacking() -> ThemisServerError:
     return not_ready("the shard is about to go by the rules of the new release; nothing was written")
 
 
-def outcome_error(outcome: Outcome, collection: Collection, urn: str, limits: WriteLimits) -> ThemisServerError | None:
-    """Return what an outcome means as an error; None if the write was made."""
+def outcome_error(
+    outcome: Outcome, collection: Collection, urn: str, limits: WriteLimits, write: Write | None = None
+) -> ThemisServerError | None:
+    """Return what an outcome means as an error; None if the write was made. The `write` tells the entity's name."""
     status = outcome.status
     if status in SUCCEEDED:
         return None
     if status == Status.PRECONDITION_FAILED:
+        if write is not None and write.expect == ABSENT:
+            return duplicate_key(f"{collection.name}/{write.name or uuid_from_bytes(write.uuid)}", outcome.version)
         return precondition_failed(outcome.version or None)
     if status == Status.NOT_FOUND:
         return entity_not_found(urn)

@@ -407,7 +407,7 @@ class Catalog:
 
     def _refuse_namespace(self, name: str) -> None:
         if name in self.namespaces:
-            raise ThemisServerError(ErrorCode.NAMESPACE_EXISTS, f"there is a namespace {name!r} already")
+            raise ThemisServerError(ErrorCode.NAMESPACE_EXISTS, f"the namespace {name!r} already exists")
 
     async def alter_namespace(self, name: str, options: NamespaceOptions, alongside: Alongside = NOTHING) -> Namespace:
         """Replace a namespace's options."""
@@ -461,7 +461,7 @@ class Catalog:
             return
         if existing.record.model != prefix.model:
             raise _model_mismatch(existing, prefix.model)
-        raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, f"there is a collection {prefix.collection!r} already")
+        raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, f"the collection {prefix.collection!r} already exists")
 
     async def alter_collection(
         self, namespace: str, name: str, options: CollectionOptions, alongside: Alongside = NOTHING

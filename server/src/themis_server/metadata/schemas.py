@@ -19,7 +19,7 @@ import orjson
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.models.relational.filling import UUID, Filler
-from themis_server.models.relational.keys import NoKey, key_text, row_key
+from themis_server.models.relational.keys import NoKey, row_key
 from themis_server.models.relational.shapes import VIOLATIONS_MAX, InvalidSchema, Shape, Violation
 from themis_server.query.checks import Check, InvalidCheck, attributes_of, check_of
 from themis_server.statemachine import patch
@@ -123,8 +123,8 @@ class Schema:
             document = patch.merge(document, orjson.dumps(missing))
             parsed.update(missing)
         violations = self.violations(parsed, uuid)
-        name = key_text(parsed, self.primary_key) if self.primary_key and not violations else ""
-        return Judged(document, "" if name.lower() == uuid else name, violations)
+        name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
+        return Judged(document, name, violations)
 
     def violations(self, parsed: Mapping[str, Any], uuid: str) -> list[Violation]:
         """Return what is wrong with a document under a uuid (lower case); at most `VIOLATIONS_MAX`."""

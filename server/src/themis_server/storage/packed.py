@@ -69,7 +69,7 @@ def _split(end: Any) -> tuple[str, str]:
         if end.startswith("urn:"):
             return split_urn(end)
         collection, _, key = end.partition("/")  # without a slash the key is empty, which is no name
-        return collection + "/", names.key_of(key).uuid
+        return collection + "/", names.exact_key_of(key).uuid
     except InvalidUrn:
         return "", NIL_UUID
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Final
 
-from themis_server._generated.names import InvalidName, key_of
+from themis_server._generated.names import InvalidName, exact_key_of, normalized
 from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn
 
 ENDS: Final = ("_from", "_to")
@@ -34,9 +34,15 @@ def reference_of(text: str, namespace: str) -> str | None:
     if not slash:
         return None
     try:
-        return f"{collection}/{key_of(key).uuid}"
+        return f"{collection}/{exact_key_of(key).uuid}"
     except InvalidName:
         return None
+
+
+def normalized_reference(text: str) -> str:
+    """Return an `_id` with its name in NFC. Index entries are computed by `reference_of`, which accepts no other."""
+    collection, slash, key = text.partition("/")
+    return f"{collection}{slash}{normalized(key)}"
 
 
 def seen_from(prefix: str, namespace: str) -> str:

@@ -973,6 +973,7 @@ class OperationMethods(Methods):
         min_depth: int | None = None,
         direction: EdgeDirection | None = None,
         limit: int | None = None,
+        ids: bool | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> list[str]:
@@ -989,6 +990,8 @@ class OperationMethods(Methods):
             min_depth: How many edges away it must be. Without it, 1.
             direction: How edges are followed. Without it, outbound.
             limit: How many entities are answered at most. Without it, all; more than 100,000 are an error.
+            ids: Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without
+                it, false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1010,6 +1013,7 @@ class OperationMethods(Methods):
                     if direction is None
                     else check_choice(direction, "direction", ("outbound", "inbound", "any")),
                     limit=limit,
+                    ids=ids,
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

@@ -1223,7 +1223,7 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Where the collection is. Without it, `default`."""
 
 
-class VectorMatch(msgspec.Struct, kw_only=True, frozen=True):
+class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """An entity that is near."""
 
     uuid: str
@@ -1237,6 +1237,9 @@ class VectorMatch(msgspec.Struct, kw_only=True, frozen=True):
 
     doc: dict[str, Any]
     """The document as AQL has it, without the vector."""
+
+    key: str | None = None
+    """Its name, or its uuid if it has none. Nodes before release 0.4 leave it out."""
 
     def keys(self) -> tuple[str, ...]:
         """Return the names of its members."""
@@ -1432,6 +1435,11 @@ class GraphTraversal(
     limit: int | None = None
     """How many entities are answered at most. Without it, all; more than 100,000 are an error."""
 
+    ids: bool | None = None
+    """Whether entities are answered by collection and key, as in `airports/JFK`, instead of by URN. Without it,
+    false.
+    """
+
     namespace: str | None = None
     """Where collections are looked for, unless `start` is a URN and names another. Without it, `default`."""
 
@@ -1440,7 +1448,7 @@ class GraphNodes(msgspec.Struct, kw_only=True, frozen=True):
     """What a traversal has met."""
 
     nodes: list[str]
-    """The URNs of the entities, the nearest first."""
+    """The entities, the nearest first."""
 
 
 class GraphPathSearch(
@@ -1472,7 +1480,7 @@ class GraphPathSearch(
     """Where collections are looked for, unless `start` is a URN and names another. Without it, `default`."""
 
 
-class GraphPath(msgspec.Struct, kw_only=True, frozen=True):
+class GraphPath(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A path from one entity to another."""
 
     nodes: list[str]
@@ -1483,6 +1491,12 @@ class GraphPath(msgspec.Struct, kw_only=True, frozen=True):
 
     weight: float
     """What its edges weigh together; without a `weight`, how many there are."""
+
+    node_ids: list[str] | None = None
+    """The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out."""
+
+    edge_ids: list[str] | None = None
+    """The edges by collection and key, likewise."""
 
 
 class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):

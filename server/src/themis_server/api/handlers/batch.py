@@ -12,7 +12,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, decode_body
 from themis_server.api.consistency import consistency_of, head_of_many
-from themis_server.api.names import check_name
+from themis_server.api.names import checked_name
 from themis_server.api.problems import item_error
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
@@ -111,7 +111,7 @@ class BatchHandlers:
             check_document(document, self._rules)
             name = "" if isinstance(item.name, msgspec.UnsetType) else item.name
             if name:
-                check_name(name, item.urn[-36:].lower())
+                name = checked_name(name, item.urn[-36:].lower())
         except ThemisServerError as error:
             return WriteItem(item.urn, error=error)
         return WriteItem(item.urn, document, _expected(item.if_match), name=name)

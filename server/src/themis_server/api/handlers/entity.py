@@ -12,7 +12,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
 from themis_server.api.consistency import AnsweredError, consistency_of, head_of, head_of_write
-from themis_server.api.names import check_name, head_of_name
+from themis_server.api.names import checked_name, head_of_name
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.entities import Entities, Written
@@ -97,7 +97,7 @@ class EntityHandlers:
         name = query.get("name", "")
         assert isinstance(name, str)
         if name:
-            check_name(name, uuid)
+            name = checked_name(name, uuid)
         return await self._put(call, _Address(prefix, uuid, name))
 
     async def put_by_key(self, call: Call) -> Answer:

@@ -117,6 +117,7 @@ class GraphHandlers:
             depth_min=1 if body.min_depth is msgspec.UNSET else body.min_depth,
             depth_max=_DEPTH if body.max_depth is msgspec.UNSET else body.max_depth,
             limit=None if body.limit is msgspec.UNSET else body.limit,
+            ids=body.ids is True,
         )
         return Answer(200, _encode(models.GraphNodes(nodes=await call.while_wanted(nodes))))
 

@@ -64,7 +64,13 @@ class VectorHandlers:
             words=_words(body),
         )
         results = [
-            models.VectorMatch(uuid=split_urn(row["urn"])[1], score=row["score"], urn=row["urn"], doc=row["doc"])
+            models.VectorMatch(
+                uuid=split_urn(row["urn"])[1],
+                score=row["score"],
+                urn=row["urn"],
+                doc=row["doc"],
+                key=row["doc"]["_key"],
+            )
             for row in await call.while_wanted(found)
         ]
         return Answer(200, _encode(models.VectorMatches(results=results)))

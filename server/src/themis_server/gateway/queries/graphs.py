@@ -12,7 +12,7 @@ from themis_server._generated.urn import parse_prefix, split_urn
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.queries.questions import Questions
-from themis_server.storage.references import reference_of
+from themis_server.storage.references import normalized_reference, reference_of
 
 Direction = Literal["outbound", "inbound", "any"]
 
@@ -23,12 +23,15 @@ _REACHED: Final = """\
 FOR v IN @low..@high {direction} @start {edges} OPTIONS {{order: "bfs", uniqueVertices: "global"}}
   FILTER v != null
   LIMIT @limit
-  RETURN URN(v)"""
+  RETURN """
 _PATHS: Final = """\
 FOR p IN {direction} K_SHORTEST_PATHS @start TO @target {edges} OPTIONS {{weightAttribute: @weight}}
   FILTER null NOT IN p.vertices
   LIMIT @limit
-  RETURN {{nodes: p.vertices[* RETURN URN(CURRENT)], edges: p.edges[* RETURN URN(CURRENT)], weight: p.weight}}"""
+  RETURN {{
+    nodes: p.vertices[* RETURN URN(CURRENT)], edges: p.edges[* RETURN URN(CURRENT)], weight: p.weight,
+    node_ids: p.vertices[*]._id, edge_ids: p.edges[*]._id
+  }}"""
 
 
 class GraphQuestions:
@@ -48,15 +51,17 @@ class GraphQuestions:
         depth_min: int,
         depth_max: int,
         limit: int | None,
+        ids: bool = False,
     ) -> list[str]:
-        """Return the URNs of what can be reached from an entity, the nearest first.
+        """Return the URNs (or `ids`) of what can be reached from an entity, the nearest first.
 
         Raises:
             ThemisServerError: the query cannot be carried out, or without a `limit` there are more than `NODES_MAX`.
         """
         most = NODES_MAX + 1 if limit is None else limit
         params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": most}
-        rows = await self._rows(_REACHED, _place_of(start, "start", namespace), edges, direction, params)
+        text = _REACHED + ("v._id" if ids else "URN(v)")
+        rows = await self._rows(text, _place_of(start, "start", namespace), edges, direction, params)
         if len(rows) > NODES_MAX:
             raise ThemisServerError(
                 ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities can be reached: give a limit", limit=NODES_MAX
@@ -74,7 +79,7 @@ class GraphQuestions:
         weight: str | None,
         limit: int,
     ) -> list[Any]:
-        """Return the best paths between two entities: objects with `nodes`, `edges` and `weight`."""
+        """Return the best paths between two entities: as the API has them."""
         _place_of(target, "target", namespace)
         params = {"start": start, "target": target, "limit": limit, "weight": weight or ""}
         return await self._rows(_PATHS, _place_of(start, "start", namespace), edges, direction, params)
@@ -102,7 +107,7 @@ class GraphQuestions:
 
 def _place_of(reference: str, what: str, namespace: str) -> str:
     """Return the namespace of an entity: that of its URN, or the one where others are looked for."""
-    found = reference_of(reference, namespace)
+    found = reference_of(normalized_reference(reference), namespace)
     if found is None:
         detail = f"{what} is a URN, or a collection and a key as in airports/JFK"
         raise ThemisServerError(ErrorCode.INVALID_URN, detail, pointer=f"/{what}")

@@ -211,9 +211,7 @@ class Writer:
         if pending.exists and not is_there:
             raise QueryError(Number.DOCUMENT_NOT_FOUND, f'{self.collection.name} has no document "{key}"')
         if pending.exists is False and is_there and self.options.overwrite != "ignore":
-            raise QueryError(
-                Number.UNIQUE_CONSTRAINT_VIOLATED, f'{self.collection.name} has a document "{key}" already'
-            )
+            raise QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, f"{self.collection.name}/{key} already exists")
 
     def _ignore(self, pending: Pending) -> None:
         self.run.stats.writes_ignored += 1

@@ -269,7 +269,7 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
       String name, String model, CollectionSettings settings, CallOptions options) {
     Ask ask = new Ask(Operation.CREATE_COLLECTION, options);
     ask.member("name", name, Ask.NAME);
-    ask.member("model", model, String.join("|", Urn.MODELS));
+    ask.member("model", model, Ask.MODEL);
     ask.option("description", settings.description(), null);
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);

@@ -30,7 +30,7 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public CompletableFuture<List<String>> graphTraverse(String start) {
     return graphTraverse(start, CallOptions.DEFAULT);
@@ -42,7 +42,7 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
    * @param options the options of this call
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public CompletableFuture<List<String>> graphTraverse(String start, CallOptions options) {
     return graphTraverse(start, GraphTraverseOptions.DEFAULT, options);
@@ -54,7 +54,7 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
    * @param more what may be given beside that
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public CompletableFuture<List<String>> graphTraverse(String start, GraphTraverseOptions more) {
     return graphTraverse(start, more, CallOptions.DEFAULT);
@@ -74,7 +74,7 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    *     airports/JFK}
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public CompletableFuture<List<String>> graphTraverse(
       String start, GraphTraverseOptions more, CallOptions options) {
@@ -85,6 +85,7 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
     ask.member("min_depth", more.minDepth(), null);
     ask.member("direction", more.direction(), null);
     ask.member("limit", more.limit(), null);
+    ask.member("ids", more.ids(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), GraphNodes.class, GraphNodes::nodes));
   }
@@ -429,7 +430,8 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    */
   public CompletableFuture<QueryStopped> stopQuery(String queryId, CallOptions options) {
     Ask ask = new Ask(Operation.QUERY_STOP, options);
-    ask.path("query_id", queryId, "[A-Za-z0-9._-]+");
+    var queryIdForm = Ask.form("[A-Za-z0-9._-]+", "letters, digits, _ . and - only");
+    ask.path("query_id", queryId, queryIdForm);
     return run(() -> ask.answer(core(), QueryStopped.class));
   }
 

@@ -69,8 +69,10 @@ abstract class FileCalls extends CollectionCalls {
     ask.member("params", more.params(), null);
     ask.member("format", more.format(), null);
     ask.member("file_name", more.fileName(), null);
-    ask.member("separator", more.separator(), "[,;|\\t]");
-    ask.member("decimal", more.decimal(), "[.,]");
+    var separatorForm = Ask.form("[,;|\\t]", "a comma, a semicolon, a bar or a tab");
+    ask.member("separator", more.separator(), separatorForm);
+    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    ask.member("decimal", more.decimal(), decimalForm);
     ask.member("memory_limit", more.memoryLimit(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), FileExport.class));
@@ -152,7 +154,9 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport getImport(String importId, GetImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.GET_IMPORT, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     ask.query("max_wait_ms", Ask.millis(more.maxWait()), null);
     return run(() -> ask.answer(core(), FileImport.class));
   }
@@ -180,7 +184,9 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport deleteImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.DELETE_IMPORT, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
 
@@ -213,7 +219,9 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport sendImportPart(String importId, int part, String data, CallOptions options) {
     Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     ask.member("part", part, null);
     ask.member("data", data, null);
     return run(() -> ask.answer(core(), FileImport.class));
@@ -268,21 +276,25 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport previewImport(String importId, PreviewImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), String.join("|", Urn.MODELS));
+    ask.option("model", more.model(), Ask.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    ask.option("decimal", more.decimal(), "[.,]");
-    ask.option("dates", more.dates(), "(day|month|year)-first");
+    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    ask.option("decimal", more.decimal(), decimalForm);
+    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
     ask.option("sheet", more.sheet(), null);
@@ -344,22 +356,26 @@ abstract class FileCalls extends CollectionCalls {
   public FileImport startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.START_IMPORT, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     ask.member("collection", collection, Ask.NAME);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
     ask.option("edge_to", more.edgeTo(), null);
     ask.option("on_duplicate", more.onDuplicate(), null);
     ask.option("table", more.table(), null);
-    ask.option("model", more.model(), String.join("|", Urn.MODELS));
+    ask.option("model", more.model(), Ask.MODEL);
     ask.option("reject_faulty", more.rejectFaulty(), null);
     ask.option("format", more.format(), null);
     ask.option("encoding", more.encoding(), null);
     ask.option("separator", more.separator(), null);
     ask.option("header", more.header(), null);
     ask.option("last_row", more.lastRow(), null);
-    ask.option("decimal", more.decimal(), "[.,]");
-    ask.option("dates", more.dates(), "(day|month|year)-first");
+    var decimalForm = Ask.form("[.,]", "a point or a comma");
+    ask.option("decimal", more.decimal(), decimalForm);
+    var datesForm = Ask.form("(day|month|year)-first", "day-first, month-first or year-first");
+    ask.option("dates", more.dates(), datesForm);
     ask.option("types", more.types(), null);
     ask.option("nulls", more.nulls(), null);
     ask.option("sheet", more.sheet(), null);
@@ -392,7 +408,9 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport cancelImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
 
@@ -420,7 +438,9 @@ abstract class FileCalls extends CollectionCalls {
    */
   public List<RejectedRow> listImportRejects(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.LIST_IMPORT_REJECTS, options);
-    ask.path("import_id", importId, "[A-Za-z0-9_][A-Za-z0-9._-]*");
+    var importIdForm = Ask.form(
+        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    ask.path("import_id", importId, importIdForm);
     return run(() -> ask.pages(core(), RejectList.class, RejectList::items, RejectList::cursor));
   }
 }

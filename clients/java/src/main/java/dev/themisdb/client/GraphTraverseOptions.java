@@ -21,6 +21,7 @@ public final class GraphTraverseOptions {
   private final @Nullable Integer minDepth;
   private final @Nullable EdgeDirection direction;
   private final @Nullable Integer limit;
+  private final @Nullable Boolean ids;
 
   private GraphTraverseOptions(Builder builder) {
     maxDepth = builder.maxDepth;
@@ -28,6 +29,7 @@ public final class GraphTraverseOptions {
     minDepth = builder.minDepth;
     direction = builder.direction;
     limit = builder.limit;
+    ids = builder.ids;
   }
 
   /**
@@ -85,6 +87,16 @@ public final class GraphTraverseOptions {
     return limit;
   }
 
+  /**
+   * Whether entities are answered by collection and key, as in {@code airports/JFK}, instead of by
+   * URN. Without it, false.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean ids() {
+    return ids;
+  }
+
   /** Makes {@link GraphTraverseOptions}. */
   public static final class Builder {
 
@@ -93,6 +105,7 @@ public final class GraphTraverseOptions {
     private @Nullable Integer minDepth;
     private @Nullable EdgeDirection direction;
     private @Nullable Integer limit;
+    private @Nullable Boolean ids;
 
     private Builder() {}
 
@@ -149,6 +162,18 @@ public final class GraphTraverseOptions {
      */
     public Builder limit(int limit) {
       this.limit = limit;
+      return this;
+    }
+
+    /**
+     * Whether entities are answered by collection and key, as in {@code airports/JFK}, instead of
+     * by URN. Without it, false.
+     *
+     * @param ids what to take
+     * @return this
+     */
+    public Builder ids(boolean ids) {
+      this.ids = ids;
       return this;
     }
 

@@ -31,6 +31,8 @@ public final class Key {
   private static final Pattern ALMOST_A_UUID = Pattern.compile("[0-9a-fA-F-]{34,38}");
   private static final UUID NIL = new UUID(0, 0);
   private static final int SHOWN_CHARS = 64;
+  // A character decomposes into at most four, so longer text is no name in any form.
+  private static final int DECOMPOSED_CHARS_MAX = 4 * NAME_BYTES_MAX;
 
   private final String uuid;
   private final @Nullable String name;
@@ -41,10 +43,11 @@ public final class Key {
   }
 
   /**
-   * Reads a key: what looks like a uuid is one, everything else is a name.
+   * Reads a key: what looks like a uuid is one, everything else is a name. A name is normalised to
+   * NFC, so that a macOS file name (NFD) and the same name typed are one key.
    *
-   * @param text 1 to 254 bytes of UTF-8 in Unicode's form C (NFC), without slashes and control
-   *     characters, not {@code .} or {@code ..}; or a uuid, in any case
+   * @param text 1 to 254 bytes of UTF-8, without slashes and control characters, not {@code .} or
+   *     {@code ..}; or a uuid, in any case
    * @return the key
    * @throws InvalidNameException when it can be neither
    */
@@ -53,7 +56,11 @@ public final class Key {
     if (UUID_TEXT.matcher(given).matches()) {
       return of(UUID.fromString(given));
     }
-    return new Key(uuidOf(given, checked(given)), given);
+    String name =
+        given.length() > DECOMPOSED_CHARS_MAX
+            ? given
+            : Normalizer.normalize(given, Normalizer.Form.NFC);
+    return new Key(uuidOf(name, checked(name)), name);
   }
 
   /**
@@ -92,7 +99,7 @@ public final class Key {
   /**
    * The name, if it is one.
    *
-   * @return as it was given; null for a uuid
+   * @return in NFC; null for a uuid
    */
   public @Nullable String name() {
     return name;
@@ -157,9 +164,6 @@ public final class Key {
     }
     if (looksLikeUuid(name)) {
       throw refused(name, "it looks like a uuid with a typing error");
-    }
-    if (!Normalizer.isNormalized(name, Normalizer.Form.NFC)) {
-      throw refused(name, "write it in Unicode's form C (NFC), so that it is always the same");
     }
     return utf8;
   }

@@ -29,7 +29,7 @@ abstract class OperationCalls extends FileCalls {
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start) {
     return graphTraverse(start, CallOptions.DEFAULT);
@@ -41,7 +41,7 @@ abstract class OperationCalls extends FileCalls {
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
    * @param options the options of this call
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start, CallOptions options) {
     return graphTraverse(start, GraphTraverseOptions.DEFAULT, options);
@@ -53,7 +53,7 @@ abstract class OperationCalls extends FileCalls {
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
    * @param more what may be given beside that
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start, GraphTraverseOptions more) {
     return graphTraverse(start, more, CallOptions.DEFAULT);
@@ -73,7 +73,7 @@ abstract class OperationCalls extends FileCalls {
    *     airports/JFK}
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return the URNs of the entities, the nearest first
+   * @return the entities, the nearest first
    */
   public List<String> graphTraverse(String start, GraphTraverseOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.GRAPH_TRAVERSE, options);
@@ -83,6 +83,7 @@ abstract class OperationCalls extends FileCalls {
     ask.member("min_depth", more.minDepth(), null);
     ask.member("direction", more.direction(), null);
     ask.member("limit", more.limit(), null);
+    ask.member("ids", more.ids(), null);
     ask.namespace();
     return run(() -> ask.answer(core(), GraphNodes.class, GraphNodes::nodes));
   }
@@ -422,7 +423,8 @@ abstract class OperationCalls extends FileCalls {
    */
   public QueryStopped stopQuery(String queryId, CallOptions options) {
     Ask ask = new Ask(Operation.QUERY_STOP, options);
-    ask.path("query_id", queryId, "[A-Za-z0-9._-]+");
+    var queryIdForm = Ask.form("[A-Za-z0-9._-]+", "letters, digits, _ . and - only");
+    ask.path("query_id", queryId, queryIdForm);
     return run(() -> ask.answer(core(), QueryStopped.class));
   }
 

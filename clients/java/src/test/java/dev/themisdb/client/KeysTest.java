@@ -150,7 +150,7 @@ class KeysTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", ".", "a/b", "a\nb", "graphs/alice", "Mu\u0308nchen", "a\ud800"})
+  @ValueSource(strings = {"", ".", "a/b", "a\nb", "graphs/alice", "a\ud800"})
   void whatCanBeNoNameIsRefusedUnsent(String name) {
     try (ThemisClient client = client(request -> FOUND)) {
       assertThrows(InvalidNameException.class, () -> client.get("document", "users", name));

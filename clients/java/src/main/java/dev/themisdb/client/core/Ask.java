@@ -24,13 +24,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ask {
 
-  /** What names of namespaces, collections, nodes, ... look like; {@link Checks#name} says it. */
-  public static final String NAME = "";
+  /** Checks an argument; throws ConfigurationException, which names it and the rule. */
+  @FunctionalInterface
+  public interface Check {
+    /**
+     * Checks.
+     *
+     * @param text the argument as text
+     * @param name what it is called
+     * @return the text, unchanged
+     */
+    String of(String text, String name);
+  }
+
+  /** The name of a namespace, a collection, a node, ... */
+  public static final Check NAME = Checks::name;
+
+  /** The model of a collection. */
+  public static final Check MODEL = (text, name) -> Checks.model(text);
 
   private static final int PAGE_SIZE = 1000;
   private static final String NAMESPACE = "namespace";
 
-  private record Value(Object given, @Nullable String pattern) {}
+  private record Value(Object given, @Nullable Check check) {}
 
   private final Operation operation;
   private final @Nullable String namespace;
@@ -76,10 +92,10 @@ public final class Ask {
    *
    * @param name the parameter's
    * @param value what stands there
-   * @param pattern what it must look like, null for anything
+   * @param check what it must pass, null if anything
    */
-  public void path(String name, String value, @Nullable String pattern) {
-    path.put(name, new Value(value, pattern));
+  public void path(String name, String value, @Nullable Check check) {
+    path.put(name, new Value(value, check));
   }
 
   /**
@@ -87,10 +103,10 @@ public final class Ask {
    *
    * @param name its name
    * @param value its value, null to leave it out
-   * @param pattern what it must look like, null for anything
+   * @param check what it must pass, null if anything
    */
-  public void query(String name, @Nullable Object value, @Nullable String pattern) {
-    put(query, name, value, pattern);
+  public void query(String name, @Nullable Object value, @Nullable Check check) {
+    put(query, name, value, check);
   }
 
   /**
@@ -98,10 +114,10 @@ public final class Ask {
    *
    * @param name its name
    * @param value its value, null to leave it out
-   * @param pattern what it must look like, null for anything
+   * @param check what it must pass, null if anything
    */
-  public void member(String name, @Nullable Object value, @Nullable String pattern) {
-    put(members, name, value, pattern);
+  public void member(String name, @Nullable Object value, @Nullable Check check) {
+    put(members, name, value, check);
   }
 
   /**
@@ -109,15 +125,15 @@ public final class Ask {
    *
    * @param name its name
    * @param value its value, null to leave it out
-   * @param pattern what it must look like, null for anything
+   * @param check what it must pass, null if anything
    */
-  public void option(String name, @Nullable Object value, @Nullable String pattern) {
+  public void option(String name, @Nullable Object value, @Nullable Check check) {
     Map<String, Value> known = settings;
     if (known == null) {
       known = new LinkedHashMap<>();
       settings = known;
     }
-    put(known, name, value, pattern);
+    put(known, name, value, check);
   }
 
   /** Has the body say the namespace: the call's, or the client's. */
@@ -126,9 +142,9 @@ public final class Ask {
   }
 
   private static void put(
-      Map<String, Value> to, String name, @Nullable Object value, @Nullable String pattern) {
+      Map<String, Value> to, String name, @Nullable Object value, @Nullable Check check) {
     if (value != null) {
-      to.put(name, new Value(value, pattern));
+      to.put(name, new Value(value, check));
     }
   }
 
@@ -284,16 +300,22 @@ public final class Ask {
   /** A value as text; throws ConfigurationException if it must look otherwise. */
   private static String checked(String name, Value value) {
     String text = Json.tree(value.given).asText();
-    if (value.pattern == null) {
+    return value.check == null ? text : value.check.of(text, name);
+  }
+
+  /**
+   * A check by a regular expression.
+   *
+   * @param pattern what the whole text must match
+   * @param rule the same in words
+   * @return the check
+   */
+  public static Check form(String pattern, String rule) {
+    return (text, name) -> {
+      if (!Pattern.matches(pattern, text)) {
+        throw new ConfigurationException(name + " must be " + rule + ", not '" + text + "'");
+      }
       return text;
-    }
-    if (value.pattern.equals(NAME)) {
-      return Checks.name(text, name);
-    }
-    if (!Pattern.matches(value.pattern, text)) {
-      throw new ConfigurationException(
-          "'" + text + "' is no " + name + ": it does not match " + value.pattern);
-    }
-    return text;
+    };
   }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 /**
  * What a traversal has met.
  *
- * @param nodes the URNs of the entities, the nearest first
+ * @param nodes the entities, the nearest first
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record GraphNodes(@JsonProperty(value = "nodes", required = true) List<String> nodes) {
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param nodes the URNs of the entities, the nearest first
+   * @param nodes the entities, the nearest first
    */
   public GraphNodes {
     nodes = List.copyOf(nodes);

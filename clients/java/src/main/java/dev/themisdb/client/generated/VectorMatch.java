@@ -3,9 +3,11 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entity that is near.
@@ -14,13 +16,17 @@ import java.util.Objects;
  * @param score how near it is
  * @param urn its URN
  * @param doc the document as AQL has it, without the vector
+ * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record VectorMatch(
     @JsonProperty(value = "uuid", required = true) String uuid,
     @JsonProperty(value = "score", required = true) double score,
     @JsonProperty(value = "urn", required = true) String urn,
-    @JsonProperty(value = "doc", required = true) ObjectNode doc) {
+    @JsonProperty(value = "doc", required = true) ObjectNode doc,
+    @Nullable String key) {
   /**
    * Checks what must be there, and copies the lists.
    *
@@ -28,10 +34,24 @@ public record VectorMatch(
    * @param score how near it is
    * @param urn its URN
    * @param doc the document as AQL has it, without the vector
+   * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
+   *     absent
    */
   public VectorMatch {
     Objects.requireNonNull(uuid, "uuid");
     Objects.requireNonNull(urn, "urn");
     Objects.requireNonNull(doc, "doc");
+  }
+
+  /**
+   * Makes one without the members that came later.
+   *
+   * @param uuid its uuid
+   * @param score how near it is
+   * @param urn its URN
+   * @param doc the document as AQL has it, without the vector
+   */
+  public VectorMatch(String uuid, double score, String urn, ObjectNode doc) {
+    this(uuid, score, urn, doc, null);
   }
 }

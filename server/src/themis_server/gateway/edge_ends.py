@@ -1,0 +1,24 @@
+"""The ends of edges are stored with their names in NFC, like the keys that they refer to."""
+
+from __future__ import annotations
+
+import msgspec
+import orjson
+
+from themis_server.statemachine import patch
+from themis_server.statemachine.command import Write
+from themis_server.storage.references import ENDS, normalized_reference, reference_of
+
+
+def with_normalized_ends(write: Write) -> Write:
+    """Return a put or a patch whose `_from` and `_to` lead to the entities that they name."""
+    document = write.document
+    if (document.isascii() and b"\\u" not in document) or (b'"_from"' not in document and b'"_to"' not in document):
+        return write
+    members = orjson.loads(document)
+    changed = {}
+    for name in ENDS:
+        end = members.get(name)
+        if isinstance(end, str) and (normal := normalized_reference(end)) != end and reference_of(normal, ""):
+            changed[name] = normal
+    return msgspec.structs.replace(write, document=patch.merge(document, orjson.dumps(changed))) if changed else write
