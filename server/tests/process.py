@@ -55,6 +55,7 @@ class Node:
         environment: Mapping[str, str] | None = None,
         wrapper: Sequence[str] = (),
         config: Path | None = None,
+        program: Path = SERVER,
     ) -> None:
         """Describe a node.
 
@@ -65,6 +66,7 @@ class Node:
             environment: added to this process's own.
             wrapper: what runs the server, e.g. ["strace", "-f"].
             config: a TOML file; the settings win over it.
+            program: the `themis-server` to run, e.g. that of an older release.
         """
         self.data = data
         self.log = log
@@ -72,6 +74,7 @@ class Node:
         self.environment = dict(environment or {})
         self.wrapper = list(wrapper)
         self.config = config
+        self.program = program
         self.port = 0
         self.starts = 0
         self.expected_errors: set[str] = set()
@@ -85,7 +88,7 @@ class Node:
         """Start the process, and do not wait for it."""
         assert self._process is None, "the node runs already"
         settings = {"http.port": self.port, "node.data_dir": self.data, "log.format": "json", **self.settings}
-        command = [*self.wrapper, str(SERVER), "start"]
+        command = [*self.wrapper, str(self.program), "start"]
         if self.config is not None:
             command += ["--config", str(self.config)]
         for name, value in settings.items():

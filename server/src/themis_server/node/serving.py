@@ -75,7 +75,7 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
-from themis_server.storage import words
+from themis_server.storage import analyzers
 from themis_server.worker.pool import Workers
 
 _seldom = get_logger(__name__).limited()
@@ -291,7 +291,7 @@ def _lasting(parts: Parts, data: DataOf) -> list[Lasting]:
     return [
         Lasting(data.columns, parts.state, installs),
         Lasting(data.kept["vectors"], parts.state, installs),
-        Lasting(data.kept["words"], parts.state, installs, made_by=words.MADE_BY),
+        Lasting(data.kept["words"], parts.state, installs, made_by=analyzers.VERSION),
     ]
 
 

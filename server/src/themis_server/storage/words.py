@@ -12,24 +12,20 @@ small `Segment` in memory.
 from __future__ import annotations
 
 import mmap
-import unicodedata
 from array import array
 from collections.abc import Iterable, Sequence
 from functools import cached_property
+from itertools import chain
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
 import numpy as np
 import numpy.typing as npt
-import regex
-import Stemmer  # type: ignore[import-not-found]
 
-from themis_server.storage.analyzers import stems, texts_in, words_in
+from themis_server.storage.analyzers import terms, texts_in, words_in
 from themis_server.storage.attributes import text_reader
 
-MADE_BY: Final = f"{unicodedata.unidata_version} {regex.__version__} {Stemmer.version()}"
-"""The releases of what analyzers go by: others may make other words of the same texts."""
 UUID_BYTES: Final = 16
 _ALIGNED: Final = 8
 _LENGTH_BYTES: Final = 8
@@ -92,17 +88,17 @@ class Segment(NamedTuple):
     fields: dict[Field, Words]
 
 
-class _Numbered(dict[str, int]):
-    """The numbers of words, by what they are before they are reduced to their stems."""
+class _Numbered(dict[str, list[int]]):
+    """For each word the numbers of its terms."""
 
     def __init__(self, analyzer: str) -> None:
         super().__init__()
-        self._stems = stems(analyzer)
-        self.of_stems: dict[str, int] = {}
+        self._terms = terms(analyzer)
+        self.of_terms: dict[str, int] = {}
 
-    def __missing__(self, word: str) -> int:
-        number = self[word] = self.of_stems.setdefault(self._stems[word], len(self.of_stems))
-        return number
+    def __missing__(self, word: str) -> list[int]:
+        numbers = self[word] = [self.of_terms.setdefault(term, len(self.of_terms)) for term in self._terms[word]]
+        return numbers
 
 
 def read(fields: Sequence[Field], shards: Iterable[tuple[int, Iterable[Sequence[tuple[bytes, bytes]]]]]) -> Segment:
@@ -121,12 +117,12 @@ def read(fields: Sequence[Field], shards: Iterable[tuple[int, Iterable[Sequence[
                     before = len(words)
                     if text != _NULL:
                         for one in texts_in(_value(text)):
-                            words.extend(map(known.__getitem__, words_in(one)))
+                            words.extend(chain.from_iterable(map(known.__getitem__, words_in(one))))
                     counts.append(len(words) - before)
         end = len(uuids) // UUID_BYTES
         places[shard], first = (first, end), end
     made = {
-        field: _grouped(np.frombuffer(words, np.uint32), np.frombuffer(counts, np.uint32), list(known.of_stems))
+        field: _grouped(np.frombuffer(words, np.uint32), np.frombuffer(counts, np.uint32), list(known.of_terms))
         for field, known, words, counts in zip(fields, numbered, found, lengths, strict=True)
     }
     return Segment(places, np.frombuffer(bytes(uuids), f"S{UUID_BYTES}"), made)

@@ -9,6 +9,7 @@ import numpy as np
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
 from server.tests.process import Fleet, wait_for
+from tools import previous
 
 COUNT = 10_000
 """Fewer documents get no columns."""
@@ -82,3 +83,24 @@ def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_writte
         articles.shop = Asking(node.start())
         articles.check(to)
         assert _files(node.data) == files
+
+
+def test_text_indexes_of_the_release_before_are_rebuilt(fleet: Fleet) -> None:
+    search = 'FOR t IN texts SEARCH PHRASE(t.body, @typed, "text_fr") RETURN t._key'
+    old = fleet.start(program=previous.prepare().program)
+    shop = Asking(old)
+    shop.fill("texts", 1000)
+    shop.ask("INSERT @one INTO texts", params={"one": {"_key": "one", "body": "Près de l\u2019église fermée"}})
+    assert shop.rows(search, params={"typed": "fermée"}) == ["one"]
+    wait_for(lambda: list((old.data / "words").glob("*.note")), "the note")
+    old.stop()
+    files = _files(old.data)
+    assert files
+
+    shop = Asking(fleet.start(data=old.data))
+
+    for typed in ("fermée", "fermé", "église"):
+        assert shop.rows(search, params={"typed": typed}) == ["one"]
+    rebuilt = _files(old.data)
+    assert rebuilt
+    assert not rebuilt.items() & files.items()

@@ -223,7 +223,7 @@ class MemoryStore:
     def _words(self, collection: Collection) -> CurrentWords:
         """Half of the entities are in the file, the others were written since."""
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
-        fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de")]
+        fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de", "text_fr")]
         early = [(key[-16:], one) for key, one in sorted(stored.items())[::2]]
         return CurrentWords(read(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored))
 

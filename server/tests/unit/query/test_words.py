@@ -71,6 +71,32 @@ def test_a_search_finds(condition: str, found: str) -> None:
         assert ask(text, store(has_words=has_words), **params) == list(found), f"has words: {has_words}"
 
 
+@pytest.mark.parametrize("typed", ["universités fermées", "l\u2019université fermé", "UNIVERSITE FERMEE"])
+@pytest.mark.parametrize(
+    "condition", ['PHRASE(d.body, @typed, "text_fr")', 'ANALYZER(TOKENS(@typed, "text_fr") ALL IN d.body, "text_fr")']
+)
+def test_endings_are_found_with_and_without_their_accents(condition: str, typed: str) -> None:
+    documents = {"1": {"body": "Une université fermée hier"}, "2": {"body": "Une université ouverte"}}
+    text = f"FOR d IN texts SEARCH {condition} SORT BM25(d) DESC LIMIT 5 RETURN [d._key, BM25(d)]"
+    ((key, score),) = ask(text, store(documents), typed=typed)
+    assert (key, score > 0) == ("1", True)
+    assert ask(text, store(documents, has_words=True), typed=typed) == [["1", pytest.approx(score)]]
+
+
+@pytest.mark.parametrize(
+    ("condition", "value"),
+    [
+        ('PHRASE(d.body, "quick brown", @value)', "text_en"),
+        ('ANALYZER(PHRASE(d.body, "jumping over", @value), "text_de")', "text_en"),
+        ('ANALYZER(PHRASE(d.body, "quick", @value), "text_en")', "brown"),
+        ('ANALYZER(PHRASE(d.body, "quick", @value, "fox"), "text_en")', 1),
+    ],
+)
+def test_any_part_of_a_phrase_may_be_a_parameter(condition: str, value: Any) -> None:
+    for has_words in (False, True):
+        assert ask(f"FOR d IN texts SEARCH {condition} RETURN d._key", store(has_words=has_words), value=value) == ["1"]
+
+
 def test_scores_are_those_of_the_formulas() -> None:
     by = 'FOR d IN texts SEARCH ANALYZER(d.body == "dog", "text_en") SORT d._key RETURN'
     rare = math.log1p((3 - 2 + 0.5) / (2 + 0.5))
@@ -122,6 +148,8 @@ def test_what_cannot_be_scored_is_refused() -> None:
     assert raised.value.number == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
     with pytest.raises(QueryError, match="there is no analyzer text_xx"):
         ask('FOR d IN texts SEARCH ANALYZER(d.a == "b", "text_xx") RETURN d')
+    with pytest.raises(QueryError, match="there is no analyzer text_xx"):
+        ask('FOR d IN texts SEARCH PHRASE(d.a, "b", @name) RETURN d', name="text_xx")
     with pytest.raises(QueryError, match="NGRAM_MATCH with these arguments is not supported"):
         ask('FOR d IN texts SEARCH NGRAM_MATCH(d.a, "b", 1) RETURN d')
     with pytest.raises(QueryError, match="SEARCH looks through a collection"):

@@ -19,7 +19,7 @@ from themis_server.query.store import Collection, WordCounts
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import attributes
-from themis_server.storage.analyzers import ANALYZERS, IDENTITY, analyzed, texts_in
+from themis_server.storage.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, terms_by_position, texts_in
 
 _REMEMBERED_MAX: Final = 64
 
@@ -60,19 +60,26 @@ def checked(analyzer: Any) -> str:
     "WORDS",
     examples={
         'WORDS(["quick foxes", ["run"]], "text_en")': '["quick", "fox", "run"]',
+        'WORDS("université", "text_fr")': '["univers", "universit"]',
+        'WORDS("université", "text_fr", false)': '["univers"]',
         'WORDS(5, "text_en")': "[]",
         'WORDS([1, ["a b"]], "identity")': '[1, "a b"]',
     },
 )
-def words(run: Run, value: Any, analyzer: Any) -> list[Any]:
-    """Return the words of a text and of all texts in an array, one after the other. SEARCH looks for them."""
+def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> list[Any]:
+    """Return the words of a text and of all texts in an array, one after the other. SEARCH looks for them.
+
+    A word that has another stem when it is typed without accents gives that one too, unless `with_unaccented` is false.
+    """
     if analyzer == IDENTITY:
         return list(_members(value))
+    if not to_bool(with_unaccented):
+        return [word for text in texts_in(value) for word in analyzed(text, checked(analyzer))]
     known = run.shared("words", dict[Any, list[str]])
     key = (analyzer, value) if value.__class__ is str else None
     found = known.get(key)
     if found is None:
-        found = [word for text in texts_in(value) for word in analyzed(text, checked(analyzer))]
+        found = [word for text in texts_in(value) for word in indexed(text, checked(analyzer))]
         if key is not None:
             if len(known) >= _REMEMBERED_MAX:
                 known.clear()
@@ -107,9 +114,9 @@ def phrase(run: Run, text: Any, part: Any, *others_and_analyzer: Any) -> Any:
         return False if places is not None else None
     last = places[-1][0]
     for one in texts_in(text):
-        found = analyzed(one, analyzer)
+        found = terms_by_position(one, analyzer)
         for start in range(len(found) - last):
-            if all([found[start + at] == word for at, word in places]):
+            if all([word in found[start + at] for at, word in places]):
                 return True
     return False
 
@@ -129,11 +136,6 @@ def _places(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, str]] 
             refuse(run, "PHRASE", "it consists of texts and of numbers of words between them")
             return None
     return found
-
-
-def words_of_phrase(parts: list[Any], analyzer: str) -> list[str]:
-    """Return the words that a text with a phrase has."""
-    return [word for part in _members(parts) if part.__class__ is str for word in analyzed(part, analyzer)]
 
 
 @function("BM25", pure=False)
@@ -201,7 +203,7 @@ class _Counted:
             for (value,) in map(read.row, [stored for _, stored in page]):
                 for name in path[1:]:
                     value = value.get(name) if value.__class__ is dict else None
-                found = [word for text in texts_in(value) for word in analyzed(text, analyzer)]
+                found = [word for text in texts_in(value) for word in indexed(text, analyzer)]
                 if found:
                     self.texts += 1
                     self.words += len(found)

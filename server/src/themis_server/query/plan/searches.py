@@ -18,7 +18,7 @@ from themis_server.query.errors import Number, QueryError, Unsupported
 from themis_server.query.functions.words import checked
 from themis_server.query.plan.options import constant_of
 from themis_server.query.plan.parameters import Parameters
-from themis_server.query.plan.steps import Variable
+from themis_server.query.plan.steps import Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
     Array,
@@ -33,7 +33,7 @@ from themis_server.query.tree import (
     Quantified,
     Unary,
 )
-from themis_server.storage.analyzers import IDENTITY
+from themis_server.storage.analyzers import ANALYZERS, IDENTITY
 
 _SCORERS: Final = ("BM25", "TFIDF")
 _MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
@@ -152,18 +152,28 @@ class Searches:
         rest = tuple(map(self._resolve, node.arguments[1:]))
         match node.name:
             case "PHRASE":
-                if not _names_analyzer(rest):
-                    rest = (*rest, Literal(value=around.analyzer, at=node.at))
-                analyzer = rest[-1]
-                words = Call(name="WORDS", arguments=(Array(items=rest[:-1]), analyzer), at=node.at)
-                self._note(text, words, around._replace(analyzer=str(getattr(analyzer, "value", IDENTITY))))
-                return Call(name=node.name, arguments=(text, *rest), at=node.at)
+                named = self._analyzer_of_phrase(node, rest, around)
+                parts, name = (rest, around.analyzer) if named is None else (rest[:-1], named)
+                analyzer = Literal(value=name, at=node.at)
+                words = Call(name="WORDS", arguments=(Array(items=parts), analyzer, Literal(value=False)), at=node.at)
+                self._note(text, words, around._replace(analyzer=name))
+                return Call(name=node.name, arguments=(text, *parts, analyzer), at=node.at)
             case "EXISTS":
                 return self._exists(node, text, rest)
             case name if name in _TESTS:
                 passes = Call(name=name, arguments=(Current(), *rest), at=node.at)
                 return Match(of=self._words(text, around), where=self._resolve_tested(passes), at=node.at)
         return self._resolve(node)
+
+    def _analyzer_of_phrase(self, call: Call, parts: tuple[Node, ...], around: _Around) -> str | None:
+        """Return the analyzer that the resolved parts of a phrase end with, right behind a text; None if none does."""
+        if len(parts) < 2 or _is_number(parts[-2]) or _is_number(parts[-1]):
+            return None
+        if around.analyzer == IDENTITY or _is_text(parts[-1]):
+            return checked(constant_of(call.arguments[-1], self._parameters))
+        # Inside ANALYZER() a parameter may as well be more words.
+        value = constant_of(call.arguments[-1], self._parameters) if isinstance(parts[-1], Parameter) else None
+        return str(value) if value in ANALYZERS else None
 
     def _resolve_tested(self, call: Call) -> Node:
         """Check a call whose arguments are resolved already."""
@@ -212,9 +222,7 @@ def _path(node: Node) -> list[str]:
     return names[::-1]
 
 
-def _names_analyzer(parts: tuple[Node, ...]) -> bool:
-    """Whether the parts of a phrase end with an analyzer: it stands right behind a text."""
-    if len(parts) < 2 or not isinstance(parts[-1], Literal) or not isinstance(parts[-1].value, str):
-        return False
-    before = parts[-2]
-    return not (isinstance(before, Literal) and isinstance(before.value, int))
+def _is_number(node: Node) -> bool:
+    if isinstance(node, Parameter):
+        return node.kind == "int"
+    return isinstance(node, Literal) and isinstance(node.value, int)

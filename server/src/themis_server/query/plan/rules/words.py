@@ -66,7 +66,7 @@ def _wanted(node: Node, variable: Variable) -> Node | None:
         case Quantified("ANY" | "ALL" as quantifier, _, "IN", words, Call("WORDS", (text, analyzer))):
             return _has(text, analyzer, words, variable, needs_all=quantifier == "ALL")
         case Call("PHRASE", (text, _, *_, Literal() as analyzer)) if len(node.arguments) > 2:
-            parts = Call(name="WORDS", arguments=(Array(items=node.arguments[1:-1]), analyzer))
+            parts = Call(name="WORDS", arguments=(Array(items=node.arguments[1:-1]), analyzer, Literal(value=False)))
             return _has(text, analyzer, parts, variable, needs_all=True)
     return None
 
