@@ -25,8 +25,8 @@ class Indexing:
         self._replicas = replicas
         self._catalog = catalog
         self._sizes = sizes
-        self._done: dict[tuple[int, int], int] = {}
-        """Shards and collections led here whose indexes are complete, as of which revision."""
+        self._done: dict[tuple[int, int], tuple[int, int]] = {}
+        """Shards and collections led here whose indexes are complete, as of which revision and rules."""
 
     async def steps(self) -> AsyncIterator[float]:
         """Do one step in each shard that lacks something; after each, yield about how many this node applies meanwhile.
@@ -44,9 +44,10 @@ class Indexing:
             if number in self._catalog.by_id
             for replica in led
         }
-        self._done = {place: revision for place, revision in self._done.items() if place in wanted}
+        self._done = {place: state for place, state in self._done.items() if place in wanted}
         for place, (replica, collection, revision) in wanted.items():
-            if self._done.get(place) == revision:
+            state = revision, replica.view.rules  # new rules may empty an index
+            if self._done.get(place) == state:
                 continue
             try:
                 has_worked = await _step(replica, collection, revision, self._sizes)
@@ -55,8 +56,8 @@ class Indexing:
             if has_worked:
                 yield len(self._replicas.by_shard) / len(led)
             else:
-                self._done[place] = revision
-        if all(self._done.get(place) == revision for place, (_, _, revision) in wanted.items()):
+                self._done[place] = state
+        if all(self._done.get(place) == (revision, one.view.rules) for place, (one, _, revision) in wanted.items()):
             self._sizes.forget()
 
 

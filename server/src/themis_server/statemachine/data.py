@@ -74,7 +74,7 @@ class DataMachine:
         self._prefixes: dict[int, bytes] = {}
         self._expiries = idempotency.Expiries(shard)
         self._tallies = Tallies(shard)
-        self._indexes = Indexes(shard, reader)
+        self._indexes = Indexes(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
         self._points = Points(shard)
         self._schemas = Schemas(shard, reader)
         self._consumers = self._who_is_told()
@@ -124,7 +124,7 @@ class DataMachine:
                 elif isinstance(command, Trim):
                     results.append(self._trim(command.version, overlay))
                 elif isinstance(command, BeginRules):
-                    results.append(self._begin_rules(command.rules))
+                    results.append(self._begin_rules(command.rules, overlay))
                 else:
                     raise UnreadableEntry(
                         f"shard {self.shard} was given a {type(command).__name__}, which is not for data shards"
@@ -133,9 +133,11 @@ class DataMachine:
         save_state(overlay, self.shard, self.state)
         return results
 
-    def _begin_rules(self, begun: int) -> Result:
+    def _begin_rules(self, begun: int, overlay: Overlay) -> Result:
         if begun > rules.NEWEST:
             raise UnreadableEntry(f"shard {self.shard} goes on by rules {begun}, this program knows {rules.NEWEST}")
+        if self.state.rules < rules.GEO_SHAPES <= begun:
+            self._indexes.rebuild_geo(overlay)
         if begun > self.state.rules:
             self.state.rules = begun
             self._consumers = self._who_is_told()

@@ -35,10 +35,9 @@ class _Kept:
 
     __slots__ = ("built", "entries", "excerpt", "prefix", "texts_of")
 
-    def __init__(self, prefix: bytes, built: Built, namespace: str, names: Sequence[str]) -> None:
+    def __init__(self, prefix: bytes, built: Built, reader: EntryReader, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
-        reader = EntryReader(built.index, namespace)
         self.entries = reader.entries
         self.excerpt = reader.excerpt if built.index.stored else None
         self.texts_of = itemgetter(*map(names.index, built.index.attributes))
@@ -96,8 +95,9 @@ class Filled(NamedTuple):
 class Indexes:
     """Keeps the indexes of a shard."""
 
-    def __init__(self, shard: int, reader: Reader) -> None:
+    def __init__(self, shard: int, reader: Reader, *, legacy_geo: bool) -> None:
         self._shard = shard
+        self._legacy_geo = legacy_geo
         self._layouts: dict[int, Layout] = {}
         self._indexed: dict[int, _Indexed] = {}
         for key, stored in reader.scan(*keys.indexes_range(shard)):
@@ -107,7 +107,12 @@ class Indexes:
         self._layouts[collection] = layout
         names = tuple(dict.fromkeys([name for built in layout.built for name in built.index.attributes]))
         kept = [
-            _Kept(keys.index_prefix(self._shard, collection, built.index.number), built, layout.namespace, names)
+            _Kept(
+                keys.index_prefix(self._shard, collection, built.index.number),
+                built,
+                EntryReader(built.index, layout.namespace, legacy_geo=layout.legacy_geo),
+                names,
+            )
             for built in layout.built
         ]
         complete = [one for one in kept if one.built.is_complete]
@@ -118,7 +123,32 @@ class Indexes:
         self._layouts[collection] = layout
         overlay.put(keys.indexes(self._shard, collection), layouts.encode(layout))
 
+    def _clear(self, collection: int, index: int, overlay: Overlay) -> None:
+        prefix = keys.index_prefix(self._shard, collection, index)
+        overlay.delete_range(prefix, keys.after_prefix(prefix))
+
+    def _first_cursor(self, collection: int, overlay: Overlay) -> bytes:
+        is_empty = next(overlay.scan(*keys.entity_range(self._shard, collection), 1), None) is None
+        return COMPLETE if is_empty else b""
+
     # Commands
+
+    def rebuild_geo(self, overlay: Overlay) -> None:
+        """Write the entries of `rules.GEO_SHAPES` from here on, and empty the indexes that may have older ones.
+
+        `Fill` builds them again; queries do not use an index that is incomplete. An index over a latitude and a
+        longitude has only points, whose entries are the same.
+        """
+        self._legacy_geo = False
+        for collection, layout in sorted(self._layouts.items()):
+            built = list(layout.built)
+            for at, index in enumerate([one.index for one in built]):
+                if index.is_geo and len(index.fields) == 1:
+                    self._clear(collection, index.number, overlay)
+                    built[at] = Built(index, self._first_cursor(collection, overlay))
+            rebuilt = msgspec.structs.replace(layout, built=tuple(built), legacy_geo=False)
+            self._store(collection, rebuilt, overlay)
+            self._take_up(collection, rebuilt)
 
     def set(self, command: SetIndexes, overlay: Overlay) -> None:
         """Take over which indexes a collection has; what others had is removed."""
@@ -129,12 +159,10 @@ class Indexes:
         known = {built.index.number: built for built in layout.built}
         wanted = {index.number for index in command.indexes}
         for number in known.keys() - wanted:
-            prefix = keys.index_prefix(self._shard, collection, number)
-            overlay.delete_range(prefix, keys.after_prefix(prefix))
-        is_empty = next(overlay.scan(*keys.entity_range(self._shard, collection), 1), None) is None
-        new = COMPLETE if is_empty else b""
+            self._clear(collection, number, overlay)
+        new = self._first_cursor(collection, overlay)
         built = tuple([known.get(index.number, Built(index, new)) for index in command.indexes])
-        layout = Layout(command.revision, command.namespace, built)
+        layout = Layout(command.revision, command.namespace, built, self._legacy_geo)
         self._store(collection, layout, overlay)
         self._take_up(collection, layout)
 

@@ -18,6 +18,7 @@ the rules. Which hold is part of the replicated state. The older rules stay: the
    - collections have indexes, and schemas
    - series have points
 3  release 0.4
+   - geo indexes have cells for clockwise polygons and for collections of shapes; those over a shape are rebuilt
 """
 
 from __future__ import annotations
@@ -28,6 +29,7 @@ FIRST: Final = 0
 INDEXES: Final = 2
 POINTS: Final = 2
 SCHEMAS: Final = 2
+GEO_SHAPES: Final = 3
 NEWEST: Final = 3
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4"}
 """The release that all nodes of a cluster must have had before rules begin."""

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Sequence
 from itertools import chain, pairwise
 from typing import Any, Final, NamedTuple
 
-from themis_server.storage.geojson import BadShape, Position, Ring, Shape, read_shape
+from themis_server.storage.geojson import BadShape, Position, Ring, Shape, read_geometry, read_shape
 from themis_server.storage.keys import after_prefix
 
 NOWHERE: Final = b"\x00"
@@ -49,15 +49,18 @@ class Box(NamedTuple):
 
 
 def box_of(shape: Shape) -> Box | None:
-    """Return a box that a shape, and its middle, is in; None if it is large, or reaches a pole or the date line.
+    """Return a box that a shape, and its middle, is in; None if it is empty, large, or at a pole or the date line.
 
     It needs no function that processors round in different ways: all replicas have the same entries.
     """
     # With the holes: one that lies outside of its polygon is an area of its own.
-    longitudes, latitudes = zip(*chain(shape.points, *shape.lines, *chain(*shape.polygons)), strict=True)
+    positions = shape.positions
+    if not positions:
+        return None
+    longitudes, latitudes = zip(*positions, strict=True)
     west, east = min(longitudes), max(longitudes)
     width = east - west
-    if width > _WIDE or not all(_is_small(outer) for outer, *_ in shape.polygons):
+    if width > _WIDE or not all(_is_small(one.rings[0]) for one in shape.polygons if one.is_oriented):
         return None
     bulge = _BULGE * width * width + _MARGIN
     box = Box(west - _MARGIN, min(latitudes) - bulge, east + _MARGIN, max(latitudes) + bulge)
@@ -78,14 +81,18 @@ def _is_small(ring: Ring) -> bool:
     return twice_area > 2 * slack
 
 
-def entries_of(value: Any) -> set[bytes]:
-    """Return the entries of what is GeoJSON, or an array [longitude, latitude]."""
+def entries_of(value: Any, *, legacy: bool = False) -> set[bytes]:
+    """Return the entries of what is GeoJSON, or an array [longitude, latitude].
+
+    `legacy`: those of release 0.3, which knew no collections and took every polygon as oriented. They are less
+    selective but never wrong: a collection has `NOWHERE`, a clockwise polygon `_ANYWHERE`, and every lookup reads both.
+    """
     try:
-        shape = read_shape(value)
+        shape = read_geometry(value, is_oriented=True) if legacy else read_shape(value)
     except BadShape:
         return {NOWHERE}
-    if len(shape.points) == 1:
-        return {_entry(_FINEST, _cell(shape.points[0], _FINEST))}
+    if (point := shape.only_point) is not None:
+        return {_entry(_FINEST, _cell(point, _FINEST))}
     box = box_of(shape)
     if box is None:
         return {_ANYWHERE}

@@ -1,32 +1,52 @@
-"""Reads GeoJSON (RFC 7946): a geometry, or a bare array [longitude, latitude] for a point.
+"""Reads GeoJSON (RFC 7946): a geometry, a feature, a collection of either, or a bare array [longitude, latitude].
 
-Lines between positions are the shortest ones on the earth, not straight ones on a map. A polygon lies to the left of
-its outer ring, which therefore runs counter-clockwise around it; the direction of holes does not matter.
+Edges are geodesics, not straight lines on a map. A ring encloses the smaller of the two areas that it separates,
+whichever way it runs. Only with the member `"oriented": true` a polygon lies to the left of its outer ring.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from itertools import groupby
+from itertools import chain, groupby
 from typing import Any, Final, NamedTuple
 
 Position = tuple[float, float]
 """Longitude and latitude in degrees."""
 Ring = list[Position]
 """The corners of a polygon or hole; the last is joined to the first."""
+ORIENTED: Final = "oriented"
+_CONTAINERS: Final = {"GeometryCollection": "geometries", "Feature": "geometry", "FeatureCollection": "features"}
+"""The types that hold other shapes, and in which member."""
 
 
 class BadShape(Exception):
     """The value is no shape that can be worked with; the message says why."""
 
 
+class Polygon(NamedTuple):
+    """An outer ring and then its holes."""
+
+    rings: list[Ring]
+    is_oriented: bool = False
+    """Whether it is the area to the left of the outer ring, rather than the smaller one."""
+
+
 class Shape(NamedTuple):
-    """The parts of a geometry; only one of the three has any."""
+    """The parts of a geometry. A collection may have several kinds, or none."""
 
     points: list[Position]
     lines: list[list[Position]]
-    polygons: list[list[Ring]]
-    """Each is its outer ring and then its holes."""
+    polygons: list[Polygon]
+
+    @property
+    def only_point(self) -> Position | None:
+        """Its position, if it is a single point."""
+        return self.points[0] if len(self.points) == 1 and not (self.lines or self.polygons) else None
+
+    @property
+    def positions(self) -> list[Position]:
+        """All of its vertices."""
+        return list(chain(self.points, *self.lines, *[ring for polygon in self.polygons for ring in polygon.rings]))
 
 
 def read_shape(value: Any) -> Shape:
@@ -35,31 +55,52 @@ def read_shape(value: Any) -> Shape:
     Raises:
         BadShape: it is none, or of a type that is not supported.
     """
+    if not _is_container(value):
+        return read_geometry(value, is_oriented=_asks_for_orientation(value))
+    whole = Shape([], [], [])
+    pending = [(value, False)]
+    while pending:
+        member, is_oriented = pending.pop()
+        is_oriented = is_oriented or _asks_for_orientation(member)
+        if _is_container(member):
+            pending += [(inner, is_oriented) for inner in _members(member)]
+        else:
+            part = read_geometry(member, is_oriented=is_oriented)
+            whole.points.extend(part.points)
+            whole.lines.extend(part.lines)
+            whole.polygons.extend(part.polygons)
+    return whole
+
+
+def read_geometry(value: Any, *, is_oriented: bool) -> Shape:
+    """Read a position, or a geometry that has coordinates; raises `BadShape`."""
     if value.__class__ is list:
         return Shape([position(value)], [], [])
     kind = value.get("type") if value.__class__ is dict else None
     read = _TYPES.get(kind) if kind.__class__ is str else None
     if read is None:
-        raise BadShape(f"GeoJSON of the type {', '.join(_TYPES)} is needed, or an array [longitude, latitude]")
-    return read(value.get("coordinates"))
+        kinds = ", ".join([*_TYPES, *_CONTAINERS])
+        raise BadShape(f"GeoJSON of the type {kinds} is needed, or an array [longitude, latitude]")
+    shape = read(value.get("coordinates"))
+    return shape._replace(polygons=[Polygon(one.rings, True) for one in shape.polygons]) if is_oriented else shape
 
 
-def normalized(shape: Shape) -> Any:
-    """Return what is equal for shapes with the same corners: parts in any order, rings begun anywhere."""
-    return (
-        frozenset(shape.points),
-        frozenset([min(tuple(line), tuple(line[::-1])) for line in shape.lines]),
-        frozenset([(_turned(outer), frozenset(map(_either_way, holes))) for outer, *holes in shape.polygons]),
-    )
+def _asks_for_orientation(value: Any) -> bool:
+    return value.__class__ is dict and value.get(ORIENTED) is True
 
 
-def _turned(ring: Ring) -> tuple[Position, ...]:
-    first = ring.index(min(ring))
-    return (*ring[first:], *ring[:first])
+def _is_container(value: Any) -> bool:
+    return value.__class__ is dict and value.get("type").__class__ is str and value["type"] in _CONTAINERS
 
 
-def _either_way(ring: Ring) -> tuple[Position, ...]:
-    return min(_turned(ring), _turned(ring[::-1]))
+def _members(container: dict[str, Any]) -> list[Any]:
+    kind = container["type"]
+    members = container.get(_CONTAINERS[kind])
+    if kind == "Feature":
+        return [] if members is None else [members]
+    if not isinstance(members, list):
+        raise BadShape(f"a {kind} needs an array in {_CONTAINERS[kind]!r}")
+    return members
 
 
 def position(coordinates: Any) -> Position:
@@ -104,13 +145,13 @@ def ring(coordinates: Any) -> Ring:
     return found[:-1]
 
 
-def polygon(coordinates: Any) -> list[Ring]:
+def polygon(coordinates: Any) -> Polygon:
     """Read a polygon: its outer ring and its holes.
 
     Raises:
         BadShape: it is none.
     """
-    return _each(ring, coordinates)
+    return Polygon(_each(ring, coordinates))
 
 
 def _each(read: Callable[[Any], Any], coordinates: Any) -> list[Any]:

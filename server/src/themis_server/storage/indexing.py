@@ -93,12 +93,13 @@ def field_of(text: str) -> Field:
 
 
 class Reader:
-    """Says which entries documents have in one index."""
+    """Says which entries documents have in one index; with `legacy_geo`, in a shard that goes by older rules."""
 
-    def __init__(self, index: Index, namespace: str) -> None:
+    def __init__(self, index: Index, namespace: str, *, legacy_geo: bool = False) -> None:
         self._fields = [field_of(field) for field in index.fields]
         self._sparse = index.sparse
         self._is_geo = index.is_geo
+        self._legacy_geo = legacy_geo
         self._namespace = namespace
         (name, *deeper), each, _ = self._fields[0]
         is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in ENDS)
@@ -134,7 +135,7 @@ class Reader:
         found = [value_at(document, field.names) for field in self._fields]
         if self._sparse and any(value is None for value in found):
             return set()
-        return cells.entries_of(found[0] if len(found) == 1 else found[::-1])
+        return cells.entries_of(found[0] if len(found) == 1 else found[::-1], legacy=self._legacy_geo)
 
     def _values(self, field: Field, document: dict[str, Any]) -> list[Any]:
         value = value_at(document, field.names)

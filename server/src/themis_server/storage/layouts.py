@@ -35,6 +35,8 @@ class Layout(msgspec.Struct, array_like=True, frozen=True):
     revision: int = 0
     namespace: str = ""
     built: tuple[Built, ...] = ()
+    legacy_geo: bool = True
+    """Whether geo indexes have the entries of release 0.3 (see `storage.cells.entries_of`)."""
 
 
 _encode = msgspec.msgpack.Encoder().encode
@@ -48,4 +50,5 @@ def decode(stored: bytes | None) -> Layout:
 
 def encode(layout: Layout) -> bytes:
     """Return a layout as it is stored."""
-    return _encode(layout)
+    # With legacy entries it has the form that replicas of release 0.3 give it.
+    return _encode(msgspec.structs.astuple(layout)[:-1] if layout.legacy_geo else layout)

@@ -63,7 +63,7 @@ class _Shard:
         built = next((one for one in self._layout.built if one.index.number == self._index), None)
         if built is None:
             return
-        reader = Reader(built.index, self._layout.namespace)
+        reader = Reader(built.index, self._layout.namespace, legacy_geo=self._layout.legacy_geo)
         for uuid, stored in chain.from_iterable(self._view.scan(self._collection, self._shard)):
             if uuid >= built.cursor:
                 return

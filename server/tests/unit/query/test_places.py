@@ -15,20 +15,29 @@ from themis_server.query.geometry import figure
 pytestmark = pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 
 _DEGREES = st.integers(-20, 20).map(lambda tenth: tenth / 10)
-_SHAPES = (
+_TRIANGLE = [(0, 0), (1, 0), (1, 1), (0, 0)]
+_CROSSING = [(0, 0), (1, 0), (0.2, 1), (0.3, 1), (0, 0)]
+_GEOMETRIES = (
     st.tuples(_DEGREES, _DEGREES).map(list)
     | st.builds(lambda x, y: {"type": "Point", "coordinates": [x, y]}, _DEGREES, _DEGREES)
     | st.builds(lambda x, y: {"type": "LineString", "coordinates": [[x, y], [x + 0.5, y + 1]]}, _DEGREES, _DEGREES)
     | st.builds(
-        lambda x, y, size: {
+        lambda x, y, size, corners, way, oriented: {
             "type": "Polygon",
-            "coordinates": [[[x, y], [x + size, y], [x + size, y + size], [x, y]]],
+            "coordinates": [[[x + east * size, y + north * size] for east, north in corners[::way]]],
+            "oriented": oriented,
         },
         _DEGREES,
         _DEGREES,
-        st.sampled_from([0.1, 1, 30]),
+        st.sampled_from([1e-9, 0.1, 1, 30]),
+        st.sampled_from([_TRIANGLE, _TRIANGLE, _CROSSING]),
+        st.sampled_from([1, -1]),
+        st.booleans(),
     )
     | st.sampled_from([None, "Bonn", [300, 0], {"type": "Point"}])
+)
+_SHAPES = _GEOMETRIES | st.lists(_GEOMETRIES, max_size=2).map(
+    lambda parts: {"type": "GeometryCollection", "geometries": parts}
 )
 _DOCUMENTS = st.lists(
     st.fixed_dictionaries(
@@ -40,6 +49,7 @@ _CONDITIONS = st.sampled_from(
     [
         "GEO_DISTANCE(d.place, @here) < @metres",
         "@metres >= GEO_DISTANCE(@here, d.place, 'wgs84')",
+        "GEO_DISTANCE(d.place, @here, 'mars') < @metres",
         "DISTANCE(d.at.lat, d.at.lon, 0.5, 0.1) <= @metres",
         "GEO_DISTANCE([d.at.lon, d.at.lat], @here) <= @metres && d.at.lat != 0",
         "GEO_DISTANCE(GEO_POINT(d.at.lon, d.at.lat), @here) <= @metres",
@@ -104,6 +114,8 @@ def test_what_is_in_the_corner_of_a_box_does_not_come_before_what_is_nearer() ->
     ("text", "asked"),
     [
         ("FILTER GEO_DISTANCE(d.place, [0, 0]) < 1000", ["index 1 of things"]),
+        ("FILTER GEO_DISTANCE(d.place, [0, 0], 'wgs84') < 1000", ["index 1 of things"]),
+        ("FILTER GEO_CONTAINS(GEO_POLYGON([[0,0],[1,1],[1,0],[0,0]]), d.place)", ["index 1 of things"]),
         ("FILTER DISTANCE(0, 0, d.at.lat, d.at.lon) < 1000", ["index 2 of things"]),
         ("FILTER GEO_CONTAINS(GEO_POLYGON([[0,0],[1,0],[1,1],[0,0]]), d.place)", ["index 1 of things"]),
         ("SORT GEO_DISTANCE(d.place, [0, 0]) LIMIT 1", ["index 1 of things"]),

@@ -13,7 +13,9 @@ from random import Random
 import msgspec
 import pytest
 
-from server.tests.unit.statemachine.feeding import NOW_MS, SHARD
+from server.tests.unit.statemachine.feeding import NOW_MS, SHARD, Fed, delete, put
+from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
+from server.tests.unit.statemachine.test_points import DAY, rows
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
     Arrange,
@@ -21,10 +23,14 @@ from themis_server.statemachine.command import (
     BeginRules,
     Command,
     DropCollection,
+    Fill,
+    ForgetPoints,
     Measured,
     Mutate,
     Own,
     Ownership,
+    SetIndexes,
+    SetSchema,
     Trim,
     Write,
     WriteOp,
@@ -33,10 +39,30 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
+from themis_server.storage.indexing import Index
 from themis_server.storage.memory import MemoryEngine
 from tools import previous
 
 _ENTRIES = 400
+_RING = [[7, 50], [8, 50], [8, 51], [7, 50]]
+_CLOCKWISE = {"type": "Polygon", "coordinates": [_RING[::-1]]}
+_SHAPES = (
+    [7, 50],
+    {"type": "Polygon", "coordinates": [_RING]},
+    _CLOCKWISE,
+    {**_CLOCKWISE, "oriented": True},
+    {"type": "MultiPolygon", "coordinates": [[_RING], [_RING[::-1]]]},
+    {"type": "GeometryCollection", "geometries": [{"type": "LineString", "coordinates": _RING}]},
+    {"type": "Feature", "geometry": {"type": "Point", "coordinates": [7, 50]}},
+    "nowhere",
+)
+_INDEXES = (
+    Index(1, ("at",), is_geo=True),
+    Index(2, ("a", "b"), is_geo=True),
+    Index(3, ("a",)),
+    Index(4, ("b",), sparse=True, stored=("a",)),
+    Index(5, ("at.coordinates[*]",)),
+)
 _APPLY = """
 import sys, msgspec, themis_server
 from themis_server.statemachine.data import DataMachine
@@ -60,13 +86,44 @@ sys.stdout.buffer.write(msgspec.msgpack.encode(list(engine.scan(b"", b"\\xff" * 
     [
         (rules.FIRST, {b"C", b"D", b"E", b"F", b"I", b"J", b"M"}),
         (1, {b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M"}),
+        (2, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
     ],
 )
 def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by_rules: int, kinds: set[bytes]) -> None:
-    release = previous.known()
-    previous.unpack(release, tmp_path)
     payloads = _log(Random(7), by_rules)
 
+    before = _applied_before(payloads, tmp_path)
+
+    assert {key[:1] for key, _ in before} == kinds
+    assert _applied(payloads, by_rules) == before
+
+
+def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(tmp_path: Path) -> None:
+    engine, written = MemoryEngine(), Overlay(MemoryEngine())
+    written.pending.update(_applied_before(_log(Random(7), 2), tmp_path))
+    engine.write(written)
+    fed = Fed(engine, by_rules=2)
+    fed.entry(*[Fill(1, index.number, 100) for index in _INDEXES])
+    before = [entries(fed, index.number) for index in _INDEXES]
+
+    fed.entry(BeginRules(rules.GEO_SHAPES))
+
+    assert [built.is_complete for built in layout(fed).built] == [False, True, True, True, True]
+    assert [entries(fed, index.number) for index in _INDEXES] == [[], *before[1:]]
+    for number in range(40):
+        fed.entry(Fill(1, 1, 2), BeginRules(rules.GEO_SHAPES))
+        fed.mutate(put(number, msgspec.json.encode({"at": _CLOCKWISE})), delete(39 - number), schema=3)
+        is_exact(fed)
+        fed = Fed(engine) if number % 7 == 3 else fed  # a restart
+    assert layout(fed).built[0].is_complete
+    levels_before, levels = ({entry[0] for entry in found} for found in (before[0], entries(fed, 1)))
+    assert 1 in levels_before, "clockwise polygons were read by every lookup"
+    assert levels == {2}
+
+
+def _applied_before(payloads: list[bytes], tmp_path: Path) -> list[tuple[bytes, bytes]]:
+    release = previous.known()
+    previous.unpack(release, tmp_path)
     found = subprocess.run(
         [sys.executable, "-c", _APPLY, release.version],
         input=msgspec.msgpack.encode((SHARD, payloads)),
@@ -74,10 +131,7 @@ def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by
         capture_output=True,
         check=True,
     )
-
-    before = msgspec.msgpack.decode(found.stdout, type=list[tuple[bytes, bytes]])
-    assert {key[:1] for key, _ in before} == kinds
-    assert _applied(payloads, by_rules) == before
+    return msgspec.msgpack.decode(found.stdout, type=list[tuple[bytes, bytes]])
 
 
 def _applied(payloads: list[bytes], by_rules: int) -> list[tuple[bytes, bytes]]:
@@ -99,6 +153,8 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
         if by_rules and random.random() < 0.1:
             op = WriteOp.CHECK
         document = b"" if op is WriteOp.DELETE else b'{"%c":%d}' % (random.choice(b"ab"), random.randrange(99))
+        if by_rules >= rules.INDEXES and op is WriteOp.PUT:
+            document = b'%b,"at":%b}' % (document[:-1], msgspec.json.encode(random.choice(_SHAPES)))
         expect = random.choice((None, None, None, (0,), (-1,), (5,)))
         return Write(
             op,
@@ -113,6 +169,18 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
     def command(now_ms: int) -> Command:
         if random.random() < 0.01:
             return DropCollection(3)
+        if by_rules >= rules.INDEXES and random.random() < 0.15:
+            number, revision = random.randrange(1, 4), now_ms - NOW_MS
+            return random.choice(
+                (
+                    SetIndexes(number, revision, "app", _INDEXES[random.randrange(number) :]),
+                    Fill(number, random.choice(_INDEXES).number, 30),
+                    Fill(number, 1, 30),
+                    SetSchema(number, random.randrange(1, 4)),
+                    Mutate((), 100, points=rows(random.randrange(40), bucket=DAY + random.randrange(3))),
+                    ForgetPoints(1, DAY + 1),
+                )
+            )
         if by_rules and random.random() < 0.1:
             number = random.randrange(1, 5)
             return random.choice(
@@ -125,7 +193,8 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
         digest = random.randrange(99).to_bytes(16) if random.random() < 0.5 else b""
         writes = tuple([write() for _ in range(random.randrange(1, 4))])
         atomic = bool(by_rules) and random.random() < 0.3
-        return Mutate(writes, 100, digest, b"f", now_ms + random.randrange(9000), 20, atomic)
+        schema = random.choice((2, 3, 3, 3)) if by_rules >= rules.SCHEMAS else 0
+        return Mutate(writes, 100, digest, b"f", now_ms + random.randrange(9000), 20, atomic, schema=schema)
 
     payloads = []
     now_ms = NOW_MS

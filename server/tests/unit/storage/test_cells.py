@@ -84,7 +84,7 @@ def test_a_thin_triangle_has_a_box_only_if_it_is_not_the_rest_of_the_earth(
     ]
     for ring in (corners, corners[::-1]):
         with suppress(BadShape):
-            shape = read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]]})
+            shape = read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]], "oriented": True})
             assert figure.Figure(shape).steradians() < 2 * math.pi or box_of(shape) is None
 
 
@@ -92,7 +92,9 @@ def test_a_thin_triangle_has_a_box_only_if_it_is_not_the_rest_of_the_earth(
 def test_an_ordinary_triangle_has_a_box(side: float) -> None:
     ring = [[170 - side, 60], [170, 60 + side / 3], [170 - side / 2, 60 + side]]
 
-    assert box_of(read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]]})) is not None
+    for corners, oriented in ((ring, True), (ring, False), (ring[::-1], False)):
+        polygon = {"type": "Polygon", "coordinates": [[*corners, corners[0]]], "oriented": oriented}
+        assert box_of(read_shape(polygon)) is not None
 
 
 def test_a_hole_outside_of_its_polygon_is_found_as_the_area_that_it_is() -> None:

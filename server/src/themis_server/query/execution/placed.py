@@ -108,7 +108,6 @@ def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -
 def _point(place: Any) -> Position | None:
     """Return the one position of a shape; None if it has others."""
     try:
-        points = read_shape(place).points
+        return read_shape(place).only_point
     except BadShape:
         return None
-    return points[0] if len(points) == 1 else None

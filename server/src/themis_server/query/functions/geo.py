@@ -1,27 +1,28 @@
 """Geography.
 
-Shapes are GeoJSON; for a point an array [longitude, latitude] does, too. Lines are the shortest ones on the earth. A
-polygon lies to the left of its outer ring, which runs counter-clockwise around it. Distances are in metres, areas in
-square metres.
+Shapes are GeoJSON; for a point an array [longitude, latitude] does, too. Edges are geodesics. A ring encloses the
+smaller area unless its polygon is `oriented`, and belongs to it. Distances are in metres, areas in square metres.
 """
 
 from __future__ import annotations
 
-import math
+from contextlib import suppress
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.arguments import no_array, no_number, refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.geometry import measures
-from themis_server.query.geometry.figure import IS_AVAILABLE, Figure
+from themis_server.query.geometry.equality import normalized
+from themis_server.query.geometry.figure import IS_AVAILABLE, Figure, mean_of
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool
 from themis_server.query.values.numbers import finite
 from themis_server.storage import geojson
-from themis_server.storage.geojson import BadShape, Position, Shape
+from themis_server.storage.cells import box_of
+from themis_server.storage.geojson import BadShape, Polygon, Position, Shape
 
-_ELLIPSOIDS: Final = ("sphere", "wgs84")
+ELLIPSOIDS: Final = ("sphere", "wgs84")
 _kept: Final[dict[int, tuple[Any, Figure]]] = {}
 """The last value and its figure at each position of arguments: a query compares each row with the same shape."""
 
@@ -44,7 +45,7 @@ def distance(run: Run, latitude1: Any, longitude1: Any, latitude2: Any, longitud
 )
 def geo_distance(run: Run, shape: Any, other: Any, ellipsoid: Any = "sphere") -> Any:
     """Return the distance between the centres of two shapes, on a sphere or on the ellipsoid "wgs84"."""
-    if ellipsoid not in _ELLIPSOIDS:
+    if ellipsoid not in ELLIPSOIDS:
         return _no_ellipsoid(run, "GEO_DISTANCE")
     try:
         one, two = centre(shape), centre(other)
@@ -75,11 +76,11 @@ def geo_in_range(
     examples={"GEO_CONTAINS(GEO_POLYGON([[0, 0], [8, 0], [8, 8], [0, 0]]), [5, 2])": "true"},
 )
 def geo_contains(run: Run, polygon: Any, other: Any) -> Any:
-    """Say whether a polygon, or several in one shape, contains all of another shape."""
+    """Say whether a shape with one or more polygons contains all of another; its boundary counts as inside."""
     try:
         area = _figure(polygon, 0)
         if not area.is_area:
-            return refuse(run, "GEO_CONTAINS", "the first shape must be a Polygon or MultiPolygon")
+            return refuse(run, "GEO_CONTAINS", "the first shape must be a Polygon, or have one in it")
         return area.contains(_figure(other, 1))
     except BadShape as bad:
         return _no_shape(run, "GEO_CONTAINS", bad)
@@ -90,7 +91,7 @@ def geo_contains(run: Run, polygon: Any, other: Any) -> Any:
     examples={"GEO_INTERSECTS(GEO_LINESTRING([[0, 0], [8, 8]]), GEO_LINESTRING([[0, 8], [8, 0]]))": "true"},
 )
 def geo_intersects(run: Run, shape: Any, other: Any) -> Any:
-    """Say whether two shapes have a point in common."""
+    """Say whether two shapes have a point in common, if only on their boundaries."""
     try:
         return _figure(shape, 0).intersects(_figure(other, 1))
     except BadShape as bad:
@@ -99,9 +100,9 @@ def geo_intersects(run: Run, shape: Any, other: Any) -> Any:
 
 @function("GEO_EQUALS", examples={"GEO_EQUALS([1, 2], GEO_POINT(1, 2))": "true"})
 def geo_equals(run: Run, shape: Any, other: Any) -> Any:
-    """Say whether two shapes have the same corners, wherever their rings begin."""
+    """Say whether two shapes have the same corners, wherever their rings begin and whichever way they run."""
     try:
-        return geojson.normalized(geojson.read_shape(shape)) == geojson.normalized(geojson.read_shape(other))
+        return normalized(geojson.read_shape(shape)) == normalized(geojson.read_shape(other))
     except BadShape as bad:
         return _no_shape(run, "GEO_EQUALS", bad)
 
@@ -112,13 +113,13 @@ def geo_equals(run: Run, shape: Any, other: Any) -> Any:
 )
 def geo_area(run: Run, shape: Any, ellipsoid: Any = "sphere") -> Any:
     """Return the area of a shape, on a sphere or on the ellipsoid "wgs84"; points and lines have none."""
-    if ellipsoid not in _ELLIPSOIDS:
+    if ellipsoid not in ELLIPSOIDS:
         return _no_ellipsoid(run, "GEO_AREA")
     try:
         figure = _figure(shape, 0)
         if ellipsoid == "sphere":
             return figure.steradians() * measures.RADIUS_M**2
-        return measures.ellipsoid_area_m2(geojson.read_shape(shape).polygons)
+        return measures.ellipsoid_area_m2(figure.rings())
     except BadShape as bad:
         return _no_shape(run, "GEO_AREA", bad)
 
@@ -143,10 +144,7 @@ def is_in_polygon(run: Run, corners: Any, latitude: Any, longitude: Any = False)
         turned = [corner[::-1] if swaps and corner.__class__ is list else corner for corner in corners]
         ring = geojson.ring(turned + turned[:1])
         point = geojson.position(place[::-1] if swaps else place)
-        area = _made(Shape([], [], [[ring]]))
-        if area.steradians() > 2 * math.pi:  # whichever way the corners run, the smaller side is meant
-            area = _made(Shape([], [], [[ring[::-1]]]))
-        return area.contains(_made(Shape([point], [], [])))
+        return _made(Shape([], [], [Polygon([ring])])).contains(_made(Shape([point], [], [])))
     except BadShape as bad:
         return _no_shape(run, "IS_IN_POLYGON", bad)
 
@@ -190,11 +188,11 @@ def geo_multilinestring(run: Run, lines: Any) -> Any:
         "GEO_POLYGON([[0, 0], [7, 2], [0, 5], [0, 0]]).coordinates": "[[[0, 0], [7, 2], [0, 5], [0, 0]]]",
     },
 )
-def geo_polygon(run: Run, points: Any) -> Any:
-    """Make a GeoJSON Polygon of a ring of positions, or of an outer ring and its holes."""
+def geo_polygon(run: Run, points: Any, oriented: Any = False) -> Any:
+    """Make a GeoJSON Polygon of a ring, or a ring and its holes: the smaller area, or if `oriented` the left."""
     first = points[0] if points.__class__ is list and points else None
     is_ring = first.__class__ is list and first and first[0].__class__ is not list
-    return _shape(run, "GEO_POLYGON", "Polygon", [points] if is_ring else points)
+    return _shape(run, "GEO_POLYGON", "Polygon", [points] if is_ring else points, oriented=oriented)
 
 
 @function(
@@ -205,15 +203,17 @@ def geo_polygon(run: Run, points: Any) -> Any:
         )
     },
 )
-def geo_multipolygon(run: Run, polygons: Any) -> Any:
+def geo_multipolygon(run: Run, polygons: Any, oriented: Any = False) -> Any:
     """Make a GeoJSON MultiPolygon of the rings of two or more polygons."""
-    return _shape(run, "GEO_MULTIPOLYGON", "MultiPolygon", polygons, 2)
+    return _shape(run, "GEO_MULTIPOLYGON", "MultiPolygon", polygons, 2, oriented=oriented)
 
 
-def _shape(run: Run, name: str, kind: str, coordinates: Any, parts_min: int = 1) -> Any:
+def _shape(run: Run, name: str, kind: str, coordinates: Any, parts_min: int = 1, *, oriented: Any = False) -> Any:
     if coordinates.__class__ is list and len(coordinates) < parts_min:
         return refuse(run, name, f"a {kind} has {parts_min} or more parts")
-    shape = {"type": kind, "coordinates": coordinates}
+    if oriented.__class__ is not bool:
+        return refuse(run, name, "oriented is true or false")
+    shape = {"type": kind, "coordinates": coordinates, **({geojson.ORIENTED: True} if oriented else {})}
     try:
         found = geojson.read_shape(shape)
         if found.polygons:
@@ -224,9 +224,22 @@ def _shape(run: Run, name: str, kind: str, coordinates: Any, parts_min: int = 1)
 
 
 def centre(value: Any) -> Position:
-    """Return the middle of a shape; raises `BadShape`."""
+    """Return the centroid of a shape; raises `BadShape`.
+
+    An index has the bounding box of a shape, also of one whose edges cross, and finds it by its centre. So where the
+    centroid is not defined, or rounding has moved that of a sliver out of the box, the mean of the vertices stands in.
+    """
     shape = geojson.read_shape(value)
-    return shape.points[0] if len(shape.points) == 1 else _made(shape).centroid()
+    if (point := shape.only_point) is not None:
+        return point
+    if not (positions := shape.positions):
+        raise BadShape("an empty shape has no centre")
+    with suppress(BadShape):
+        longitude, latitude = _made(shape).centroid()
+        box = box_of(shape)
+        if box is None or (box.west <= longitude <= box.east and box.south <= latitude <= box.north):
+            return longitude, latitude
+    return mean_of(positions)
 
 
 def _figure(value: Any, argument: int) -> Figure:
@@ -252,4 +265,4 @@ def _no_shape(run: Run, name: str, bad: BadShape) -> Any:
 
 
 def _no_ellipsoid(run: Run, name: str) -> Any:
-    return refuse(run, name, f"the ellipsoid is one of {', '.join(_ELLIPSOIDS)}")
+    return refuse(run, name, f"the ellipsoid is one of {', '.join(ELLIPSOIDS)}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterable
 
 from geographiclib.geodesic import Geodesic  # type: ignore[import-untyped]
 
@@ -14,6 +15,7 @@ RADIUS_M = 6_371_000.0
 _FLATTER = 1.01
 """Distances on the ellipsoid differ from those on the sphere by less."""
 _NEAR = 1e-6
+_ELLIPSOID_M2 = 510_065_621_724_088.4
 
 
 def distance_m(one: Position, two: Position) -> float:
@@ -46,20 +48,23 @@ def ellipsoid_distance_m(one: Position, two: Position) -> float:
     return float(Geodesic.WGS84.Inverse(one[1], one[0], two[1], two[0], Geodesic.DISTANCE)["s12"])
 
 
-def ellipsoid_area_m2(polygons: list[list[Ring]]) -> float:
-    """Return the area of polygons on the ellipsoid, their holes left out."""
+def ellipsoid_area_m2(rings: Iterable[tuple[Ring, float]]) -> float:
+    """Return the area of polygons on the ellipsoid, given their rings and what each adds on the unit sphere."""
     total = 0.0
-    for outer, *holes in polygons:
-        total += _left_of(outer)
-        for hole in holes:
-            inside = _left_of(hole)
-            total -= min(inside, _left_of(hole[::-1]))
+    for ring, steradians in rings:
+        smaller = abs(_signed_area_m2(ring))
+        on_sphere = abs(steradians) / (4 * math.pi) * _ELLIPSOID_M2
+        total += math.copysign(smaller if on_sphere <= _ELLIPSOID_M2 / 2 else _ELLIPSOID_M2 - smaller, steradians)
     return total
 
 
-def _left_of(ring: Ring) -> float:
-    """Return the area to the left of a ring, which may be the greater part of the earth."""
+def is_clockwise(ring: Ring) -> bool:
+    """Whether the area to the left of a ring is the greater part of the earth."""
+    return _signed_area_m2(ring) < 0
+
+
+def _signed_area_m2(ring: Ring) -> float:
     area = Geodesic.WGS84.Polygon()
     for longitude, latitude in ring:
         area.AddPoint(latitude, longitude)
-    return float(area.Compute(False, False)[2])
+    return float(area.Compute(False, True)[2])

@@ -22,6 +22,10 @@ def shape(kind: str, *coordinates: Any) -> dict[str, Any]:
     return {"type": kind, "coordinates": list(coordinates)}
 
 
+def collection(*geometries: Any) -> dict[str, Any]:
+    return {"type": "GeometryCollection", "geometries": list(geometries)}
+
+
 def test_longitude_comes_first_in_shapes_and_latitude_in_distance() -> None:
     across = call("DISTANCE", BERLIN[1], BERLIN[0], COLOGNE[1], COLOGNE[0])
 
@@ -65,7 +69,8 @@ def test_what_is_in_a_hole_is_outside_whichever_way_it_runs(hole: list[list[int]
 
     assert call("GEO_CONTAINS", ring, [5, 5]) is False
     assert call("GEO_CONTAINS", ring, [2, 2]) is True
-    assert call("GEO_INTERSECTS", ring, shape("Polygon", HOLE)) is False
+    assert call("GEO_INTERSECTS", ring, shape("Polygon", [[4.5, 4.5], [5, 4.5], [5, 5], [4.5, 4.5]])) is False
+    assert call("GEO_CONTAINS", ring, shape("Polygon", HOLE)) is False
     for ellipsoid in ("sphere", "wgs84"):
         left = call("GEO_AREA", shape("Polygon", SQUARE), ellipsoid) - call(
             "GEO_AREA", shape("Polygon", HOLE), ellipsoid
@@ -73,12 +78,83 @@ def test_what_is_in_a_hole_is_outside_whichever_way_it_runs(hole: list[list[int]
         assert call("GEO_AREA", ring, ellipsoid) == pytest.approx(left)
 
 
-def test_a_clockwise_polygon_is_the_rest_of_the_earth() -> None:
-    rest = shape("Polygon", SQUARE[::-1])
+@pytest.mark.parametrize("ring", [SQUARE, SQUARE[::-1]])
+@pytest.mark.parametrize("ellipsoid", ["sphere", "wgs84"])
+def test_a_ring_encloses_the_smaller_area_whichever_way_it_runs(ring: list[list[int]], ellipsoid: str) -> None:
+    for square in (call("GEO_POLYGON", ring), shape("MultiPolygon", [ring])):
+        assert call("GEO_CONTAINS", square, [5, 5]) is True
+        assert call("GEO_INTERSECTS", square, [100, -40]) is False
+        assert call("GEO_AREA", square, ellipsoid) == pytest.approx(1.23e12, rel=0.01)
+        assert call("GEO_DISTANCE", square, [5, 5], ellipsoid) < 1000
 
-    assert call("GEO_CONTAINS", rest, [5, 5]) is False
-    assert call("GEO_CONTAINS", rest, [100, -40]) is True
-    assert call("GEO_AREA", rest) > 5e14
+
+@pytest.mark.parametrize("ellipsoid", ["sphere", "wgs84"])
+def test_an_oriented_polygon_lies_to_the_left_of_its_ring(ellipsoid: str) -> None:
+    rest = call("GEO_POLYGON", SQUARE[::-1], True)
+
+    assert rest == {**shape("Polygon", SQUARE[::-1]), "oriented": True}
+    assert [call("GEO_CONTAINS", rest, place) for place in ([5, 5], [100, -40], [0, 0])] == [False, True, True]
+    assert call("GEO_AREA", rest, ellipsoid) == pytest.approx(5.1006e14 - 1.23e12, rel=1e-4)
+    assert call("GEO_CONTAINS", call("GEO_POLYGON", SQUARE, True), [5, 5]) is True
+    assert warned("GEO_POLYGON", SQUARE, "clockwise") == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
+    earth = collection(rest, shape("Polygon", SQUARE))
+    assert call("GEO_AREA", earth, ellipsoid) == pytest.approx(5.1006e14, rel=1e-4)
+    assert call("GEO_CONTAINS", earth, rest) is call("GEO_INTERSECTS", earth, shape("Polygon", HOLE)) is True
+    assert call("GEO_CONTAINS", rest, earth) is False
+
+
+def test_collections_and_features_are_all_of_their_parts() -> None:
+    road = shape("LineString", [20, 0], [25, 0], [30, 0])
+    feature = {"type": "Feature", "properties": {}, "geometry": shape("Polygon", SQUARE)}
+    mixed = collection(shape("Point", 50, 50), collection(road), shape("Polygon", SQUARE), shape("Polygon", HOLE))
+
+    for part in ([50, 50], [22, 0], [5, 5], shape("LineString", [21, 0], [29, 0]), feature, mixed):
+        assert call("GEO_INTERSECTS", part, mixed) is call("GEO_CONTAINS", mixed, part) is True
+    assert call("GEO_CONTAINS", mixed, shape("LineString", [5, 0], [25, 0])) is False
+    assert call("GEO_CONTAINS", feature, mixed) is call("GEO_INTERSECTS", mixed, [15, 0]) is False
+    assert call("GEO_AREA", mixed, "wgs84") == pytest.approx(call("GEO_AREA", feature, "wgs84"))
+    assert call("GEO_DISTANCE", mixed, {"type": "FeatureCollection", "features": [feature]}) < 0.001
+
+
+@pytest.mark.parametrize("empty", [collection(), {"type": "Feature", "geometry": None}])
+def test_an_empty_shape_meets_nothing_and_has_no_centre(empty: Any) -> None:
+    assert call("GEO_INTERSECTS", empty, [1, 1]) is call("GEO_CONTAINS", shape("Polygon", SQUARE), empty) is False
+    assert call("GEO_AREA", empty) == 0
+    assert warned("GEO_DISTANCE", empty, [1, 1]) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
+
+
+def test_polygons_that_overlap_count_once() -> None:
+    twice = shape("MultiPolygon", [SQUARE], [SQUARE], [HOLE])
+
+    assert call("GEO_AREA", twice) == pytest.approx(call("GEO_AREA", shape("Polygon", SQUARE)))
+    assert call("GEO_CONTAINS", twice, [5, 5]) is True
+
+
+def test_a_polygon_that_is_cut_at_the_date_line_is_one_area() -> None:
+    halves = [[[[x, -20], [x + 5, -20], [x + 5, -10], [x, -10], [x, -20]]] for x in (175, -180)]
+    cut = shape("MultiPolygon", *halves)
+
+    for inside in ([180, -15], [-180, -15], shape("LineString", [178, -15], [-178, -14])):
+        assert call("GEO_CONTAINS", cut, inside) is True
+    assert call("GEO_INTERSECTS", cut, [0, -15]) is False
+
+
+@pytest.mark.parametrize("start", range(7))
+def test_a_ring_may_go_around_a_pole_along_the_edge_of_the_map(start: int) -> None:
+    corners = [[-180, -70], [-90, -70], [0, -70], [90, -70], [180, -70], [180, -90], [-180, -90]]
+    cap = shape("Polygon", corners[start:] + corners[: start + 1])
+
+    assert [call("GEO_CONTAINS", cap, place) for place in ([7, -90], [180, -80], [7, -60])] == [True, True, False]
+
+
+def test_an_edge_from_pole_to_pole_follows_its_meridian() -> None:
+    zone = shape("Polygon", [[0, -90], [15, -90], [15, 90], [0, 90], [0, -90]])
+
+    assert [call("GEO_CONTAINS", zone, place) for place in ([7, 50], [15, 50], [16, 50])] == [True, True, False]
+
+
+def test_a_polygon_whose_edges_cross_is_measured_from_the_mean_of_its_vertices() -> None:
+    assert call("GEO_DISTANCE", shape("Polygon", [[-1, -1], [1, 1], [1, -1], [-1, 1], [-1, -1]]), [0, 0]) < 0.001
 
 
 def test_edges_are_the_shortest_lines_not_parallels() -> None:
@@ -124,7 +200,9 @@ def test_equal_shapes_may_begin_at_different_corners() -> None:
     turned = [*SQUARE[2:], *SQUARE[1:3]]
 
     assert call("GEO_EQUALS", shape("Polygon", SQUARE), shape("Polygon", turned)) is True
-    assert call("GEO_EQUALS", shape("Polygon", SQUARE), shape("Polygon", SQUARE[::-1])) is False
+    assert call("GEO_EQUALS", shape("Polygon", SQUARE), shape("Polygon", SQUARE[::-1])) is True
+    assert call("GEO_EQUALS", shape("Polygon", SQUARE), call("GEO_POLYGON", SQUARE, True)) is True
+    assert call("GEO_EQUALS", shape("Polygon", SQUARE), call("GEO_POLYGON", SQUARE[::-1], True)) is False
     assert call("GEO_EQUALS", shape("LineString", [0, 0], [1, 1]), shape("LineString", [1, 1], [0, 0])) is True
     assert call("GEO_EQUALS", [1, 2], [2, 1]) is False
 
@@ -150,7 +228,13 @@ def test_equal_shapes_may_begin_at_different_corners() -> None:
         shape("Polygon", [[0, 0], [1, 1], [0, 0]]),
         shape("Polygon", [[0, 0], [10, 10], [10, 0], [0, 10], [0, 0]]),
         shape("Polygon", SQUARE, [[5, 5], [15, 5], [15, 8], [5, 5]]),
-        shape("MultiPolygon", [SQUARE], [SQUARE]),
+        shape("Polygon", [[-180, -90], [180, -90], [180, 90], [-180, 90], [-180, -90]]),
+        shape("Polygon", [[-180, -60], [180, -60], [180, 60], [-180, 60], [-180, -60]]),
+        shape("Polygon", [[0, 90], [10, 90], [20, 90], [0, 90]]),
+        shape("LineString", [0, 0], [180, 0]),
+        shape("LineString", [-180, 0], [180, 0]),
+        {"type": "GeometryCollection"},
+        collection(shape("Point", 1, 1), None),
     ],
 )
 def test_what_is_no_shape_is_null(bad: Any) -> None:

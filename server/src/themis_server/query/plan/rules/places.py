@@ -6,11 +6,13 @@ from typing import Final, Literal
 
 import msgspec
 
+from themis_server.query.functions.geo import ELLIPSOIDS
 from themis_server.query.plan.facts import conditions
 from themis_server.query.plan.rules.indexes import is_given, names_of
 from themis_server.query.plan.rules.reading import conditions_behind, with_scans
 from themis_server.query.plan.steps import Around, Compute, Keep, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
+from themis_server.query.tree import Literal as Constant
 from themis_server.storage.indexing import Field, Index, field_of
 
 Steps = tuple[Step, ...]
@@ -71,7 +73,7 @@ def _asked(condition: Node, scan: Scan) -> Around | None:
     """Return where documents have to be to meet a condition; None if it does not say."""
     match condition:
         case Binary("<" | "<=", Call() as distance, radius) | Binary(">" | ">=", radius, Call() as distance):
-            if distance.name in _MEASURES and is_given(radius, scan.variable):
+            if _is_distance(distance) and is_given(radius, scan.variable):
                 around = _around(distance, scan, takes_nulls=True)  # null is less than any number
                 return None if around is None else msgspec.structs.replace(around, radius=radius)
         case Call("GEO_CONTAINS" | "GEO_INTERSECTS"):
@@ -80,6 +82,14 @@ def _asked(condition: Node, scan: Scan) -> Around | None:
             around = _around(condition, scan, takes_nulls=False)
             return None if around is None else msgspec.structs.replace(around, radius=radius)
     return None
+
+
+def _is_distance(call: Call) -> bool:
+    """Whether a call measures a distance for sure: with an unknown ellipsoid it is null, wherever a document is."""
+    match call:
+        case Call("GEO_DISTANCE", (_, _, ellipsoid)):
+            return isinstance(ellipsoid, Constant) and ellipsoid.value in ELLIPSOIDS
+    return call.name in _MEASURES
 
 
 def _around(call: Call, scan: Scan, *, takes_nulls: bool) -> Around | None:
