@@ -10,10 +10,11 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 
-from themis import NotFound, ThemisClient
+from themis import NotFound, SchemaViolation, ThemisClient
 from tools import previous, scratch_node, sdks, tree
 from tools.previous import Previous
 
@@ -189,9 +190,22 @@ def test_an_sdk_of_this_release_does_with_the_server_before_what_that_can(
     assert _run([*PROGRAMS[language](None, tmp_path), older])
 
 
-def test_what_the_server_before_cannot_it_refuses_and_changes_nothing(older: str) -> None:
+def test_this_sdk_uses_the_indexes_schemas_and_points_of_the_server_before(older: str) -> None:
     with ThemisClient([older]) as db:
         db.put("document", "things", "one", {"a": 1})
+        assert db.create_index("things", ["a"]).fields == ["a"]
+        db.set_schema("things", {"required": ["a"]})
+        with pytest.raises(SchemaViolation):
+            db.put("document", "things", "two", {})
+        db.append_points("cpu", [{"time": 1, "usage": 2.5}])
+        assert [list(series.values["usage"]) for series in db.query_points("cpu")] == [[2.5]]
+        assert db.query("FOR one IN things RETURN one.a") == [1]
+
+
+def test_what_an_older_server_cannot_it_refuses_and_changes_nothing() -> None:
+    program, key = previous.prepare(previous.FIRST).program, str(uuid4())
+    with scratch_node.running("sdk-releases-first", program) as endpoint, ThemisClient([endpoint]) as db:
+        db.put("document", "things", key, {"a": 1})
         with pytest.raises(NotFound, match="no operation"):
             db.create_index("things", ["a"])
         with pytest.raises(NotFound, match="no operation"):
@@ -204,4 +218,4 @@ def test_what_the_server_before_cannot_it_refuses_and_changes_nothing(older: str
             db.append_points("cpu", [{"time": 1, "usage": 2.5}])
         with pytest.raises(NotFound, match="no operation"):
             db.query_points("cpu")
-        assert db.query("FOR one IN things RETURN one.a") == [1]
+        assert [one.doc for one in db.iterate("things")] == [{"a": 1}]

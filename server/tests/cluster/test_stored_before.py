@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 
+from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, until, urn
 from themis_server.statemachine import tallies
 from themis_server.statemachine.machine import load_state
@@ -168,11 +169,14 @@ def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tm
 def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_path: Path, before: str) -> None:
     with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=before) as cluster:
         stored = fill(cluster, cluster.nodes[0])
+        stored_models.fill(cluster.nodes[0])
         for node in cluster.nodes:
+            stored_models.indexes_are_sound(cluster.nodes[0])  # by the judgement of both releases
             cluster.stop(node)
             node.program = ""
             cluster.start(node)
             cluster.whole()
+            stored_models.places_are_found(cluster, node)
         until(lambda: any(map(_has_reached, cluster.nodes)), "the last node to count as upgraded")
 
         for node in cluster.nodes:
@@ -185,6 +189,9 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
 
         for node in cluster.nodes:
             is_whole(cluster, node, stored)
+            stored_models.places_are_found(cluster, node)
+        until(lambda: all(map(_has_gone_on, cluster.nodes)), "the newer rules in every shard")
+        stored_models.is_whole(cluster.nodes[0])
         can_be_indexed(cluster, cluster.nodes[0])
         _all_go_by_newest_rules(cluster)
 

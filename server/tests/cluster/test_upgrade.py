@@ -208,6 +208,7 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             [1, 95],
         ],
         "FOR t IN things SORT t.n DESC LIMIT 2 RETURN t.n": [199, 198],
+        "FOR t IN things SEARCH t.n >= 198 SORT t.n RETURN t.n": [198, 199],
         "FOR a IN things FOR b IN few FILTER b.n == a.n SORT a.n RETURN [a.n, b.n]": [[n, n] for n in range(5)],
         "FOR b IN few FOR a IN things FILTER b.n == a.n && a.n > 2 SORT a.n RETURN a.n + b.n": [6, 8],
         "FOR a IN things LET more = a.n + 1 FOR b IN few FILTER b.n == more SORT b.n RETURN [a.n, b.n]": [
@@ -225,9 +226,11 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
                 answer = cluster.ask(node, "POST", "/query/aql", json={"namespace": "app", "query": query})
                 assert answer.json().get("results") == expected, (node.id, answer.text)
         # What only the newer release knows, it does alone.
-        query = "FOR t IN things SEARCH t.n >= 198 SORT t.n RETURN t.n"
+        query = """FOR t IN things
+            FILTER GEO_INTERSECTS({type: "GeometryCollection", geometries: [GEO_POINT(9.9, 0)]}, [t.n / 20, 0])
+            RETURN t.n"""
         answer = cluster.ask(cluster.nodes[0], "POST", "/query/aql", json={"namespace": "app", "query": query})
-        assert answer.json().get("results") == [198, 199], answer.text
+        assert answer.json().get("results") == [198], answer.text
 
 
 def test_nodes_of_either_release_join_are_drained_and_removed_while_both_run(tmp_path: Path, before: str) -> None:
