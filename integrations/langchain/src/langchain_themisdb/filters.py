@@ -21,7 +21,7 @@ class Condition:
     """A filter on the metadata of the document `d`.
 
     Attributes:
-        text: The condition in AQL.
+        text: The condition as a `FILTER` of AQL; empty if there is none.
         params: Its bind parameters.
 
     Raises:
@@ -31,7 +31,7 @@ class Condition:
 
     def __init__(self, where: Mapping[str, Any] | None) -> None:
         self.params: dict[str, Any] = {}
-        self.text = "true" if where is None or where == {} else self._filter(where)
+        self.text = "" if where is None or where == {} else f"FILTER {self._filter(where)}"
 
     def _filter(self, where: object) -> str:
         if not isinstance(where, Mapping):

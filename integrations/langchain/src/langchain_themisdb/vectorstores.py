@@ -125,7 +125,7 @@ class ThemisVectorStore(VectorStore):
         among = ""
         if ids is not None:
             among, params["ids"] = "FILTER d.id IN @ids", [str(one) for one in _listed(ids, "ids")]
-        self._client.query(f"FOR d IN @@all {among} FILTER {condition.text} REMOVE d IN @@all", params)
+        self._client.query(f"FOR d IN @@all {among} {condition.text} REMOVE d IN @@all", params)
         return True
 
     # Reading
@@ -213,22 +213,29 @@ class ThemisVectorStore(VectorStore):
         if not any(wanted):
             raise ValueError("the query's embedding is empty or all zeros, so it has no cosine with any other")
         text = f"""
-            FOR d IN @@all FILTER {condition.text}
+            FOR d IN @@all {condition.text}
               LET score = APPROX_NEAR_COSINE(d.embedding, @wanted)
               SORT score DESC
               LIMIT @k
               RETURN {{
-                id: d.id, text: d.text, metadata: d.metadata, score, dimension: LENGTH(d.embedding),
+                id: d.id, text: d.text, metadata: d.metadata, score,
                 embedding: {"d.embedding" if with_vectors else "null"}
               }}"""
         rows = self._client.query(text, {"@all": self._collection.name, "wanted": wanted, "k": k, **condition.params})
         found = [row for row in rows if row["score"] is not None]
-        if not found and (others := {row["dimension"] for row in rows} - {0, len(wanted)}):
-            raise ValueError(
-                f"the query's embedding has {len(wanted)} dimensions, those in {self._collection.name!r} have "
-                f"{min(others)}: use the model that made them"
-            )
+        if rows and not found:
+            self._check_dimension(len(wanted), [row["id"] for row in rows])
         return [row for row in found if score_threshold is None or _relevance(row["score"]) >= score_threshold]
+
+    def _check_dimension(self, dimension: int, ids: list[str]) -> None:
+        """Raise `ValueError` if these texts, which had no score, have embeddings of another dimension."""
+        for entity in self._client.batch_get("vector", self._collection.name, _keys(ids)):
+            stored = len((entity or {}).get("embedding") or ())
+            if stored not in (0, dimension):
+                raise ValueError(
+                    f"the query's embedding has {dimension} dimensions, those in {self._collection.name!r} have "
+                    f"{stored}: use the model that made them"
+                )
 
     @classmethod
     def from_texts(

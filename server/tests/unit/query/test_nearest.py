@@ -8,8 +8,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.asking import SpreadStore, ask
 from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.query.answer import Question
 
 _NUMBERS = st.sampled_from([0, 1, -1, 0.5, 0.1, 3, 1e-9, 1 + 1e-9, 1e-77, 1e-300, -1e30, 1e300]) | st.floats(-5, 5)
 _VECTORS = st.lists(_NUMBERS, min_size=2, max_size=2)
@@ -104,3 +105,11 @@ def test_documents_without_a_vector_come_last(order: str, rules: list[str]) -> N
 )
 def test_documents_without_a_vector_are_within_no_radius(condition: str) -> None:
     assert ask(f"FOR d IN things {condition} RETURN d._key", store_of(_SONGS), {"to": [11, 11]}).rows == [_NEAR]
+
+
+def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
+    text = "FOR d IN things SORT APPROX_NEAR_L2(d.v, [11, 11]) LIMIT 2 RETURN d._key"
+    spread = SpreadStore(3)
+    spread.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate([*_SONGS, *[{}] * 20])])
+    spread.question = Question(text)
+    assert ask(text, spread).rows == [_NEAR, _FAR]

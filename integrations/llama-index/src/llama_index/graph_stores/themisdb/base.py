@@ -189,6 +189,7 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
             conditions.among("d._key", map(key_of_node, listed(query.node_ids)))
         conditions.among("d.properties.ref_doc_id", query.doc_ids)
         conditions.meet(query.filters)
+        conditions.have("embedding")
         found = nearest(self._client, self.nodes, query, conditions)
         return [_node(entity) for entity, _ in found], [score for _, score in found]
 

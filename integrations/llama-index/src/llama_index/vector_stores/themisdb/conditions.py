@@ -63,6 +63,10 @@ class Conditions:
         if values is not None:
             self._tests.append(f"({expression}) IN {self._param(listed(values))}")
 
+    def have(self, attribute: str) -> None:
+        """The entity has an attribute."""
+        self._tests.append(f"d.{attribute} != null")
+
     def meet(self, filters: MetadataFilters | None) -> None:
         """The metadata is as filters of LlamaIndex say."""
         if filters is not None and (test := self._all(filters)):

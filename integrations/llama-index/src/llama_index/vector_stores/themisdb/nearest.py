@@ -29,7 +29,7 @@ def nearest(
     if not any(wanted):
         raise ValueError("the query needs an embedding that is not all zeros")
     text = f"""
-        FOR d IN @@all {conditions} FILTER d.embedding != null
+        FOR d IN @@all {conditions}
           LET score = COSINE_SIMILARITY(d.embedding, @wanted)
           SORT score DESC
           LIMIT @most
@@ -37,7 +37,7 @@ def nearest(
     params = {"@all": collection, "wanted": wanted, "most": query.similarity_top_k, **conditions.params}
     rows = client.query(text, params)
     found = [(entity, float(score)) for entity, score in rows if score is not None]
-    if not found and (others := {len(entity["embedding"]) for entity, _ in rows} - {len(wanted)}):
+    if not found and (others := {len(entity.get("embedding", ())) for entity, _ in rows} - {0, len(wanted)}):
         raise ValueError(
             f"the query's embedding has {len(wanted)} dimensions, those in {collection!r} have {min(others)}: "
             "use the model that made them"
