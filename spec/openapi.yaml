@@ -4242,8 +4242,8 @@ components:
         schema:
           type: object
           description: |
-            A JSON Schema (2020-12). It refers only to its own parts (`#/$defs/...`). A `default` of an attribute is written where that
-            is missing.
+            A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A `default` of an attribute is
+            written where that is missing, at any depth. Patterns are those of ECMA-262; `format` asserts nothing by default.
           additionalProperties: {}
         primary_key:
           type: array

@@ -231,6 +231,13 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             RETURN t.n"""
         answer = cluster.ask(cluster.nodes[0], "POST", "/query/aql", json={"namespace": "app", "query": query})
         assert answer.json().get("results") == [198], answer.text
+        # A schema is taken only if the older nodes can check documents by it too.
+        path = "/namespaces/app/collections/few/schema"
+        for pattern, status in (("^(?!_)", 503), ("^[^_]", 200)):
+            schema = {"propertyNames": {"pattern": pattern}}
+            assert cluster.ask(cluster.nodes[0], "PUT", path, json={"schema": schema}).status_code == status
+        for node in cluster.nodes:
+            assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
 
 
 def test_nodes_of_either_release_join_are_drained_and_removed_while_both_run(tmp_path: Path, before: str) -> None:

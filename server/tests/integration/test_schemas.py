@@ -167,3 +167,33 @@ def test_rows_are_looked_up_by_their_primary_key_once_all_have_it(shop: Asking) 
     assert asked(7.0) == (["7"], 1)
     assert asked("7") == ([], 1)
     assert asked(None)[0] == []
+
+
+def test_every_way_of_writing_fills_nested_defaults_and_lets_the_ends_of_edges_pass(shop: Asking) -> None:
+    at = {**AT, "collection": "routes"}
+    shop.client.call("createCollection", {"name": "routes", "model": "graph"}, namespace=NAMESPACE, expect=201)
+    leg = {"$id": "leg", "properties": {"by": {"default": "rail"}, "at": {"format": "time"}}}
+    schema = {"properties": {"legs": {"items": {"$ref": "leg"}}}, "additionalProperties": False, "$defs": {"leg": leg}}
+    shop.client.call("setSchema", {"schema": schema}, at=at, expect=200)
+    ends, legs = {"_from": "towns/a", "_to": "towns/b"}, {"legs": [{"at": "08:00"}]}
+
+    shop.client.call("insertEntity", ends | legs, at=at, expect=201)
+    urn = shop.client.call("putByKey", ends, at={**at, "key": "batch"}, expect=201).json()["urn"]
+    shop.client.call("batchPut", {"items": [{"urn": urn, "doc": ends | legs}]}, expect=200)
+    shop.ask(
+        "FOR key IN ['patch', 'update', 'replace'] INSERT MERGE(@ends, {_key: key}) INTO routes", params={"ends": ends}
+    )
+    for _ in range(2):
+        shop.client.call("patchByKey", legs, at={**at, "key": "patch"}, headers={"Idempotency-Key": "legs"}, expect=200)
+    for query in (
+        "INSERT @edge INTO routes",
+        "UPDATE 'update' WITH @edge IN routes",
+        "REPLACE 'replace' WITH @edge IN routes",
+        "UPSERT {_key: 'none'} INSERT @edge UPDATE {} IN routes",
+    ):
+        assert shop.rows(f"{query} RETURN NEW.legs[0].by", params={"edge": ends | legs}) == ["rail"]
+
+    assert shop.rows("FOR r IN routes RETURN r.legs") == [[{"at": "08:00", "by": "rail"}]] * 7
+    reply = shop.client.call("insertEntity", {**ends, "km": 1}, at=at, expect="schema_violation")
+    assert rules(reply) == {("km", "additionalProperties")}
+    wait_for(lambda: shop.client.call("getSchema", at=at).json()["state"] == "valid", "the edges to be checked")

@@ -1198,9 +1198,10 @@ export abstract class OperationMethods {
    * the background. A schema replaces the one before.
    *
    * @param collection The name of the collection.
-   * @param schema A JSON Schema (2020-12). It refers only to its own parts
-   * (`#/$defs/...`). A `default` of an attribute is written where that is
-   * missing.
+   * @param schema A JSON Schema (2020-12). It refers only to its own parts, by
+   * pointer, `$id` or `$anchor`. A `default` of an attribute is written where
+   * that is missing, at any depth. Patterns are those of ECMA-262; `format`
+   * asserts nothing by default.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.

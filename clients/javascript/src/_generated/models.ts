@@ -669,8 +669,10 @@ export interface IndexVerified {
 /** What the documents of a collection have to be like. */
 export interface CollectionSchemaChange {
   /**
-   * A JSON Schema (2020-12). It refers only to its own parts (`#/$defs/...`). A
-   * `default` of an attribute is written where that is missing.
+   * A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id`
+   * or `$anchor`. A `default` of an attribute is written where that is missing,
+   * at any depth. Patterns are those of ECMA-262; `format` asserts nothing by
+   * default.
    */
   readonly schema: Record<string, unknown>;
 

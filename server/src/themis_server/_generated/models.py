@@ -650,8 +650,9 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
     """What the documents of a collection have to be like."""
 
     schema: msgspec.Raw
-    """A JSON Schema (2020-12). It refers only to its own parts (`#/$defs/...`). A `default` of an attribute is
-    written where that is missing.
+    """A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A `default` of an
+    attribute is written where that is missing, at any depth. Patterns are those of ECMA-262; `format` asserts
+    nothing by default.
     """
 
     primary_key: list[Annotated[str, msgspec.Meta(min_length=1, max_length=254)]] | msgspec.UnsetType = msgspec.UNSET

@@ -440,7 +440,7 @@ class Batches:
             said = write
             if collection.schema is not None:
                 try:
-                    write = conforming(collection, said, self._writer.now_ms())
+                    write = conforming(collection, said, self._writer.now_ms(), self._writer.limits.document_bytes_max)
                 except ThemisServerError as error:
                     results[position] = ItemResult(urn, 0, error)
                     continue

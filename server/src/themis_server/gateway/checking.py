@@ -5,14 +5,13 @@ from __future__ import annotations
 from typing import Final, NamedTuple
 
 import msgspec
-import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import PRIMARY_KEY
+from themis_server.models.relational.defaults import TooLarge
 from themis_server.models.relational.shapes import Violation
-from themis_server.statemachine import patch
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
 
@@ -38,16 +37,19 @@ def revision_of(collection: Collection) -> int:
     return 0 if collection.schema is None else collection.schema.revision
 
 
-def conforming(collection: Collection, write: Write, now_ms: int) -> Write:
+def conforming(collection: Collection, write: Write, now_ms: int, bytes_max: int) -> Write:
     """Return the write of a whole document with what the schema adds to it.
 
     Raises:
-        ThemisServerError: schema_violation.
+        ThemisServerError: schema_violation; document_too_large, if that makes it larger than `bytes_max`.
     """
     schema = collection.schema
     if schema is None or not schema.asks or write.op != WriteOp.PUT:
         return write
-    document, name, violations = schema.judged(write.document, uuid_from_bytes(write.uuid), now_ms)
+    try:
+        document, name, violations = schema.judged(write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max)
+    except TooLarge:
+        raise _too_large(bytes_max) from None
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
         _refuse(violations, key=key.name or key.uuid)
     _refuse(violations)
@@ -56,21 +58,38 @@ def conforming(collection: Collection, write: Write, now_ms: int) -> Write:
     return msgspec.structs.replace(write, document=document, name=write.name or name)
 
 
-def check_patched(collection: Collection, write: Write, stored: bytes | None) -> Checked:
-    """Check what a patch makes of a stored entity; raises schema_violation."""
+def check_patched(collection: Collection, write: Write, stored: bytes | None, bytes_max: int) -> tuple[Write, Checked]:
+    """Return a patch with the defaults of the objects that it creates, and how it was checked against a stored entity.
+
+    Raises:
+        ThemisServerError: schema_violation, document_too_large.
+    """
     schema = collection.schema
     if schema is None or not schema.asks:
-        return Checked(revision_of(collection))
+        return write, Checked(revision_of(collection))
     if stored is None:
-        return Checked(schema.revision, 0)
-    merged = patch.merge(values.document_of(stored), write.document)
-    _refuse(schema.violations(orjson.loads(merged), uuid_from_bytes(write.uuid)))
-    return Checked(schema.revision, values.version_of(stored))
+        return write, Checked(schema.revision, 0)
+    uuid = uuid_from_bytes(write.uuid)
+    try:
+        changes, violations = schema.patched(values.document_of(stored), write.document, uuid, bytes_max)
+    except TooLarge:
+        raise _too_large(bytes_max) from None
+    _refuse(violations)
+    checked = Checked(schema.revision, values.version_of(stored), said=(write,))
+    return msgspec.structs.replace(write, document=changes), checked
 
 
 def violated(said: Write) -> Checked:
     """Return what a write says that cannot be made any more, but may have been made under its idempotency key."""
     return Checked(VIOLATED, said=(said,))
+
+
+def _too_large(bytes_max: int) -> ThemisServerError:
+    return ThemisServerError(
+        ErrorCode.DOCUMENT_TOO_LARGE,
+        f"with the defaults of its schema the document would have more than {bytes_max} bytes, or be nested too deeply",
+        limit=bytes_max,
+    )
 
 
 def _refuse(violations: list[Violation], **said: str) -> None:

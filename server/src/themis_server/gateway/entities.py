@@ -220,7 +220,9 @@ class Entities:
 
     async def _checked(self, collection: Collection, prefix: str, uuid: str, said: Write) -> tuple[Write, Checked]:
         """Return a write that conforms to the schema of its collection, and how that was checked."""
+        bytes_max = self._writer.limits.document_bytes_max
         if said.op == WriteOp.PUT:
-            return conforming(collection, said, self._writer.now_ms()), Checked(revision_of(collection), said=(said,))
+            write = conforming(collection, said, self._writer.now_ms(), bytes_max)
+            return write, Checked(revision_of(collection), said=(said,))
         found = await self.read(prefix, uuid, STRONG)
-        return said, check_patched(collection, said, found.stored)
+        return check_patched(collection, said, found.stored, bytes_max)

@@ -337,6 +337,8 @@ class Catalog:
         return tuple([index.index for index in records])
 
     def _keep(self, collection: Collection) -> None:
+        if collection.schema is not None:
+            collection.schema.of_edges = collection.record.model == "graph"
         self.collections[collection.namespace][collection.name] = collection
         self.by_prefix[collection.prefix.text] = self.by_id[collection.id] = collection
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from functools import cached_property
+from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -18,11 +19,14 @@ import orjson
 
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.models.relational.filling import UUID, Filler
+from themis_server.models.relational.defaults import Defaults, TooLarge
+from themis_server.models.relational.filling import UUID, extended_patch, generated, with_additions
 from themis_server.models.relational.keys import NoKey, row_key
-from themis_server.models.relational.shapes import VIOLATIONS_MAX, InvalidSchema, Shape, Violation
+from themis_server.models.relational.shapes import VIOLATIONS_MAX, Shape, Violation
+from themis_server.models.relational.subschemas import InvalidSchema
 from themis_server.query.checks import Check, InvalidCheck, attributes_of, check_of
 from themis_server.statemachine import patch
+from themis_server.storage.references import ENDS
 
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
@@ -38,6 +42,8 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     checks: dict[str, str] = {}
     generated: dict[str, str] = {}
     created_ms: int = 0
+    asserts_formats: bool = True
+    """Whether `format` is checked unasked: so it stays in schemas that release 0.3 has stored."""
 
 
 class _Check(NamedTuple):
@@ -61,6 +67,8 @@ class Schema:
 
     def __init__(self, record: SchemaRecord, revision: int) -> None:
         self.record = record
+        self.of_edges = False
+        """Whether its collection has edges, whose ends it need not name. Set by the catalog before any is judged."""
         self.revision = revision
         """What writes name, and shards compare."""
         self.holds_for_all = False
@@ -88,7 +96,9 @@ class Schema:
 
     @cached_property
     def _shape(self) -> Shape:
-        return Shape(self.record.schema or {})
+        return Shape(
+            self.record.schema or {}, asserts_formats=self.record.asserts_formats, system=ENDS if self.of_edges else ()
+        )
 
     @cached_property
     def _checks(self) -> list[_Check]:
@@ -98,13 +108,13 @@ class Schema:
         ]
 
     @cached_property
-    def _filler(self) -> Filler:
-        return Filler(self.record.schema or {}, self.record.generated)
+    def _defaults(self) -> Defaults:
+        return Defaults(self._shape)
 
     def compile(self) -> None:
         """Make sure that it can be used; raises `InvalidSchema`, whose pointer leads into the record."""
         try:
-            _ = self._shape, self._filler
+            _ = self._shape, self._defaults
         except InvalidSchema as error:
             raise InvalidSchema(str(error), f"/schema{error.pointer}") from None
         for name, text in self.record.checks.items():
@@ -115,25 +125,44 @@ class Schema:
 
     # Documents
 
-    def judged(self, document: bytes, uuid: str, now_ms: int) -> Judged:
-        """Complete a new document under a uuid (lower case), and say what is wrong with it."""
-        parsed = orjson.loads(document)
-        missing = self._filler.missing(parsed, uuid if self.makes_keys else None, now_ms)
-        if missing:
-            document = patch.merge(document, orjson.dumps(missing))
-            parsed.update(missing)
+    def judged(self, document: bytes, uuid: str, now_ms: int, bytes_max: int) -> Judged:
+        """Complete a new document under a uuid (lower case), and say what is wrong with it.
+
+        Raises:
+            TooLarge: completed, it would have more than `bytes_max`.
+        """
+        given = orjson.loads(document)
+        made = generated(self.record.generated, given, uuid if self.makes_keys else None, now_ms)
+        parsed = self._defaults.applied({**given, **made} if made else given, bytes_max)
+        if parsed is not given:
+            document = with_additions(document, given, parsed)
+            if len(document) > bytes_max:
+                raise TooLarge
         violations = self.violations(parsed, uuid)
         name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
         return Judged(document, name, violations)
 
+    def patched(self, stored: bytes, changes: bytes, uuid: str, bytes_max: int) -> tuple[bytes, list[Violation]]:
+        """Return a merge patch with the defaults of the objects that it creates, and what is wrong with its result.
+
+        Raises:
+            TooLarge: the defaults take more than `bytes_max`.
+        """
+        merged = orjson.loads(patch.merge(stored, changes))
+        filled = self._defaults.applied(merged, bytes_max)
+        if filled is not merged:
+            given = orjson.loads(changes)
+            extended = extended_patch(given, orjson.loads(stored), filled)
+            if extended != given:
+                changes = with_additions(changes, given, extended)
+                merged = orjson.loads(patch.merge(stored, changes))
+        return changes, self.violations(merged, uuid)
+
     def violations(self, parsed: Mapping[str, Any], uuid: str) -> list[Violation]:
         """Return what is wrong with a document under a uuid (lower case); at most `VIOLATIONS_MAX`."""
-        found: list[Violation] = []
-        if not self._shape.fits(parsed):
-            for violation in self._shape.violations(parsed):
-                found.append(violation)
-                if len(found) == VIOLATIONS_MAX:
-                    return found
+        found = list(islice(self._shape.violations(parsed), VIOLATIONS_MAX))
+        if len(found) == VIOLATIONS_MAX:
+            return found
         found += [
             Violation(check.column, f"/{check.column}" if check.column else "", check.name, f"not so: {check.text}")
             for check in self._checks

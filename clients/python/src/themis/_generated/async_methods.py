@@ -667,8 +667,9 @@ class AsyncOperationMethods(AsyncMethods):
 
         Args:
             collection: The name of the collection.
-            schema: A JSON Schema (2020-12). It refers only to its own parts (`#/$defs/...`). A `default` of an
-                attribute is written where that is missing.
+            schema: A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A
+                `default` of an attribute is written where that is missing, at any depth. Patterns are those of
+                ECMA-262; `format` asserts nothing by default.
             primary_key: The attributes that the key of a document is made of, so that none is there twice.
             checks: Conditions in AQL by their names, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
             generated: What is made for attributes that are missing: `now`, the moment as text, or `uuid`, a new uuid.

@@ -645,8 +645,9 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
     """What the documents of a collection have to be like."""
 
     schema: dict[str, Any]
-    """A JSON Schema (2020-12). It refers only to its own parts (`#/$defs/...`). A `default` of an attribute is
-    written where that is missing.
+    """A JSON Schema (2020-12). It refers only to its own parts, by pointer, `$id` or `$anchor`. A `default` of an
+    attribute is written where that is missing, at any depth. Patterns are those of ECMA-262; `format` asserts
+    nothing by default.
     """
 
     primary_key: list[str] | None = None

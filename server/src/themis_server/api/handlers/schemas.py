@@ -27,7 +27,8 @@ from themis_server.metadata import schemas
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.models.relational.filling import NOW, UUID
-from themis_server.models.relational.shapes import InvalidSchema
+from themis_server.models.relational.shapes import is_usable_by_0_3
+from themis_server.models.relational.subschemas import InvalidSchema
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
@@ -78,6 +79,8 @@ class SchemaHandlers:
         raw = await call.body()
         record = self._record(raw)
         self._router.require(Feature.SCHEMAS)
+        if not is_usable_by_0_3(record.schema or {}):
+            self._router.require(Feature.SCHEMA_SYNTAX)
 
         async def change(remembered: Remembered) -> tuple[int, bytes]:
             collection = self._catalog.collection(namespace, name)
@@ -119,6 +122,7 @@ class SchemaHandlers:
             checks=_texts(body.checks, "checks"),
             generated=_texts(body.generated, "generated", (NOW, UUID)),
             created_ms=self._clock.unix_ms(),
+            asserts_formats=False,
         )
         try:
             Schema(record, 0).compile()

@@ -175,7 +175,14 @@ class Changes:
                 waves[wave].append(part)
             last[shard_id] = wave, part, size
             part.places.append(place)
-            part.writes.append(conforming(collection, _write(collection, change, document), self._writer.now_ms()))
+            part.writes.append(
+                conforming(
+                    collection,
+                    _write(collection, change, document),
+                    self._writer.now_ms(),
+                    self._writer.limits.document_bytes_max,
+                )
+            )
         return waves
 
     def _command(self, collection: catalog.Collection, part: _Part, table_epoch: int, *, atomic: bool) -> Mutate:

@@ -1,46 +1,91 @@
-"""What a row gets that does not say it: defaults, the moment, a new uuid."""
+"""What a row gets that does not say it: the moment, a new uuid; and how additions get into its text."""
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from typing import Any, Final
 from uuid import uuid4
 
+import orjson
+
 NOW: Final = "now"
 UUID: Final = "uuid"
 
+_SEPARATORS: Final = re.compile(r"[ \t\n\r,:]*")
+_read: Final = json.JSONDecoder(parse_int=float).raw_decode
+"""Finds the end of a value. (Python refuses to make an int of thousands of digits.)"""
 
-class Filler:
-    """Knows what a document gets for attributes that are missing."""
 
-    def __init__(self, schema: Mapping[str, Any], generated: Mapping[str, str]) -> None:
-        properties = schema.get("properties")
-        shapes = properties if isinstance(properties, dict) else {}
-        self._defaults = {
-            name: shape["default"]
-            for name, shape in shapes.items()
-            if isinstance(shape, dict) and shape.get("default") is not None and name not in generated
-        }
-        self._generated = generated
+def generated(kinds: Mapping[str, str], document: Mapping[str, Any], uuid: str | None, now_ms: int) -> dict[str, str]:
+    """Return the generated attributes that a document lacks.
 
-    def missing(self, document: Mapping[str, Any], own_uuid: str | None, now_ms: int) -> dict[str, Any]:
-        """Return what is to be added to a document.
+    Args:
+        kinds: `NOW` or `UUID`, by the attribute's name.
+        document: as it was sent.
+        uuid: the uuid that it gets for a key that is generated, since there the two are one; else None.
+        now_ms: Unix time in milliseconds.
+    """
+    return {
+        name: _moment(now_ms) if kind == NOW else uuid or str(uuid4())
+        for name, kind in kinds.items()
+        if name not in document
+    }
 
-        Args:
-            document: as it was sent.
-            own_uuid: the uuid that it gets for a key that is generated, since there the two are one; else None.
-            now_ms: Unix time in milliseconds.
-        """
-        found = {name: value for name, value in self._defaults.items() if name not in document}
-        found.update(self._made(document, own_uuid, now_ms))
-        return found
 
-    def _made(self, document: Mapping[str, Any], own_uuid: str | None, now_ms: int) -> Iterator[tuple[str, Any]]:
-        for name, kind in self._generated.items():
-            if name not in document:
-                if kind == NOW:
-                    moment = datetime.fromtimestamp(now_ms / 1000, UTC)
-                    yield name, moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
-                else:
-                    yield name, own_uuid or str(uuid4())
+def _moment(now_ms: int) -> str:
+    return datetime.fromtimestamp(now_ms / 1000, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+def with_additions(document: bytes, parsed: Any, filled: Any) -> bytes:
+    """Return JSON with the members that `filled` has beyond `parsed`, at any depth. All else stays byte for byte."""
+    if orjson.dumps(parsed) == document:
+        return orjson.dumps(filled)
+    text, pieces, done = document.decode(), [], 0
+    for at, addition in _additions(text, _next(text, 0), parsed, filled):
+        pieces += [text[done:at], addition]
+        done = at
+    return "".join([*pieces, text[done:]]).encode()
+
+
+def _next(text: str, at: int) -> int:
+    skipped = _SEPARATORS.match(text, at)
+    return skipped.end() if skipped else at
+
+
+def _additions(text: str, start: int, old: Any, new: Any) -> Iterator[tuple[int, str]]:
+    """Yield in order where the array or object at `start` gets additions, and their text."""
+    members: dict[Any, int] = {}  # of a name that is there twice the last one counts
+    end = start + 1
+    while text[at := _next(text, end)] not in "]}":
+        key = len(members)
+        if isinstance(old, dict):
+            key, at = _read(text, at)
+            at = _next(text, at)
+        members.pop(key, None)
+        members[key], end = at, _read(text, at)[1]
+    for key, at in members.items():
+        if new[key] is not old[key] and isinstance(old[key], dict | list):
+            yield from _additions(text, at, old[key], new[key])
+    if len(new) > len(old):
+        added = orjson.dumps({name: value for name, value in new.items() if name not in old})
+        yield end, ("," if old else "") + added[1:-1].decode()
+
+
+def extended_patch(patch: Any, before: Any, filled: Any) -> Any:
+    """Return a merge patch with the defaults of the objects that it creates.
+
+    Args:
+        patch: as it was sent.
+        before: what it is applied to.
+        filled: the result with all defaults.
+    """
+    if not isinstance(patch, dict):
+        return filled if isinstance(patch, list) else patch
+    there = before if isinstance(before, dict) else {}
+    extended = {name: extended_patch(value, there.get(name), filled.get(name)) for name, value in patch.items()}
+    if there is not before:
+        extended.update({name: value for name, value in filled.items() if name not in patch})
+    return extended

@@ -304,8 +304,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @return what the documents of a collection have to be like, and whether they are
    */
   public CompletableFuture<CollectionSchema> setSchema(String collection, ObjectNode schema) {
@@ -316,8 +317,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param options the options of this call
    * @return what the documents of a collection have to be like, and whether they are
    */
@@ -330,8 +332,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param more what may be given beside that
    * @return what the documents of a collection have to be like, and whether they are
    */
@@ -351,8 +354,9 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param more what may be given beside that
    * @param options the options of this call
    * @return what the documents of a collection have to be like, and whether they are

@@ -300,8 +300,9 @@ abstract class IndexCalls extends AdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @return what the documents of a collection have to be like, and whether they are
    */
   public CollectionSchema setSchema(String collection, ObjectNode schema) {
@@ -312,8 +313,9 @@ abstract class IndexCalls extends AdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param options the options of this call
    * @return what the documents of a collection have to be like, and whether they are
    */
@@ -325,8 +327,9 @@ abstract class IndexCalls extends AdminCalls {
    * Says what the documents of a collection have to be like.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param more what may be given beside that
    * @return what the documents of a collection have to be like, and whether they are
    */
@@ -345,8 +348,9 @@ abstract class IndexCalls extends AdminCalls {
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
    *
    * @param collection the name of the collection
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param more what may be given beside that
    * @param options the options of this call
    * @return what the documents of a collection have to be like, and whether they are

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the documents of a collection have to be like.
  *
- * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
- *     {@code default} of an attribute is written where that is missing
+ * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+ *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+ *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
  * @param primaryKey the attributes that the key of a document is made of, so that none is there
  *     twice; null if absent
  * @param checks conditions in AQL by their names, in which NEW is the document: {@code {"positive":
@@ -30,8 +31,9 @@ public record CollectionSchemaChange(
   /**
    * Checks what must be there, and copies the lists.
    *
-   * @param schema a JSON Schema (2020-12). It refers only to its own parts ({@code #/$defs/...}). A
-   *     {@code default} of an attribute is written where that is missing
+   * @param schema a JSON Schema (2020-12). It refers only to its own parts, by pointer, {@code $id}
+   *     or {@code $anchor}. A {@code default} of an attribute is written where that is missing, at
+   *     any depth. Patterns are those of ECMA-262; {@code format} asserts nothing by default
    * @param primaryKey the attributes that the key of a document is made of, so that none is there
    *     twice; null if absent
    * @param checks conditions in AQL by their names, in which NEW is the document: {@code
