@@ -4,17 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from typing import Any, Final, Protocol, runtime_checkable
-
-import msgspec
+from typing import Any, Protocol, runtime_checkable
 
 from themis.files.arrow import documents_of, plain
 from themis.files.piece import ROWS
-from themis.frames import is_json, load
+from themis.frames import load
 
 __all__ = ["Frame", "documents"]
-
-_decode: Final = msgspec.json.Decoder().decode
 
 
 @runtime_checkable
@@ -34,11 +30,9 @@ def documents(frame: Frame) -> Iterator[dict[str, Any]]:
 def _of_arrow(frame: Frame) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
-    as_json = [field.name for field in reader.schema if is_json(field)]
     for batch in reader:
         for start in range(0, batch.num_rows, ROWS):
-            for document in documents_of(pyarrow, batch.slice(start, ROWS)):
-                yield document | {name: _decode(document[name]) for name in as_json if name in document}
+            yield from documents_of(pyarrow, batch.slice(start, ROWS))
 
 
 def _of_pandas(frame: Any) -> Iterator[dict[str, Any]]:

@@ -17,6 +17,7 @@ import msgspec
 
 from themis.core import Core
 from themis.errors import EncodingError
+from themis.files.column_types import JSON, metadata_of
 from themis.flow import Flow
 from themis.queries import ROWS_MAX, reader_of_all
 from themis.query_result import QueryWarning, warnings_of
@@ -33,7 +34,7 @@ Library: TypeAlias = Literal["pyarrow", "pandas", "polars"]
 _EXTRAS: Final[dict[Library, str]] = {"pyarrow": "arrow", "pandas": "pandas", "polars": "polars"}
 _VALUE: Final = "value"
 """The column of rows that are no objects."""
-_AS_JSON: Final = {b"themis": b"json"}
+_AS_JSON: Final = metadata_of(JSON)
 _encode: Final = msgspec.json.Encoder().encode
 _decode: Final = msgspec.json.Decoder().decode
 
@@ -75,11 +76,6 @@ def load(library: Library) -> Any:
         raise ImportError(f"this needs {library}: pip install 'themis-python[{_EXTRAS[library]}]'") from error
 
 
-def is_json(field: Any) -> bool:
-    """Whether a column of Arrow holds the JSON of its values."""
-    return _AS_JSON.items() <= (field.metadata or {}).items()
-
-
 def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Flow[Columns]:
     """All rows of a query, as columns; no more of them are rows at a time than came with one answer."""
     load(library)  # before anything is asked, for a query may write
@@ -99,6 +95,18 @@ def _gathered(rows: Iterable[Any], *, for_pandas: bool = False) -> Columns:
     while part := list(islice(left, ROWS_MAX)):
         columns.add(part)
     return columns
+
+
+def _has_coerced_boolean(pyarrow: Any, type_: Any, values: list[Any]) -> bool:
+    """Whether Arrow has made 1.0 or 0.0 of a boolean, as it does among floats, at any depth."""
+    if pyarrow.types.is_floating(type_):
+        return bool in set(map(type, values))
+    if pyarrow.types.is_list(type_):
+        return _has_coerced_boolean(pyarrow, type_.value_type, list(chain.from_iterable(filter(None, values))))
+    return pyarrow.types.is_struct(type_) and any(
+        _has_coerced_boolean(pyarrow, field.type, [value.get(field.name) for value in values if value])
+        for field in type_
+    )
 
 
 class _Chunk(NamedTuple):
@@ -187,6 +195,8 @@ class Columns:
         try:
             array = self._pyarrow.array(values)
         except (self._pyarrow.ArrowException, OverflowError):  # no type holds them all
+            array = None
+        if array is not None and _has_coerced_boolean(self._pyarrow, array.type, values):
             array = None
         if array is not None and not (self._for_pandas and self._pyarrow.types.is_nested(array.type)):
             return _Chunk(array)

@@ -4,50 +4,127 @@ from __future__ import annotations
 
 import base64
 import math
-from collections.abc import Iterator
+from collections.abc import Callable
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
-from typing import Any
+from typing import Any, Final, TypeAlias
+from uuid import UUID
 
+import msgspec
+
+from themis.files.column_types import JSON, NULLS, SPARSE, flags_of
+from themis.files.dates import from_nanoseconds
 from themis.files.piece import is_list, is_object
 
 __all__ = ["documents_of", "plain"]
 
+Report: TypeAlias = Callable[[str, str], None]
+"""Told of each value that is changed: the kind of change, and a sentence about this value."""
 
-def documents_of(pyarrow: Any, batch: Any) -> list[dict[str, Any]]:
+_NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
+_INTEGERS: Final = range(-(1 << 63), 1 << 64)
+
+
+def _unreported(kind: str, sentence: str) -> None:
+    """For callers that have nobody to tell."""
+
+
+def documents_of(pyarrow: Any, batch: Any, report: Report = _unreported) -> list[dict[str, Any]]:
     """The rows of a batch, each without what is null in it."""
-    return [
-        {name: plain(value) for name, value in row.items() if value is not None}
-        for row in _safe(pyarrow, batch).to_pylist()
-    ]
+    documents: list[dict[str, Any]] = [{} for _ in range(batch.num_rows)]
+    for field, column in zip(batch.schema, batch.columns, strict=True):
+        flags, name = flags_of(field), field.name
+        converter = _Converter(pyarrow, name, report, is_sparse=SPARSE in flags)
+        for document, value in zip(documents, converter.values(column), strict=True):
+            if value is not None:
+                document[name] = msgspec.json.decode(value) if JSON in flags else value
+            elif NULLS in flags:
+                document[name] = None
+    return documents
 
 
-def _safe(pyarrow: Any, batch: Any) -> Any:
-    """Python has no nanoseconds: what has them becomes text."""
-    types, text = pyarrow.types, pyarrow.string()
-    for place, field in enumerate(batch.schema):
-        if types.is_timestamp(field.type) and field.type.unit == "ns":
-            column = batch.column(place).cast(pyarrow.timestamp("ns")).cast(text)
-            batch = batch.set_column(place, field.name, pyarrow.array(_moments(column, field.type.tz), text))
-    return batch
+class _Converter:
+    """Converts a column by its Arrow type, level by level: Python's own types lack nanoseconds and distant years."""
+
+    def __init__(self, pyarrow: Any, name: str, report: Report, *, is_sparse: bool) -> None:
+        self._pyarrow, self._types, self._is_sparse = pyarrow, pyarrow.types, is_sparse
+        self._report: Report = lambda kind, sentence: report(f"{name} {kind}", f"{name}: {sentence}")
+
+    def values(self, array: Any) -> list[Any]:
+        types, type_ = self._types, array.type
+        if isinstance(type_, self._pyarrow.BaseExtensionType):
+            return self._extension(array)
+        if types.is_dictionary(type_):
+            return self.values(array.dictionary_decode())
+        if types.is_struct(type_):
+            return self._structs(array)
+        if types.is_map(type_):
+            entries = self._pyarrow.list_(self._pyarrow.struct([type_.key_field, type_.item_field]))
+            return [None if pairs is None else _mapping(pairs) for pairs in self.values(array.cast(entries))]
+        if types.is_nested(type_) and hasattr(array, "value_lengths"):
+            items = iter(self.values(array.flatten()))
+            lengths = array.value_lengths().to_pylist()
+            return [None if length is None else [next(items) for _ in range(length)] for length in lengths]
+        if types.is_temporal(type_) and not types.is_interval(type_):
+            counts = array.view(self._pyarrow.int64() if type_.bit_width == 64 else self._pyarrow.int32()).to_pylist()
+            convert = self._temporal(type_)
+            return [None if count is None else convert(count) for count in counts]
+        values: list[Any] = array.to_pylist()
+        if types.is_integer(type_) or types.is_string(type_) or types.is_boolean(type_):
+            return values
+        return [plain(value, self._report) for value in values]
+
+    def _extension(self, array: Any) -> list[Any]:
+        name = array.type.extension_name
+        if name == "arrow.uuid":
+            return [None if data is None else str(UUID(bytes=data)) for data in array.storage.to_pylist()]
+        if name == "arrow.json":
+            return [None if text is None else msgspec.json.decode(text) for text in array.storage.to_pylist()]
+        return self.values(array.storage if name != "arrow.bool8" else array.storage.cast(self._pyarrow.bool_()))
+
+    def _structs(self, array: Any) -> list[Any]:
+        members = [(field.name, self.values(child)) for field, child in zip(array.type, array.flatten(), strict=True)]
+        return [
+            {name: values[at] for name, values in members if not self._is_sparse or values[at] is not None}
+            if is_valid
+            else None
+            for at, is_valid in enumerate(array.is_valid().to_pylist())
+        ]
+
+    def _temporal(self, type_: Any) -> Callable[[int], Any]:
+        types = self._types
+        if types.is_date(type_):
+            step = _NANOSECONDS["ms"] if types.is_date64(type_) else 86_400 * _NANOSECONDS["s"]
+            return lambda count: from_nanoseconds(count * step).partition("T")[0]
+        step = _NANOSECONDS[type_.unit]
+        if types.is_duration(type_):
+            return lambda count: count * step / _NANOSECONDS["s"]
+
+        def moment(count: int) -> str:
+            text = from_nanoseconds(count * step)
+            whole, _, fraction = text.partition(".")
+            fraction = fraction.rstrip("0") if type_.unit == "ns" else fraction[:6]
+            return f"{whole}.{fraction}" if fraction.strip("0") else whole
+
+        if types.is_time(type_):
+            return lambda count: moment(count).partition("T")[2]
+        return lambda count: moment(count) + ("Z" if type_.tz else "")
 
 
-def _moments(column: Any, zone: str | None) -> Iterator[str | None]:
-    for text in column.to_pylist():
-        if text is None:
-            yield None
-            continue
-        day, _, rest = text.partition(" ")
-        whole, _, fraction = rest.partition(".")
-        fraction = fraction.rstrip("0")
-        yield f"{day}T{whole}{'.' if fraction else ''}{fraction}{'Z' if zone else ''}"
+def _mapping(entries: list[dict[str, Any]]) -> Any:
+    """A map as an object; as a list of pairs if a key occurs twice."""
+    pairs = [list(entry.values()) for entry in entries]
+    found = {key if isinstance(key, str) else msgspec.json.encode(key).decode(): value for key, value in pairs}
+    return found if len(found) == len(pairs) else pairs
 
 
-def plain(value: Any) -> Any:
+def plain(value: Any, report: Report = _unreported) -> Any:
     """A value as JSON has it."""
     if isinstance(value, str | int):
         return value
     if isinstance(value, float):
+        if math.isinf(value):
+            report("infinite", f"{value} is left out, as JSON has no infinities")
         return value if math.isfinite(value) else None
     if isinstance(value, datetime):
         return (
@@ -56,21 +133,37 @@ def plain(value: Any) -> Any:
     if isinstance(value, date | time):
         return value.isoformat()
     if isinstance(value, Decimal):
-        return int(value) if value == value.to_integral_value() else float(value)
+        return _decimal(value, report)
     if isinstance(value, bytes):
         try:
             return value.decode()
         except UnicodeDecodeError:
+            report("binary", "bytes that are not UTF-8 are stored in base64")
             return base64.b64encode(value).decode()
     if isinstance(value, timedelta):
         return value.total_seconds()
     if is_object(value):
-        return {name: plain(member) for name, member in value.items()}
-    if is_list(value):
-        # Maps come as pairs.
-        if value and all(isinstance(item, tuple) for item in value):
-            return {str(name): plain(member) for name, member in value}
-        return [plain(item) for item in value]
+        return {name: plain(member, report) for name, member in value.items()}
+    items: Any = value
+    if is_list(value) or isinstance(value, tuple):
+        return [plain(item, report) for item in items]
     if hasattr(value, "tolist"):  # of numpy
-        return plain(value.tolist())
+        if getattr(value.dtype, "kind", "") == "M":  # tolist makes integers of nanoseconds
+            return _without_nat(value.astype(str).tolist())
+        return plain(value.tolist(), report)
     return value
+
+
+def _without_nat(texts: Any) -> Any:
+    return [_without_nat(text) for text in texts] if is_list(texts) else None if texts == "NaT" else texts
+
+
+def _decimal(value: Decimal, report: Report) -> int | float | None:
+    if not value.is_finite():
+        return None
+    if value == value.to_integral_value() and int(value) in _INTEGERS:
+        return int(value)
+    rounded = float(value)
+    if Decimal(repr(rounded)) != value:
+        report("rounded", f"{value} is rounded to {rounded!r}, as are others; --type COLUMN=text keeps all digits")
+    return rounded

@@ -40,6 +40,7 @@ _DATE_NAME: Final = re.compile(
 )
 _VERSION_NAME: Final = re.compile(r"version|release|chapter|section|kapitel|abschnitt", re.IGNORECASE)
 """In these, 1.10 comes behind 1.9."""
+_IDENTIFIERS: Final = frozenset(("_key", "_id", "_from", "_to"))
 _DAY_DIGITS: Final = re.compile(r"(?:19|20)[0-9]{6}")
 _DIGITS_KEPT: Final = 17
 _NO_BREAK_SPACE: Final = "\u00a0"
@@ -184,7 +185,7 @@ def evidence_of(tallies: Iterable[Tally], wishes: Wishes) -> Evidence:
     nothing = {"\\N"}
     for tally in tallies:
         types = tally.kinds.keys() - NO_VALUES
-        if types not in ({"number"}, {"date"}):
+        if tally.name in _IDENTIFIERS or types not in ({"number"}, {"date"}):
             continue
         for looks, found in tally.found.items():
             if looks.kind == "number" and looks.form in (".", ","):
@@ -205,6 +206,8 @@ def evidence_of(tallies: Iterable[Tally], wishes: Wishes) -> Evidence:
 def decide(tally: Tally, evidence: Evidence, wishes: Wishes) -> Column | Question:
     """What a column is, or what has to be said before it can be told."""
     wished = wishes.types.get(tally.name)
+    if wished is None and tally.name in _IDENTIFIERS:
+        return Column(tally.name, tally.place, "text", _identifier, tally.examples)
     kinds = tally.kinds
     values: dict[Kind, int] = {kind: count for kind, count in kinds.items() if kind not in NO_VALUES}
     if wished == "text" or not values:
@@ -228,6 +231,11 @@ def decide(tally: Tally, evidence: Evidence, wishes: Wishes) -> Column | Questio
     if type_ == "json":
         return _column(tally, "json", msgspec.json.decode, evidence, misfits=misfits)
     return _texts(tally, evidence, wishes)
+
+
+def _identifier(cell: str) -> str | None:
+    """A key is a name, whatever it looks like: 2025,10 is not 2025.1, and NA is not nothing."""
+    return restored(cell.strip().replace(EMPTY_TEXT, "")) or None
 
 
 def _are_booleans(tally: Tally) -> bool:

@@ -10,7 +10,7 @@ from datetime import date, datetime, timedelta
 from typing import Final, NamedTuple
 from unicodedata import combining, normalize
 
-__all__ = ["ORDERS", "from_serial", "iso", "orders"]
+__all__ = ["ORDERS", "from_nanoseconds", "from_serial", "is_iso", "iso", "orders"]
 
 ORDERS: Final = {"day-first": "dmy", "month-first": "mdy", "year-first": "ymd"}
 """What the option is called, and the order of day, month and year."""
@@ -49,6 +49,10 @@ _MONTHS: Final = tuple(
 _CENTURY_TURNS: Final = 30
 """Spreadsheets read 29 as 2029 and 30 as 1930."""
 _SERIAL_ZERO: Final = datetime(1899, 12, 30)
+_EPOCH: Final = datetime(1970, 1, 1)
+_CYCLE_YEARS: Final = 400
+_CYCLE_SECONDS: Final = 146_097 * 86_400
+"""The Gregorian calendar repeats after 400 years."""
 
 
 class _Parts(NamedTuple):
@@ -88,6 +92,20 @@ def iso(text: str, order: str) -> str:
     if found["zone"] is None:
         return f"{moment.isoformat()}{fraction}"
     return f"{(moment - _offset(found['zone'])).isoformat()}{fraction}Z"
+
+
+def is_iso(text: str) -> bool:
+    """Whether a date is spelled as `iso` spells it."""
+    return _CANONICAL.fullmatch(text) is not None
+
+
+def from_nanoseconds(count: int) -> str:
+    """Nanoseconds since 1970 in ISO 8601, with nine decimals and no zone; years beyond 0 to 9999 have a sign."""
+    seconds, fraction = divmod(count, 10**9)
+    cycles, seconds = divmod(seconds, _CYCLE_SECONDS)
+    moment = _EPOCH + timedelta(seconds=seconds)
+    year = moment.year + cycles * _CYCLE_YEARS
+    return f"{year:{'04' if 0 <= year <= 9999 else '+07'}}{moment.isoformat()[4:]}.{fraction:09}"
 
 
 def from_serial(number: float) -> str:

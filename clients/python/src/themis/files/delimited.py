@@ -18,7 +18,7 @@ from themis.files.wishes import Wishes
 if TYPE_CHECKING:
     from _csv import Reader
 
-__all__ = ["Delimited"]
+__all__ = ["Delimited", "separator_of"]
 
 _SAMPLE_LINES: Final = 200
 _CELL_CHARS_MAX: Final = 2 << 20
@@ -37,6 +37,8 @@ class _Dialect(NamedTuple):
 
 class Delimited:
     """A file of cells with separators between them. It is read anew by each call of `rows`."""
+
+    is_grid = False
 
     def __init__(self, source: Input, encoding: Encoding, wishes: Wishes) -> None:
         self._source, self._encoding = source, encoding
@@ -105,14 +107,17 @@ def _reader(text: Iterable[str], dialect: _Dialect) -> Reader:
     )
 
 
+def separator_of(wished: str) -> str:
+    """The character that `--separator` names; raises Unreadable."""
+    separator = _NAMES.get(wished, wished)
+    if len(separator) != 1 or separator in '"\r\n':
+        raise Unreadable(f"{wished!r} is no separator: it is one character, such as ; or tab")
+    return separator
+
+
 def _dialect(sample: list[str], wished: str | None) -> _Dialect:
     hint = _HINT.fullmatch(sample[0])
-    if wished is not None:
-        separator = _NAMES.get(wished, wished)
-        if len(separator) != 1 or separator in '"\r\n':
-            raise Unreadable(f"{wished!r} is no separator: it is one character, such as ; or tab")
-    else:
-        separator = hint[1] if hint else _separator(sample)
+    separator = separator_of(wished) if wished is not None else hint[1] if hint else _separator(sample)
     return _Dialect(separator, _escape(sample, separator))
 
 

@@ -1,4 +1,4 @@
-"""From bytes to text: which encoding a file has, and its text in one spelling.
+"""From bytes to text: which encoding a file has, and its text.
 
 A file that is UTF-8 from beginning to end is UTF-8. Others are what Windows writes in Western Europe, if that makes
 words of all their bytes; if not, somebody has to say what they are.
@@ -104,22 +104,10 @@ def lines(source: Input, encoding: Encoding) -> Iterator[str]:
 
 
 def pieces(source: Input, encoding: Encoding) -> Iterator[str]:
-    """A text in pieces of about a million characters, in Unicode's form C."""
-    kept = ""
+    """A text as it is, in pieces of about a million characters."""
     with io.TextIOWrapper(source.open(), encoding=encoding.codec, newline="") as text:
         while piece := text.read(_CHUNK_BYTES):
-            if piece.isascii() and not kept:
-                yield piece
-                continue
-            piece = kept + piece
-            # An accent that follows belongs to the letter before it: such a pair is not torn apart.
-            cut = len(piece) - 1
-            while cut and not piece[cut].isascii():
-                cut -= 1
-            kept = piece[cut:]
-            yield normalize("NFC", piece[:cut])
-    if kept:
-        yield normalize("NFC", kept)
+            yield piece
 
 
 def _checked(source: Input, wished: str) -> Encoding:

@@ -9,18 +9,21 @@ import base64
 import binascii
 import math
 from collections.abc import Callable
-from datetime import datetime, timedelta
 from decimal import Decimal, InvalidOperation
 from typing import Any, Final
 from uuid import UUID
 
-from themis.files.dates import iso
-from themis.files.piece import is_list, is_object
+from themis.files.dates import from_nanoseconds, iso
+from themis.files.piece import KEY, is_list, is_object
 
-__all__ = ["plain"]
+__all__ = ["applies_to", "plain"]
 
-_EPOCH: Final = datetime(1970, 1, 1)
 _UUIDS: Final = ("03", "04", "3", "4", 3, 4)
+
+
+def applies_to(record: dict[str, Any]) -> bool:
+    """Whether a record may be MongoDB's. One with a `_key` comes from ThemisDB or ArangoDB, and is taken as it is."""
+    return KEY not in record or isinstance(record.get("_id"), dict)
 
 
 def plain(value: Any) -> Any:
@@ -29,20 +32,21 @@ def plain(value: Any) -> Any:
         return [plain(item) for item in value]
     if not is_object(value):
         return value
-    first = next(iter(value), "")
-    if first.startswith("$") and first in _TYPES:
+    if convert := _TYPES.get(frozenset(value)):
         try:
-            return _TYPES[first](value)
-        except (TypeError, ValueError, KeyError, OverflowError, InvalidOperation, binascii.Error):
+            return convert(value)
+        except (TypeError, ValueError, KeyError, AttributeError, OverflowError, InvalidOperation, binascii.Error):
             return value  # it only looks like one
     return {name: plain(member) for name, member in value.items()}
 
 
 def _date(members: dict[str, Any]) -> str:
     moment = plain(members["$date"])
+    if isinstance(moment, bool):
+        raise TypeError(moment)
     if isinstance(moment, str):
         return iso(moment, "ymd")
-    text = (_EPOCH + timedelta(milliseconds=moment)).isoformat(timespec="milliseconds")
+    text = from_nanoseconds(int(moment) * 10**6)[:-6]
     return f"{text.removesuffix('.000')}Z"
 
 
@@ -62,37 +66,62 @@ def _double(members: dict[str, Any]) -> float | str:
     return number if math.isfinite(number) else str(members["$numberDouble"])
 
 
+def _text(value: Any) -> str:
+    if not isinstance(value, str):
+        raise TypeError(value)
+    return value
+
+
+def _integer(value: Any) -> int:
+    return value if type(value) is int else int(_text(value))
+
+
 def _binary(members: dict[str, Any]) -> str:
     data = members["$binary"]
     text, kind = (data["base64"], data["subType"]) if is_object(data) else (data, members.get("$type"))
-    return str(UUID(bytes=base64.b64decode(text))) if kind in _UUIDS else str(text)
+    return str(UUID(bytes=base64.b64decode(text))) if kind in _UUIDS else _text(text)
 
 
 def _reference(members: dict[str, Any]) -> str:
-    return f"{members['$ref']}/{plain(members['$id'])}"
+    collection, id_ = _text(members["$ref"]), plain(members["$id"])
+    if "#" in collection or "/" in collection or type(id_) not in (str, int):  # such as JSON Schema's
+        raise ValueError(collection)
+    return f"{collection}/{id_}"
 
 
 def _expression(members: dict[str, Any]) -> str:
     found = members.get("$regularExpression")
     if found is None:
-        return f"/{members['$regex']}/{members.get('$options', '')}"
+        return f"/{_text(members['$regex'])}/{members.get('$options', '')}"
     return f"/{found['pattern']}/{found['options']}"
 
 
-_TYPES: Final[dict[str, Callable[[dict[str, Any]], Any]]] = {
-    "$oid": lambda members: str(members["$oid"]),
+def _timestamp(members: dict[str, Any]) -> str:
+    """The counter that orders the events of a second becomes its nanoseconds."""
+    seconds, counter = members["$timestamp"]["t"], members["$timestamp"].get("i", 0)
+    if not 0 <= counter < 10**9:
+        raise ValueError(counter)
+    return from_nanoseconds(_integer(seconds) * 10**9 + _integer(counter)).removesuffix(".000000000") + "Z"
+
+
+_CONVERTERS: Final[dict[str, Callable[[dict[str, Any]], Any]]] = {
+    "$oid": lambda members: _text(members["$oid"]),
     "$date": _date,
-    "$numberInt": lambda members: int(members["$numberInt"]),
-    "$numberLong": lambda members: int(members["$numberLong"]),
+    "$numberInt": lambda members: _integer(members["$numberInt"]),
+    "$numberLong": lambda members: _integer(members["$numberLong"]),
     "$numberDouble": _double,
     "$numberDecimal": lambda members: _number(members["$numberDecimal"]),
     "$binary": _binary,
+    "$binary $type": _binary,
     "$uuid": lambda members: str(UUID(members["$uuid"])),
-    "$ref": _reference,
+    "$ref $id": _reference,
     "$regularExpression": _expression,
     "$regex": _expression,
-    "$symbol": lambda members: str(members["$symbol"]),
-    "$code": lambda members: str(members["$code"]),
-    "$timestamp": lambda members: (_EPOCH + timedelta(seconds=members["$timestamp"]["t"])).isoformat() + "Z",
+    "$regex $options": _expression,
+    "$symbol": lambda members: _text(members["$symbol"]),
+    "$code": lambda members: _text(members["$code"]),
+    "$timestamp": _timestamp,
     "$undefined": lambda _: None,
 }
+_TYPES: Final = {frozenset(names.split()): convert for names, convert in _CONVERTERS.items()}
+"""By exactly the members that an object has: with one more it stays an object, so that nothing is dropped."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from themis.files.delimited import Delimited
+from themis.files.delimited import Delimited, separator_of
 from themis.files.encoding import encoding_of, pieces
 from themis.files.json_values import JsonRows
 from themis.files.opening import Input
@@ -13,8 +13,9 @@ from themis.files.parquet import Parquet
 from themis.files.piece import Rows
 from themis.files.table import Table
 from themis.files.trouble import Ask
+from themis.files.typed_csv import typed_csv
 from themis.files.wishes import Wishes
-from themis.files.workbook import Workbook
+from themis.files.workbook import workbook
 
 __all__ = ["FORMATS", "understood"]
 
@@ -29,9 +30,14 @@ def understood(source: Input, wishes: Wishes, ask: Ask) -> Rows:
     with source.open() as stream:
         beginning = stream.read(4)
     if beginning == b"PAR1":
-        return Parquet(source)
+        return Parquet(source, wishes)
     if beginning == b"PK\x03\x04":
-        return Table(Workbook(source, wishes, ask), source.name, wishes, ask)
+        return workbook(source, wishes, ask)
+    is_utf_8 = (wishes.encoding or "utf8").lower().replace("-", "").startswith("utf8")
+    if wishes.format != "json" and is_utf_8 and not wishes.overrides_types:
+        exported = typed_csv(source, None if wishes.separator is None else separator_of(wishes.separator))
+        if exported is not None:
+            return exported
     encoding = encoding_of(source, wishes.encoding, ask)
     form = wishes.format
     if form is None:

@@ -22,7 +22,7 @@ def schema_of(members: Iterable[Member], key: str | None) -> dict[str, Any]:
     """JSON Schema for documents with these members, of which only the key has to be there."""
     return {
         "type": "object",
-        "properties": {member.name: _TYPES.get(member.type.partition(" ")[0], {}) for member in members},
+        "properties": {member.name: _TYPES.get(member.type, {}) for member in members},
         "required": [] if key is None else [key],
         "additionalProperties": False,
     }

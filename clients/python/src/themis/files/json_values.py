@@ -15,7 +15,8 @@ from typing import Any, Final, NamedTuple
 from themis.files import extended_json
 from themis.files.encoding import Encoding, pieces
 from themis.files.opening import Input
-from themis.files.piece import ROWS, Member, Piece, Reject, is_list, is_object
+from themis.files.piece import KEY, ROWS, Piece, Reject, is_list, is_object
+from themis.files.records import members_of
 from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
 from themis.files.wishes import Wishes
 
@@ -24,7 +25,6 @@ __all__ = ["JsonRows"]
 _RECORD_CHARS_MAX: Final = 64 << 20
 _PIECE_CHARS_MAX: Final = 4 << 20
 _SAMPLE: Final = 1000
-_EXAMPLES: Final = 3
 _BLANKS: Final = re.compile(r"[ \t\r\n\x1e\ufeff]*")
 _NEXT_LINE: Final = re.compile(r"\n(?=[ \t]*[{\[])")
 _CUT_OFF_CHARS: Final = 16
@@ -76,14 +76,14 @@ class JsonRows:
         self.about = f"JSON, {encoding.name}"
         self.count: int | None = None
         self.notes: list[str] = []
-        self._has_rounded = False
+        self._has_rounded = self._has_converted = False
         sample = self._sample()
         if not is_dump and wishes.records is None and len(sample) == 1 and (question := _lists(sample[0])):
             self._path = _path(ask(Unclear(question)).value)
             sample = self._sample()
         if not sample and not is_dump:
             raise Unreadable(f"{source.name} has no records")
-        self.members = _members([record for record in sample if is_object(record)])
+        self.members = members_of(record for record in sample if is_object(record))
 
     def pieces(self) -> Iterator[Piece]:
         """See `Rows`."""
@@ -116,7 +116,19 @@ class JsonRows:
         return found
 
     def _records(self) -> Iterator[_Record]:
-        return _Reader(pieces(self._source, self._encoding), self._source.name, self._rounded).records(self._path)
+        reader = _Reader(pieces(self._source, self._encoding), self._source.name, self._rounded, self._converted)
+        return reader.records(self._path)
+
+    def _converted(self, record: Any) -> Any:
+        """A record without MongoDB's types; tells of the first that has some."""
+        if not is_object(record) or not extended_json.applies_to(record):
+            return record
+        converted = {name: extended_json.plain(value) for name, value in record.items()}
+        if not self._has_converted and converted != record:
+            self._has_converted = True
+            name = next(name for name in record if converted[name] != record[name])
+            self.notes.append(f"MongoDB's types become texts and numbers, {name} first")
+        return converted
 
     def _rounded(self, text: str) -> None:
         """Tell of the first number that has more digits than are kept."""
@@ -128,8 +140,10 @@ class JsonRows:
 class _Reader:
     """Takes values off the beginning of a text that comes in pieces."""
 
-    def __init__(self, pieces: Iterator[str], name: str, rounded: Callable[[str], None]) -> None:
-        self._pieces, self._name = pieces, name
+    def __init__(
+        self, pieces: Iterator[str], name: str, rounded: Callable[[str], None], convert: Callable[[Any], Any]
+    ) -> None:
+        self._pieces, self._name, self._convert = pieces, name, convert
         self._decode: Callable[[str, int], tuple[Any, int]] = json.JSONDecoder(
             parse_constant=_constant, parse_float=_floats(rounded)
         ).raw_decode
@@ -140,15 +154,19 @@ class _Reader:
         """All values; with a path, those of the array that it leads to."""
         for name in path:
             self._enter(name)
-        if self._next() != "[":
-            if path:
+        if path:
+            if self._next() != "[":
                 raise self._error(f"{'.'.join(path)} is no list")
-            yield from self._sequence()
+            yield from self._items()
             return
+        while self._next() == "[":  # files that were joined have several
+            yield from self._items()
+        yield from self._sequence()
+
+    def _items(self) -> Iterator[_Record]:
+        """The values of the array that comes next."""
         self._at += 1
-        if self._next() == "]":
-            return
-        while True:
+        while self._next() != "]":  # also after a comma behind the last, as people leave it
             yield self._value()
             mark = self._next()
             self._at += 1
@@ -156,8 +174,7 @@ class _Reader:
                 return
             if mark != ",":
                 raise self._error("the list ends too early" if not mark else f"a comma is missing before {mark}")
-            if self._next() == "]":  # a comma behind the last, as people leave it
-                return
+        self._at += 1
 
     def _sequence(self) -> Iterator[_Record]:
         while self._next():
@@ -207,12 +224,14 @@ class _Reader:
                 raise self._error(error.msg, error.pos - begun + self._at) from None
             except RecursionError:
                 raise self._error("it is nested too deeply") from None
+            except ValueError:
+                raise self._error("a number has thousands of digits") from None
             # A number may go on in the next piece.
             if end == len(self._text) and self._text[begun] not in '{["' and self._fill():
                 continue
             self._at = end
             if '"$' in self._text[begun:end]:
-                value = extended_json.plain(value)
+                value = self._convert(value)
             return _Record(value, end - begun)
 
     def _next(self) -> str:
@@ -250,7 +269,7 @@ def _path(records: str | None) -> list[str]:
 
 def _lists(value: Any) -> Question | None:
     """Whether a single record may be a wrapping around many."""
-    if not is_object(value):
+    if not is_object(value) or KEY in value:
         return None
     lists = {
         name: member for name, member in value.items() if is_list(member) and member and all(map(is_object, member))
@@ -265,32 +284,3 @@ def _lists(value: Any) -> Question | None:
             Choice("all of it is one document", "records", "."),
         ],
     )
-
-
-def _members(records: list[dict[str, Any]]) -> list[Member]:
-    found: dict[str, list[Any]] = {}
-    for record in records:
-        for name, value in record.items():
-            found.setdefault(name, []).append(value)
-    return [
-        Member(
-            name,
-            " or ".join(sorted({_type(value) for value in values if value is not None})) or "null",
-            [(json.dumps(value, ensure_ascii=False), value) for value in values[:_EXAMPLES]],
-        )
-        for name, values in found.items()
-    ]
-
-
-def _type(value: object) -> str:
-    return _TYPES.get(type(value), "text")
-
-
-_TYPES: Final[dict[type, str]] = {
-    int: "number",
-    float: "number",
-    bool: "boolean",
-    dict: "object",
-    list: "list",
-    str: "text",
-}

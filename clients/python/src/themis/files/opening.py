@@ -15,6 +15,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Any, BinaryIO, Final
 
+from themis.files.spreadsheetml import is_workbook
 from themis.files.trouble import Unreadable, needed
 
 __all__ = ["DAMAGES", "Input", "received"]
@@ -81,7 +82,7 @@ class Input:
         """The one file of an archive; workbooks are archives, too, and are left as they are."""
         archive = zipfile.ZipFile(raw)
         names = archive.namelist()
-        if "xl/workbook.xml" in names:
+        if is_workbook(archive):
             raw.seek(0)
             return raw
         files = [name for name in names if not name.endswith(("/", ".DS_Store")) and not name.startswith("__MACOSX/")]

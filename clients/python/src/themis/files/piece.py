@@ -6,10 +6,14 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from typing import Any, Final, NamedTuple, Protocol, TypeGuard, TypeVar
 
-__all__ = ["ROWS", "Member", "Piece", "Reject", "Rows", "chunks", "is_list", "is_object"]
+__all__ = ["KEY", "ROWS", "TIME", "Member", "Piece", "Reject", "Rows", "chunks", "is_list", "is_object"]
 
 ROWS: Final = 1000
 """How many documents are written at once."""
+KEY: Final = "_key"
+"""The column with the keys of documents."""
+TIME: Final = "_time"
+"""The column with the times of points."""
 
 _T = TypeVar("_T")
 

@@ -30,9 +30,11 @@ class Sheet(Protocol):
 
     Attributes:
         about: What it is, in a few words.
+        is_grid: Whether cells have places of their own, so that no line break can have torn a row.
     """
 
     about: str
+    is_grid: bool
 
     def rows(self) -> Iterator[list[str]]:
         """All rows, empty ones included."""
@@ -165,7 +167,7 @@ class Table:
             if place >= self._width:
                 extra[place] += sum(bool(cell.strip()) for cell in cells)
         widths = list(map(len, rows))
-        for number, (width, below) in enumerate(pairwise(widths), start=first):
+        for number, (width, below) in enumerate(() if self._sheet.is_grid else pairwise(widths), start=first):
             if 1 < width < self._width and width + below == self._width + 1 and below:
                 self._torn += [number, number + 1]
         if max(widths, default=0) > self._width:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
+from unicodedata import normalize
 
 from themis.files.trouble import Choice, Unreadable
 
@@ -30,6 +31,11 @@ class Wishes:
     types: Mapping[str, str] = field(default_factory=dict[str, str])
     rejecting: bool = False
 
+    @property
+    def overrides_types(self) -> bool:
+        """Whether something is said that only applies to a table whose layout and types are inferred."""
+        return bool(self.types) or any(one is not None for one in (self.header, self.last_row, self.dates, self.null))
+
     def having(self, choice: Choice) -> Wishes:
         """These, and what was chosen."""
         if choice.option == "type":
@@ -44,10 +50,14 @@ class Wishes:
 
 def column_called(name: str, columns: Sequence[str]) -> str:
     """The column that is meant, whatever its letter case if there is but one; raises Unreadable."""
-    found = [name] if name in columns else [one for one in columns if one.casefold() == name.casefold()]
+    found = [name] if name in columns else [one for one in columns if _folded(one) == _folded(name)]
     if len(found) != 1:
         raise Unreadable(f"There is no column {name}. There are: {', '.join(columns)}")
     return found[0]
+
+
+def _folded(name: str) -> str:
+    return normalize("NFC", name).casefold()
 
 
 def typed(text: str) -> tuple[str, str]:

@@ -1,28 +1,37 @@
-"""Rows into files: JSON as they come; tables once it is known which columns there are."""
+"""Rows into files: JSON as they come; tables once it is known which columns there are.
+
+Each writer returns what `themis import` will not get back from its file, as sentences.
+"""
 
 from __future__ import annotations
 
-import csv
 import io
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from tempfile import TemporaryFile
 from typing import Any, BinaryIO, Final, NamedTuple
+from unicodedata import is_normalized
 
 import msgspec
 
-from themis.files.formulas import defused
-from themis.files.looks import EMPTY_TEXT
-from themis.files.numbers import unmistakable
-from themis.files.piece import chunks, is_object
+from themis.files import dates, extended_json
+from themis.files.column_types import JSON, NULLS, ColumnType, flags_of
+from themis.files.delimited import separator_of
+from themis.files.looks import look
+from themis.files.piece import KEY, chunks, is_object
+from themis.files.spreadsheetml import COLUMNS_MAX, ROWS_MAX, escaped
 from themis.files.trouble import Unreadable, needed
+from themis.files.typed_csv import Dialect
+from themis.files.workbook import CREATOR, JSON_FORMAT
 
 __all__ = ["WRITERS", "Manner"]
 
 _NO_OBJECT: Final = "value"
 """The column of rows that are no objects."""
-_SHEET_ROWS_MAX: Final = 1_048_576
 _SHEET_CHARS_MAX: Final = 32_767
 _SHEET_INTEGER_MAX: Final = 1 << 53
+_GROUP_ROWS: Final = 50_000
+_NAMES_SHOWN: Final = 5
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -35,16 +44,26 @@ class Manner(NamedTuple):
 
 
 class _Kept:
-    """Rows that wait in a file until the last one has told which columns there are."""
+    """Rows that wait in a file until the last one has told which columns there are.
+
+    Attributes:
+        names: The columns; that of keys comes first.
+        with_nulls: Those in which null is a value.
+    """
 
     def __init__(self, rows: Iterable[Any]) -> None:
         self._file = TemporaryFile()  # noqa: SIM115 (it is closed with this)
         names: dict[str, None] = {}
+        self.with_nulls: dict[str, None] = {}
+        self.count = 0
         for row in rows:
             record = row if is_object(row) else {_NO_OBJECT: row}
             names.update(dict.fromkeys(record))
+            if None in record.values():
+                self.with_nulls.update({name: None for name, value in record.items() if value is None})
             self._file.write(_encode(record) + b"\n")
-        self.names = list(names)
+            self.count += 1
+        self.names = sorted(names, key=lambda name: name != KEY)
 
     def __enter__(self) -> _Kept:
         return self
@@ -57,105 +76,145 @@ class _Kept:
         return (msgspec.json.decode(line) for line in self._file)
 
 
-def _lines(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> None:
+def _json(rows: Iterable[Any], write: Callable[[bytes], object]) -> list[str]:
+    converted: dict[str, None] = {}
     for row in rows:
-        out.write(_encode(row) + b"\n")
+        text = _encode(row)
+        if b'"$' in text and is_object(row) and extended_json.applies_to(row):
+            converted.update({name: None for name, value in row.items() if extended_json.plain(value) != value})
+        write(text)
+    return _loss(converted, 'objects such as {"$date": ...} are imported as MongoDB\'s types, unless rows have a _key')
 
 
-def _array(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> None:
+def _lines(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
+    return _json(rows, lambda text: out.write(text + b"\n"))
+
+
+def _array(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
     before = b"[\n"
-    for row in rows:
-        out.write(before + _encode(row))
+
+    def write(text: bytes) -> None:
+        nonlocal before
+        out.write(before + text)
         before = b",\n"
+
+    losses = _json(rows, write)
     out.write(b"[]\n" if before == b"[\n" else b"\n]\n")
+    return losses
 
 
-def _csv(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> None:
+def _csv(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
+    dialect = Dialect(separator_of(manner.separator), manner.decimal)
+    kinds: defaultdict[str, set[str]] = defaultdict(set)
     with _Kept(rows) as kept:
+        typed = dialect.keeps_types(kept.names)
         text = io.TextIOWrapper(out, manner.encoding, newline="", write_through=True)
-        writer = csv.writer(_Quoting(text), delimiter=manner.separator)
         if kept.names:
-            writer.writerow(map(defused, kept.names))
+            text.write(dialect.header(kept.names))
         for record in kept.records():
-            writer.writerow([_cell(record.get(name), manner.decimal) for name in kept.names])
+            text.write(dialect.row(map(record.get, kept.names), typed=typed))
+            for name, value in () if typed else record.items():
+                kinds[name].add(_untyped_kind(value))
         text.detach()
+    unsure = [name for name, found in kinds.items() if name != KEY and ("lookalike" in found or len(found - {""}) > 1)]
+    return _lost_nulls(kept.with_nulls) + _loss(
+        unsure,
+        "values may be imported with another type or spelling: CSV keeps them only if rows have a _key, and the "
+        "separator is not the decimal mark",
+    )
 
 
-class _Quoting:
-    """Writes texts without characters as two quotes, which the writer itself leaves out."""
-
-    def __init__(self, out: io.TextIOWrapper) -> None:
-        self._out = out
-
-    def write(self, row: str) -> None:
-        self._out.write(row.replace(EMPTY_TEXT, '""'))
-
-
-def _cell(value: Any, decimal: str) -> str:
-    if value is None or value == "":
-        return "" if value is None else EMPTY_TEXT
-    if isinstance(value, str):
-        return defused(value)
-    return unmistakable(value).replace(".", decimal) if isinstance(value, float) else _encode(value).decode()
+def _untyped_kind(value: object) -> str:
+    """What a value is among cells without types; a `lookalike` is a text that is read as something else."""
+    if not isinstance(value, str):
+        return {type(None): "", bool: "boolean", int: "number", float: "number"}.get(type(value), "json")
+    if value != value.strip().strip("\0") or not is_normalized("NFC", value):
+        return "lookalike"
+    kind = look(value).kind
+    if kind == "date" and dates.is_iso(value):
+        return "time" if "T" in value else "date"
+    return "text" if kind in ("text", "code", "empty") else "lookalike"
 
 
-def _workbook(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> None:
+def _workbook(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
     openpyxl = needed("openpyxl", "xlsx", "Writing workbooks")
-    escape = needed("openpyxl.utils.escape", "xlsx", "Writing workbooks").escape
     cell_of = needed("openpyxl.cell", "xlsx", "Writing workbooks").WriteOnlyCell
-    book = openpyxl.Workbook(write_only=True)
-    sheet = book.create_sheet("Data")
 
     def cell(value: Any) -> Any:
-        if isinstance(value, list | dict) or (isinstance(value, int) and abs(value) > _SHEET_INTEGER_MAX):
-            value = _encode(value).decode()
-        if not isinstance(value, str):
+        if value is None or isinstance(value, bool) or (isinstance(value, int) and abs(value) <= _SHEET_INTEGER_MAX):
             return value
-        if len(value) > _SHEET_CHARS_MAX:
-            raise Unreadable(
-                f"A cell has {_SHEET_CHARS_MAX:,} characters at most, and a text has more: take CSV or JSON"
-            )
-        made = cell_of(sheet, escape(value))
-        made.data_type = "s"  # whatever it begins with
+        made = cell_of(sheet, repr(value) if isinstance(value, float) else _cell_text(value))
+        # Whatever a text begins with; and openpyxl would round a float to 16 digits.
+        made.data_type = "n" if isinstance(value, float) else "s"
+        if not isinstance(value, str | float):
+            made.number_format = JSON_FORMAT
         return made
 
     with _Kept(rows) as kept:
+        _check_sheet(kept)
+        book = openpyxl.Workbook(write_only=True)
+        book.properties.creator = CREATOR
+        sheet = book.create_sheet("Data")
         sheet.append([cell(name) for name in kept.names])
-        for number, record in enumerate(kept.records(), start=2):
-            if number > _SHEET_ROWS_MAX:
-                raise Unreadable(f"A sheet has {_SHEET_ROWS_MAX:,} rows at most, and there are more: take CSV or JSON")
+        for record in kept.records():
             sheet.append([cell(record.get(name)) for name in kept.names])
     book.save(out)
+    return _lost_nulls(kept.with_nulls)
 
 
-def _parquet(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> None:
+def _cell_text(value: Any) -> str:
+    return escaped(value if isinstance(value, str) else _encode(value).decode())
+
+
+def _check_sheet(kept: _Kept) -> None:
+    """Refuse what no sheet can hold, before a workbook is begun."""
+    for count, most, what in ((kept.count + 1, ROWS_MAX, "rows"), (len(kept.names), COLUMNS_MAX, "columns")):
+        if count > most:
+            raise Unreadable(f"A sheet has {most:,} {what} at most, and there are {count:,}: take CSV or JSON")
+    for record in kept.records():
+        for name, value in record.items():
+            if max(len(_cell_text(name)), len(_cell_text(value))) > _SHEET_CHARS_MAX:
+                raise Unreadable(
+                    f"A cell has {_SHEET_CHARS_MAX:,} characters at most, and {name[:40]} has more: take CSV or JSON"
+                )
+
+
+def _parquet(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
     pyarrow = needed("pyarrow", "parquet", "Writing Parquet")
     parquet = needed("pyarrow.parquet", "parquet", "Writing Parquet")
     with _Kept(rows) as kept:
-
-        def columns(records: list[dict[str, Any]], schema: Any = None) -> Any:
-            arrays: list[Any] = []
-            for name in kept.names:
-                type_ = schema.field(name).type if schema else None
-                try:
-                    arrays.append(pyarrow.array([record.get(name) for record in records], type_))
-                except pyarrow.ArrowException as error:
-                    raise Unreadable(f"Parquet has one type a column, and {name} has several: {error}") from None
-            return pyarrow.table(arrays, names=kept.names)
-
-        schemas = [columns(records).schema for records in chunks(kept.records(), _GROUP_ROWS)]
-        try:
-            schema = pyarrow.unify_schemas(schemas or [columns([]).schema], promote_options="permissive")
-        except pyarrow.ArrowException as error:
-            raise Unreadable(f"Parquet has one type a column: {error}") from None
+        types = {name: ColumnType() for name in kept.names}
+        for record in kept.records():
+            for name, value in record.items():
+                types[name].add(value)
+        fields = [type_.field(pyarrow, name, kept.count) for name, type_ in types.items()]
+        schema = pyarrow.schema(fields)
         with parquet.ParquetWriter(out, schema) as writer:
             for records in chunks(kept.records(), _GROUP_ROWS):
-                writer.write_table(columns(records, schema))
+                arrays = [pyarrow.array(_column(field, records), field.type) for field in fields]
+                writer.write_table(pyarrow.table(arrays, schema=schema))
+    exact = {field.name for field in fields if {JSON, NULLS}.intersection(flags_of(field))}
+    return _lost_nulls([name for name in kept.with_nulls if name not in exact])
 
 
-_GROUP_ROWS: Final = 50_000
+def _column(field: Any, records: list[dict[str, Any]]) -> list[Any]:
+    name = field.name
+    if JSON in flags_of(field):
+        return [_encode(record[name]).decode() if name in record else None for record in records]
+    return [record.get(name) for record in records]
 
-WRITERS: Final[dict[str, Callable[[Iterable[Any], BinaryIO, Manner], None]]] = {
+
+def _lost_nulls(names: Iterable[str]) -> list[str]:
+    return _loss(names, "null is written like a missing attribute, and imported as one; JSON Lines keep the difference")
+
+
+def _loss(names: Iterable[str], what: str) -> list[str]:
+    found = list(names)
+    more = f" and {len(found) - _NAMES_SHOWN:,} more" if len(found) > _NAMES_SHOWN else ""
+    return [f"{', '.join(found[:_NAMES_SHOWN])}{more}: {what}"] if found else []
+
+
+WRITERS: Final[dict[str, Callable[[Iterable[Any], BinaryIO, Manner], list[str]]]] = {
     "jsonl": _lines,
     "json": _array,
     "csv": _csv,

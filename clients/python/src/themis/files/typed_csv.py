@@ -1,0 +1,173 @@
+"""CSV that keeps the types of its values and is ordinary RFC 4180 to every other reader.
+
+A bare cell is a number, true, false or else a text; a quoted cell is a text, or an array or object in JSON. A text that
+would be taken for JSON or a formula has an apostrophe before it. Such a file begins with `"_key"` or `"_time"`, in
+quotes that it does not need, while the other names have quotes only if they need them. A spreadsheet that saves the
+file drops this signature together with the quotes that carry the types.
+"""
+
+from __future__ import annotations
+
+import io
+import math
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any, Final
+
+import msgspec
+
+from themis.files.formulas import defused, restored
+from themis.files.looks import look
+from themis.files.numbers import unmistakable
+from themis.files.opening import Input
+from themis.files.piece import KEY, TIME, Reject
+from themis.files.records import TypedTable
+from themis.files.trouble import Unreadable
+
+__all__ = ["Dialect", "typed_csv"]
+
+_FIRST_NAMES: Final = (KEY, TIME)
+_SIGNATURE: Final = re.compile(rf'(?:\xef\xbb\xbf)?"(?:{KEY}|{TIME})"([\x00-\x7f]|$)'.encode())
+_HEAD_BYTES: Final = 16
+_RECORD_CHARS_MAX: Final = 64 << 20
+_INTEGER: Final = re.compile(r"-?(?:0|[1-9][0-9]{0,19})")
+_FRACTION: Final = re.compile(r"-?(?:0|[1-9][0-9]*)(?:[.,][0-9]+(?:[eE][+-]?[0-9]+)?|[eE][+-][0-9]+)")
+_BOOLEANS: Final = {"true": True, "false": False}
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Dialect:
+    """Writes and splits lines with one separator and decimal mark."""
+
+    def __init__(self, separator: str, decimal: str = ".") -> None:
+        self._separator, self._decimal = separator, decimal
+        mark = re.escape(separator)
+        self._special = re.compile(f'[{mark}"\r\n]')
+        self._cell = re.compile(f'("[^"]*+(?:""[^"]*+)*+"|[^{mark}"]*+)(?:{mark}|(\\Z))')
+
+    def keeps_types(self, names: Sequence[str]) -> bool:
+        """Whether a table with these columns has the signature; a number that needs quotes would be a text."""
+        in_numbers = self._separator.isalnum() or self._separator in f"+-{self._decimal}"
+        return bool(names) and names[0] in _FIRST_NAMES and self._separator.isascii() and not in_numbers
+
+    def header(self, names: Sequence[str]) -> str:
+        """The first line."""
+        cells = [self._quoted_if_needed(defused(name)) for name in names]
+        if self.keeps_types(names):
+            cells[0] = _quoted(names[0])
+        return self._line(cells)
+
+    def row(self, values: Iterable[Any], *, typed: bool) -> str:
+        """A line of values; None is an empty cell."""
+        return self._line([self._written(value, typed) for value in values])
+
+    def split(self, line: str) -> list[str] | None:
+        """The cells of a line, with their quotes; None if a quote is out of place."""
+        if '"' not in line:
+            return line.split(self._separator)
+        cells: list[str] = []
+        at = 0
+        while found := self._cell.match(line, at):
+            cells.append(found[1])
+            if found[2] is not None:
+                return cells
+            at = found.end()
+        return None
+
+    def _line(self, cells: list[str]) -> str:
+        return (self._separator.join(cells) or '""') + "\r\n"
+
+    def _written(self, value: Any, typed: bool) -> str:
+        if value is None:
+            return ""
+        if isinstance(value, float):
+            return self._quoted_if_needed(unmistakable(value).replace(".", self._decimal))
+        if not isinstance(value, str):
+            return self._quoted_if_needed(_encode(value).decode())
+        if typed and _is_json(value.lstrip("'")):
+            return self._quoted_if_needed(f"'{value}")
+        text = defused(value)
+        return _quoted(text) if not text or (typed and _literal(text) is not None) else self._quoted_if_needed(text)
+
+    def _quoted_if_needed(self, text: str) -> str:
+        return _quoted(text) if self._special.search(text) else text
+
+
+def typed_csv(source: Input, separator: str | None) -> TypedTable | None:
+    """The table of a file with the signature; None if it has none, or another separator than the one given."""
+    with source.open() as stream:
+        signature = _SIGNATURE.match(stream.read(_HEAD_BYTES))
+    if signature is None:
+        return None
+    found = signature[1].decode().strip('\r\n"') or separator or ","
+    if separator not in (None, found) or len(found) != 1:
+        return None
+    dialect = Dialect(found)
+    try:
+        header = next(_lines(source))
+        names = [restored(_unquoted(cell)) for cell in dialect.split(header) or ()]
+        if not dialect.keeps_types(names) or dialect.header(names) != f"{header}\r\n" or len(set(names)) < len(names):
+            return None
+        return TypedTable("CSV", lambda: _records(source, dialect, names))
+    except UnicodeDecodeError:  # an editor has saved it in another encoding
+        return None
+
+
+def _records(source: Input, dialect: Dialect, names: list[str]) -> Iterator[tuple[int, dict[str, Any]] | Reject]:
+    lines = _lines(source)
+    next(lines)
+    for number, line in enumerate(lines, start=2):
+        cells = dialect.split(line)
+        if cells is None:
+            yield Reject(number, 'a quote is out of place; quotes inside a text are doubled ("")', line)
+        elif len(cells) == len(names) and any(cells):
+            yield number, {name: _value(cell) for name, cell in zip(names, cells, strict=True) if cell}
+        elif any(cells):
+            yield Reject(number, f"it has {len(cells)} cells, and there are {len(names)} columns", line)
+
+
+def _lines(source: Input) -> Iterator[str]:
+    """The rows of a file without their line ends; a line break inside quotes ends none."""
+    parts: list[str] = []
+    quotes = chars = 0
+    with io.TextIOWrapper(source.open(), encoding="utf-8-sig", newline="") as text:
+        for line in text:
+            parts.append(line)
+            quotes, chars = quotes + line.count('"'), chars + len(line)
+            if quotes % 2 == 0:
+                yield "".join(parts).rstrip("\r\n")
+                parts, chars = [], 0
+            elif chars > _RECORD_CHARS_MAX:
+                break
+    if parts:
+        raise Unreadable(f"{source.name}: a quote opens a text that does not end, near {parts[0][:40]!r}")
+
+
+def _value(cell: str) -> Any:
+    if (literal := _literal(cell)) is not None:
+        return literal
+    text = _unquoted(cell)
+    if _is_json(text.lstrip("'")):
+        return text[1:] if text.startswith("'") else msgspec.json.decode(text)
+    return restored(text)
+
+
+def _literal(cell: str) -> bool | int | float | None:
+    """The number or boolean that a bare cell is."""
+    if _INTEGER.fullmatch(cell):
+        return int(cell)
+    if _FRACTION.fullmatch(cell) and math.isfinite(number := float(cell.replace(",", "."))):
+        return number
+    return _BOOLEANS.get(cell)
+
+
+def _is_json(text: str) -> bool:
+    return text.startswith(("[", "{")) and look(text).kind == "json"
+
+
+def _quoted(text: str) -> str:
+    return '"' + text.replace('"', '""') + '"'
+
+
+def _unquoted(cell: str) -> str:
+    return cell[1:-1].replace('""', '"') if cell.startswith('"') else cell
