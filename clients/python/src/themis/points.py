@@ -17,8 +17,8 @@ from themis.surface import namespace_of
 
 __all__ = ["Points", "Tags", "append", "collection_named", "decode_series", "parted"]
 
-Points: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]]
-"""Columns (`{"time": [...], "usage": [...]}`), or rows (`[{"time": ..., "usage": ...}]`)."""
+Points: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]] | list[SeriesFound]
+"""Columns (`{"time": [...], "usage": [...]}`), or rows (`[{"time": ..., "usage": ...}]`), or whole series."""
 Tags: TypeAlias = Mapping[str, str] | Sequence[str] | None
 """The tags of the series, or the names of those members of each point that are its tags."""
 
@@ -67,14 +67,26 @@ def append(
     check_name(collection, "collection")
     space = namespace_of(core, namespace)
     began, appended = core.clock(), 0
-    for series in _requests(_series(points, tags), unit or "ms"):
+    for series in _requests(_timed_series(points, tags), unit or "ms"):
         body = PointsToAppend(collection=collection, series=series, unit=unit, namespace=space)
         answer = yield from ask(core, "appendPoints", PointsAppended, timeout_s, body=body, began=began)
         appended += answer.points
     return appended
 
 
-def _series(points: Points, tags: Tags) -> list[tuple[dict[str, str], _Columns]]:
+def _timed_series(points: Points, tags: Tags) -> list[tuple[dict[str, str], list[Any], _Columns]]:
+    """The tags, times and fields of each series."""
+    if isinstance(points, list) and points and isinstance(points[0], SeriesFound):
+        if tags is not None:
+            raise ConfigurationError("these series have their tags: leave out tags=")
+        return [(one.tags, one.time, one.values) for one in cast("list[SeriesFound]", points)]
+    found = _series(cast("Iterable[Mapping[str, Any]]", points), tags)
+    return [(of_series, columns.pop(_TIME), columns) for of_series, columns in found]
+
+
+def _series(
+    points: Mapping[str, Any] | Iterable[Mapping[str, Any]], tags: Tags
+) -> list[tuple[dict[str, str], _Columns]]:
     """Points as columns, series by series."""
     names = () if tags is None or isinstance(tags, Mapping) else tuple(tags)
     if isinstance(tags, str):
@@ -123,12 +135,14 @@ def _from_rows(points: Iterable[Mapping[str, Any]]) -> _Columns:
     return {name: [row.get(name) for row in rows] for name in names}
 
 
-def _requests(series: Iterable[tuple[dict[str, str], _Columns]], unit: str) -> Iterator[list[SeriesToAppend]]:
+def _requests(
+    series: Iterable[tuple[dict[str, str], list[Any], _Columns]], unit: str
+) -> Iterator[list[SeriesToAppend]]:
     """Series in portions that fit into a request."""
     portion: list[SeriesToAppend] = []
     points = values = 0
-    for tags, columns in series:
-        times = [_time(time, unit) for time in columns.pop(_TIME)]
+    for tags, moments, columns in series:
+        times = [_time(time, unit) for time in moments]
         step = max(min(_VALUES_MAX // (len(columns) + 1), _POINTS_MAX), 1)
         for start in range(0, len(times), step):
             some = times[start : start + step]

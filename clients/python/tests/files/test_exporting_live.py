@@ -32,8 +32,6 @@ def users(db: ThemisClient) -> dict[str, Any]:
 def test_what_is_exported_comes_back_as_it_was(name: str, users: dict[str, Any], run: Run, db: ThemisClient) -> None:
     run("export", name, "-c", "users")
     run("import", name, "-c", "again", "--yes")
-    if name == "u.xlsx":  # a cell without characters is empty there
-        users = {key: {member: value for member, value in one.items() if value != ""} for key, one in users.items()}
     assert stored(db, "again") == users
     assert "--overwrite" in run("export", name, "-c", "users", status=1).stderr
 

@@ -41,7 +41,8 @@ class AsyncPointsMethods(AsyncMethods):
             collection: A collection of model timeseries.
             points: Rows, `[{"time": ..., "usage": ...}]`, or columns, `{"time": [...], "usage": [...]}`. A time is a
                 datetime (in UTC, if it has no zone), a number of milliseconds since 1970, or a text as ISO 8601 has it.
-                Values are numbers, texts or booleans; None where a point has none.
+                Values are numbers, texts or booleans; None where a point has none. Or whole series, as `query_points`
+                returns them.
             tags: What tells the series from others; or the names of the members of each point that do.
             unit: What a number stands for that is a time: s, ms, us or ns. By default ms.
             namespace: Where the collection is, instead of the client's.

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from hashlib import md5
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
@@ -20,15 +22,29 @@ __all__ = ["DumpedCollection", "DumpedRows", "collections_of"]
 
 _EDGES: Final = 3
 _REMOVAL: Final = 2302
+_DATA: Final = re.compile(r".*\.data\.(?:json|vpack)(?:\.gz)?")
 _UTF_8: Final = Encoding("utf-8", "UTF-8")
 
 
 class DumpedCollection(NamedTuple):
-    """A collection of a dump: its name, its model, and the files with its documents."""
+    """A collection of a dump: its name, its model, the files with its documents, and what is left out."""
 
     name: str
     model: Model
     files: list[Path]
+    notes: list[str]
+
+
+class _Parameters(msgspec.Struct, rename="camel"):
+    name: str
+    type: int = 0
+    is_system: bool = False
+    schema: Any = None
+
+
+class _Structure(msgspec.Struct):
+    parameters: _Parameters
+    indexes: list[dict[str, Any]] = []
 
 
 def collections_of(folder: Path) -> Iterator[DumpedCollection]:
@@ -39,15 +55,42 @@ def collections_of(folder: Path) -> Iterator[DumpedCollection]:
     structures = sorted(folder.glob("*.structure.json"))
     if not structures:
         raise Unreadable(f"{folder} is a folder, and no dump of arangodump: it has no *.structure.json")
+    data = sorted(file for file in folder.iterdir() if _DATA.fullmatch(file.name))
+    if any(".vpack" in file.name for file in data):
+        raise Unreadable(f"{folder} is a dump in VelocyPack: dump it without --dump-vpack")
+    found: list[DumpedCollection] = []
+    unclaimed = set(data)
     for path in structures:
-        parameters: dict[str, Any] = msgspec.json.decode(path.read_bytes())["parameters"]
-        if parameters.get("isSystem") or parameters["name"].startswith("_"):
-            continue
-        begin = path.name.removesuffix("structure.json")
-        files = sorted(file for file in folder.iterdir() if file.name.startswith(begin) and ".data." in file.name)
-        if any(".vpack" in file.name for file in files):
-            raise Unreadable(f"{folder} is a dump in VelocyPack: dump it without --dump-vpack")
-        yield DumpedCollection(parameters["name"], "graph" if parameters.get("type") == _EDGES else "document", files)
+        structure = _structure(path)
+        parameters = structure.parameters
+        files = _data_files(path.name.removesuffix(".structure.json"), parameters.name, data)
+        unclaimed -= set(files)
+        if not parameters.is_system and not parameters.name.startswith("_"):
+            model: Model = "graph" if parameters.type == _EDGES else "document"
+            found.append(DumpedCollection(parameters.name, model, files, _left_out(structure)))
+    if unclaimed:
+        raise Unreadable(f"{min(unclaimed)} belongs to no *.structure.json: import it by itself, and move it away")
+    yield from found
+
+
+def _structure(path: Path) -> _Structure:
+    try:
+        return msgspec.json.decode(path.read_text(encoding="utf-8-sig"), type=_Structure)
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        raise Unreadable(f"{path} describes no collection: {error}") from None
+
+
+def _data_files(stem: str, name: str, data: list[Path]) -> list[Path]:
+    """The files of a collection. Those of a cluster have the MD5 of its name, which its structure file lacks."""
+    digest = md5(name.encode(), usedforsecurity=False).hexdigest()
+    own = re.compile(rf"(?:{re.escape(stem)}|.*_{digest}(?:_s[0-9]+)?)(?:\.[0-9]+)?\.data\..*")
+    return [file for file in data if own.fullmatch(file.name)]
+
+
+def _left_out(structure: _Structure) -> list[str]:
+    indexes = [index for index in structure.indexes if index.get("type") not in ("primary", "edge")]
+    parts = [*(["indexes"] if indexes else []), *(["schema"] if structure.parameters.schema else [])]
+    return [f"its documents are imported without its {' and '.join(parts)}"] if parts else []
 
 
 class DumpedRows:

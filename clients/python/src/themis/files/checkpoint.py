@@ -18,6 +18,7 @@ _EVERY_S: Final = 1.0
 class _State(msgspec.Struct):
     row: int
     counts: list[int]
+    has_created: bool = False
 
 
 class Checkpoint:
@@ -30,21 +31,37 @@ class Checkpoint:
     def __init__(self, identity: Any) -> None:
         folder = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local" / "state") / "themis" / "imports"
         self._path = folder / sha1(msgspec.json.encode(identity), usedforsecurity=False).hexdigest()
-        self._is_usable = True
+        self._is_usable, self._has_created = True, False
         self._written = time.monotonic()
         self._state: _State | None = None
 
     def read(self) -> tuple[int, list[int]]:
         """The row, and what was counted up to there; 0 if there is none."""
-        try:
-            state = msgspec.json.decode(self._path.read_bytes(), type=_State)
-        except (OSError, msgspec.DecodeError):
-            return 0, []
+        state = self._kept()
         return state.row, state.counts
+
+    def has_created(self, *, now: bool) -> bool:
+        """Whether this import has created its collection: `now`, which is kept, or before it broke off."""
+        self._has_created = now or self._kept().has_created
+        if now:
+            self._state = _State(0, [], has_created=True)
+            self.keep()
+        return self._has_created
+
+    def _kept(self) -> _State:
+        try:
+            return msgspec.json.decode(self._path.read_bytes(), type=_State)
+        except (OSError, msgspec.DecodeError):
+            return _State(0, [])
+
+    def restart(self) -> None:
+        """Begin with the first row again."""
+        self.write(0, [])
+        self.keep()
 
     def write(self, row: int, counts: list[int]) -> None:
         """Note that all is stored up to a row; kept once a second, for what is written twice is the same."""
-        self._state = _State(row, counts)
+        self._state = _State(row, counts, self._has_created)
         if time.monotonic() - self._written > _EVERY_S:
             self.keep()
 
@@ -62,5 +79,5 @@ class Checkpoint:
             self._is_usable = False
 
     def forget(self) -> None:
-        """The import is complete, or is to begin anew."""
+        """The import is complete."""
         self._path.unlink(missing_ok=True)

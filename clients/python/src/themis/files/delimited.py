@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from themis.files.encoding import Encoding, lines
 from themis.files.looks import EMPTY_TEXT
 from themis.files.opening import Input
-from themis.files.trouble import Unreadable
+from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
 from themis.files.wishes import Wishes
 
 if TYPE_CHECKING:
@@ -25,7 +25,11 @@ _CELL_CHARS_MAX: Final = 2 << 20
 """A document is smaller than that; a text that is longer lacks the quote at its end."""
 _SEPARATORS: Final = {"\t": "tabs", ";": "semicolons", "|": "bars", ",": "commas"}
 """In this order where a file could be parted by several: a comma may be in numbers and in texts."""
-_NAMES: Final = {"tab": "\t", "\\t": "\t"}
+_NONE: Final = "\ufdd1"
+"""Separates nothing: Unicode keeps this code for such use."""
+_NAMES: Final = {"tab": "\t", "\\t": "\t", "none": _NONE}
+_TITLES_MAX: Final = 5
+_DECIMAL_COMMA: Final = re.compile(r"-?[0-9.]+(?:,[0-9]+)?")
 _HINT: Final = re.compile(r'"?sep=(.)"?\s*')
 _CLEARLY_BETTER: Final = 0.05
 
@@ -40,17 +44,18 @@ class Delimited:
 
     is_grid = False
 
-    def __init__(self, source: Input, encoding: Encoding, wishes: Wishes) -> None:
+    def __init__(self, source: Input, encoding: Encoding, wishes: Wishes, ask: Ask) -> None:
         self._source, self._encoding = source, encoding
         csv.field_size_limit(_CELL_CHARS_MAX)
         sample = list(islice(lines(source, encoding), _SAMPLE_LINES))
         self._has_hint = bool(sample) and _HINT.fullmatch(sample[0]) is not None
         if not any(line.strip() for line in sample):
             raise Unreadable(f"{source.name} is empty")
-        self._dialect = _dialect(sample, wishes.separator)
+        self._dialect = _dialect(sample, wishes, ask)
         self._tells_empty_texts = self._dialect.escape is None and _has_bare_name(sample, self._dialect.separator)
         parted = _SEPARATORS.get(self._dialect.separator, repr(self._dialect.separator))
-        self.about = f"{encoding.name}, parted by {parted}"
+        is_single = self._dialect.separator == _NONE
+        self.about = f"{encoding.name}, {'one column' if is_single else f'parted by {parted}'}"
 
     def rows(self) -> Iterator[list[str]]:
         """The rows, in the order and with the numbers that a spreadsheet gives them; raises Unreadable."""
@@ -115,13 +120,17 @@ def separator_of(wished: str) -> str:
     return separator
 
 
-def _dialect(sample: list[str], wished: str | None) -> _Dialect:
-    hint = _HINT.fullmatch(sample[0])
-    separator = separator_of(wished) if wished is not None else hint[1] if hint else _separator(sample)
+def _dialect(sample: list[str], wishes: Wishes, ask: Ask) -> _Dialect:
+    if wishes.separator is not None:
+        separator = separator_of(wishes.separator)
+    elif hint := _HINT.fullmatch(sample[0]):
+        separator = hint[1]
+    else:
+        separator = _separator(sample[wishes.header - 1 :] or sample if wishes.header else sample, ask)
     return _Dialect(separator, _escape(sample, separator))
 
 
-def _separator(sample: list[str]) -> str:
+def _separator(sample: list[str], ask: Ask) -> str:
     """The separator that gives most rows the same number of cells."""
     shares: dict[str, float] = {}
     for separator in _SEPARATORS:
@@ -130,7 +139,37 @@ def _separator(sample: list[str]) -> str:
     if not shares:
         return ","
     best = max(shares.values())
-    return next(separator for separator, share in shares.items() if share >= best - _CLEARLY_BETTER)
+    separator = next(separator for separator, share in shares.items() if share >= best - _CLEARLY_BETTER)
+    return _or_none(sample, separator, ask)
+
+
+def _or_none(sample: list[str], separator: str, ask: Ask) -> str:
+    """The separator, unless the file is a single column with that character in some of its values."""
+    rows = list(csv.reader(sample, delimiter=separator, skipinitialspace=True))
+    # A letter for each row: s for a single cell, m for more; a blank for none, as below titles and above remarks.
+    shape = "".join(" " if not any(row) else "s" if len(row) == 1 else "m" for row in rows).strip()
+    above, _, below = shape.partition("m")
+    if not above or " " in above or sample[0].startswith(("#", "//", "`")):
+        return separator
+    block = f"m{below}".partition(" ")[0]
+    values = [separator.join(row) for row in rows if any(row)][1:]
+    if separator == "," and all(map(_DECIMAL_COMMA.fullmatch, values)):
+        return _NONE
+    is_regular = "sm" not in block and len(above) <= _TITLES_MAX and block.count("m") >= max(block.count("s"), 2)
+    if is_regular and len({len(row) for row in rows if len(row) > 1}) == 1:
+        return separator
+    if shape.count("m") <= shape.count("s"):
+        return _NONE
+    if is_regular or block.count("m") > _TITLES_MAX * block.count("s"):
+        return separator
+    question = Question(
+        f"The first row has a single cell, and only some of the others have {_SEPARATORS[separator]}.",
+        [
+            Choice("the file has one column", "separator", "none"),
+            Choice("they separate the cells of a table below a title", "separator", separator),
+        ],
+    )
+    return separator_of(ask(Unclear(question)).value)
 
 
 def _share(sample: list[str], separator: str) -> float:

@@ -8,10 +8,15 @@ import os
 import sys
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any, BinaryIO, Final, cast
 
+import msgspec
+
 from themis import ThemisClient, ThemisError
+from themis.files.contents import rows_of
+from themis.files.definition import SAMPLE_ROWS, Definition, path_beside
 from themis.files.report import Progress
 from themis.files.trouble import Unreadable, needed
 from themis.files.writers import WRITERS, Manner
@@ -23,7 +28,7 @@ __all__ = ["DESCRIPTION", "add_flags", "run"]
 
 DESCRIPTION: Final = """\
 Write a collection, or the rows of a query, into a file that `themis import` reads back. The file's name says its
-format, and .gz or .zst behind it that it is packed."""
+format, and .gz or .zst behind it that it is packed. What the format cannot hold is reported."""
 
 _PACKED: Final = (".gz", ".zst")
 _ALIASES: Final = {"ndjson": "jsonl"}
@@ -34,7 +39,9 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     """Add the flags of the verb."""
     parser.add_argument("file", metavar="FILE", nargs="?", default="-", help="where to (default: standard output)")
     what = parser.add_mutually_exclusive_group(required=True)
-    what.add_argument("-c", "--collection", metavar="NAME", help="write its documents, each with its _key")
+    what.add_argument(
+        "-c", "--collection", metavar="NAME", help="write its documents, each with its _key, or its points"
+    )
     what.add_argument("-q", "--query", metavar="QUERY", help="write the rows of a query in AQL")
     parser.add_argument("--format", choices=tuple(WRITERS), help="if the name of the file does not say it (else jsonl)")
     parser.add_argument("--separator", metavar="CHARACTER", default=",", help="between the cells of CSV (default: ,)")
@@ -48,11 +55,9 @@ def run(options: argparse.Namespace) -> int:
     try:
         form = _format(options)
         with connected(options) as client:
-            rows = _rows(client, options)
-            # A byte-order mark tells spreadsheets that a file is UTF-8; in a pipe it would be in the way.
-            encoding = "utf-8" if options.file == "-" else "utf-8-sig"
-            with _opened(options) as out:
-                WRITERS[form](rows, out, Manner(os.fsencode(options.separator).decode(), options.decimal, encoding))
+            losses = _export(client, options, form)
+        for loss in losses:
+            print(visible(f"Not kept: {loss}"), file=sys.stderr)
     except ThemisError as error:
         print(complaint(error), file=sys.stderr)
         return 1
@@ -75,19 +80,43 @@ def _format(options: argparse.Namespace) -> str:
     return form
 
 
-def _rows(client: ThemisClient, options: argparse.Namespace) -> Iterator[Any]:
-    """What is asked for, with a line that tells how far it is."""
-    if options.query is not None:
-        with client.stream(os.fsencode(options.query).decode()) as stream:
-            yield from stream
-        return
-    collection = os.fsencode(options.collection).decode()
-    total = client.count_collection(collection).count
+def _export(client: ThemisClient, options: argparse.Namespace, form: str) -> list[str]:
+    """Write the rows, and the definition of their collection; returns what an import will not get back."""
+    losses: list[str] = []
+    # A byte-order mark tells spreadsheets that a file is UTF-8; in a pipe it would be in the way.
+    encoding = "utf-8" if options.file == "-" else "utf-8-sig"
+    manner = Manner(os.fsencode(options.separator).decode(), options.decimal, encoding)
+    collection = None if options.collection is None else os.fsencode(options.collection).decode()
+    definition = None if collection is None else Definition.of(client, collection)
+    rows = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
+    with _opened(options) as out:
+        first = list(islice(rows, SAMPLE_ROWS))
+        losses += WRITERS[form](chain(first, rows), out, manner)
+    beyond_rows = "" if definition is None else definition.beyond(first)
+    if options.file == "-":
+        return [*losses, f"the collection's {beyond_rows}; export to a file to keep all"] if beyond_rows else losses
+    path = path_beside(Path(options.file))
+    if beyond_rows:
+        path.write_bytes(msgspec.json.format(msgspec.json.encode(definition)) + b"\n")
+        print(visible(f"{path} has the collection's {beyond_rows}: keep it beside the file"), file=sys.stderr)
+    else:
+        path.unlink(missing_ok=True)  # it describes the file that was replaced
+    return losses
+
+
+def _query_rows(client: ThemisClient, query: str) -> Iterator[Any]:
+    with client.stream(os.fsencode(query).decode()) as stream:
+        yield from stream
+
+
+def _collection_rows(client: ThemisClient, collection: str, losses: list[str]) -> Iterator[Any]:
+    """The rows, with a line that tells how far they are; how many points there are is not known."""
+    has_points = client.get_collection(collection).model == "timeseries"
+    total = 0 if has_points else client.count_collection(collection).count
     done = 0
-    progress = Progress(collection, lambda: done / total if total else 1.0)
-    for entity in client.iterate(collection, page_size=_PAGE):
-        yield {"_key": entity.name or entity.urn.uuid, **(entity.doc or {})}
-        done += 1
+    progress = Progress(collection, (lambda: done / total) if total else None)
+    for done, row in enumerate(rows_of(client, collection, losses), start=1):
+        yield row
         if not done % _PAGE:
             progress(done)
     progress.end()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import sys
 import time
@@ -11,15 +12,14 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Final, NamedTuple, cast
 
-import msgspec
-
 from themis import ThemisError
 from themis._generated.models import Model
 from themis.files import report
 from themis.files.arangodump import DumpedRows, collections_of
 from themis.files.checkpoint import Checkpoint
 from themis.files.dates import ORDERS
-from themis.files.destination import Naming, collection_for, usual_model
+from themis.files.definition import SUFFIX, Definition, read_beside
+from themis.files.destination import Naming, destination_for
 from themis.files.formats import FORMATS, understood
 from themis.files.loading import Counts, load
 from themis.files.opening import DAMAGES, Input, received
@@ -50,7 +50,11 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "-c", "--collection", metavar="NAME", help="where to; made if there is none. Of a folder: the one to load"
     )
-    parser.add_argument("--model", choices=MODELS, help="of a new collection (default: document, with --edge graph)")
+    parser.add_argument(
+        "--model",
+        choices=MODELS,
+        help="of a new collection (default: as exported; graph for edges, timeseries for points, or document)",
+    )
     parser.add_argument(
         "--key",
         metavar="COLUMN",
@@ -83,7 +87,9 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     reading = parser.add_argument_group("how files are read, where they do not say it themselves")
     reading.add_argument("--format", choices=FORMATS)
     reading.add_argument("--encoding", metavar="NAME", help="such as cp1250 or shift_jis")
-    reading.add_argument("--separator", metavar="CHARACTER", help="between cells; tab for a tab")
+    reading.add_argument(
+        "--separator", metavar="CHARACTER", help="between cells; tab for a tab, none for a single column"
+    )
     reading.add_argument("--header", metavar="ROW", type=int, help="where the names of the columns are; 0: nowhere")
     reading.add_argument("--last-row", metavar="ROW", type=int, help="what stands below it is left out")
     reading.add_argument("--decimal", choices=(".", ","), help="the decimal mark of 1.234 and 1,234")
@@ -121,14 +127,19 @@ def run(options: argparse.Namespace) -> int:
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):  # a terminal may know few characters
             cast(Any, stream).reconfigure(errors="backslashreplace")
-    name, rejected = "", 0
+    name, rejected, stored = "", 0, 0
     try:
-        for name in options.files:
+        # A pattern such as backup/* also matches the definitions that are read with their files.
+        for name in [name for name in options.files if name.removesuffix(SUFFIX) not in set(options.files) - {name}]:
             for job in _jobs(name, options):
                 if options.dry_run:
                     print(report.plan(job.source.name, job.rows))
-                else:
-                    rejected += _load(options, job).rejected
+                    continue
+                counts = _load(options, job, has_rejects=rejected > 0)
+                rejected += counts.rejected
+                stored += not counts.stored_nothing()
+        if not stored and not options.dry_run:
+            raise Unreadable(f"Nothing was stored: {'all rows were rejected' if rejected else 'there are no rows'}.")
     except Unclear as error:
         print(visible(f"{error}", keep="\n"), file=sys.stderr)
         return _NOT_CLEAR
@@ -150,24 +161,37 @@ class _Job(NamedTuple):
     source: Input
     rows: Rows
     collection: str
-    model: Model
+    model: Model | None
+    definition: Definition | None = None
 
 
 def _jobs(name: str, options: argparse.Namespace) -> Iterator[_Job]:
     collection = None if options.collection is None else _decoded(options.collection)
     if Path(name).is_dir():
-        for dumped in collections_of(Path(name)):
-            if collection in (None, dumped.name):
-                for path in dumped.files:
-                    source = Input(path)
-                    yield _Job(source, DumpedRows(source, _ask(options)), dumped.name, dumped.model)
+        yield from _dump_jobs(Path(name), collection, options)
         return
     if collection is None:
         raise Unreadable("--collection NAME says where to")
     with _opened(name) as source:
         rows = understood(source, _wishes(options), _ask(options))
-        usual = usual_model(edges=bool(options.edge), table=options.table)
-        yield _Job(source, rows, collection, options.model or usual)
+        yield _Job(source, rows, collection, options.model, read_beside(source.path))
+
+
+def _dump_jobs(folder: Path, collection: str | None, options: argparse.Namespace) -> Iterator[_Job]:
+    everything = list(collections_of(folder))
+    wanted = [dumped for dumped in everything if collection in (None, dumped.name)]
+    if collection is not None and not wanted:
+        names = ", ".join(dumped.name for dumped in everything)
+        raise Unreadable(f"{folder} has no collection {collection}. There are: {names}")
+    for dumped in wanted:
+        for note in dumped.notes:
+            print(visible(f"{dumped.name}: {note}"), file=sys.stderr)
+        for path in dumped.files:
+            source = Input(path)
+            yield _Job(source, DumpedRows(source, _ask(options)), dumped.name, dumped.model)
+        if not dumped.files and not options.dry_run:
+            with connected(options) as client:
+                destination_for(client, dumped.name, None, Naming([], []), model=dumped.model)
 
 
 @contextmanager
@@ -219,7 +243,7 @@ def _ask(options: argparse.Namespace) -> Ask:
     return ask
 
 
-def _load(options: argparse.Namespace, job: _Job) -> Counts:
+def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Counts:
     source, rows = job.source, job.rows
     naming = Naming.of(rows, map(_decoded, options.key), map(_decoded, options.edge or ()))
     told = len(rows.notes)
@@ -227,28 +251,36 @@ def _load(options: argparse.Namespace, job: _Job) -> Counts:
         print(visible(f"{source.name}, {note}"), file=sys.stderr)
     begun = time.monotonic()
     with connected(options) as client:
-        collection = collection_for(client, job.collection, job.model, rows, naming.key, table=options.table)
+        destination = destination_for(
+            client, job.collection, rows, naming, model=job.model, table=options.table, definition=job.definition
+        )
+        collection = destination.collection
+        for note in destination.notes:
+            print(visible(f"{source.name}, {note}"), file=sys.stderr)
         how = {name: value for name, value in vars(options).items() if name in _DECISIVE}
         status = source.path.stat()
         file = [str(source.path.resolve()), status.st_size, status.st_mtime_ns]
         checkpoint = Checkpoint([file, collection.id, str(collection.created_at), how, naming.key, naming.edge])
+        has_created = checkpoint.has_created(now=destination.is_new)
         if options.restart:
-            checkpoint.forget()
+            checkpoint.restart()
         done, _ = checkpoint.read()
         if done:
             print(f"{source.name}: going on behind row {done:,}, where an import broke off", file=sys.stderr)
         progress = report.Progress(source.name, source.share)
-        with _rejects(options.rejects, source.name, goes_on=done > 0) as reject, _promise(progress):
+        with _rejects(options.rejects, source.name, goes_on=has_rejects or done > 0) as reject, _promise(progress):
             counts = load(
                 rows.pieces(),
-                naming.keys(rows, source),
+                naming.keys(rows, source, destination),
                 naming.ends(),
-                Store(client, cast(Model, collection.model), collection.name, options.on_duplicate),
+                Store(client, destination.model, collection.name, options.on_duplicate),
                 checkpoint,
                 reject,
                 lambda so_far: progress(so_far.total()),
             )
         progress.end()
+        if has_created and destination.definition is not None:
+            destination.definition.complete(client, collection.name)
         checkpoint.forget()
     for note in rows.notes[told:]:  # what only showed on the way
         print(visible(f"{source.name}, {note}"), file=sys.stderr)
@@ -269,6 +301,7 @@ _DECISIVE: Final = frozenset(
         "type",
         "null",
         "records",
+        "sheet",
     )
 )
 """The options that decide what becomes of a row."""
@@ -304,7 +337,8 @@ def _rejects(path: Path | None, name: str, *, goes_on: bool) -> Generator[Callab
     with path.open("ab" if goes_on else "wb") as out:
 
         def write(reject: Reject) -> None:
-            out.write(msgspec.json.encode({"file": name, **reject._asdict()}) + b"\n")
+            line = json.dumps({"file": name, **reject._asdict()}, ensure_ascii=False, separators=(",", ":"))
+            out.write(line.encode(errors="backslashreplace") + b"\n")  # a record may hold a lone surrogate
             out.flush()
 
         yield write

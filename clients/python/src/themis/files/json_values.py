@@ -77,6 +77,7 @@ class JsonRows:
         self.count: int | None = None
         self.notes: list[str] = []
         self._has_rounded = self._has_converted = False
+        self._is_dump = is_dump
         sample = self._sample()
         if not is_dump and wishes.records is None and len(sample) == 1 and (question := _lists(sample[0])):
             self._path = _path(ask(Unclear(question)).value)
@@ -121,7 +122,7 @@ class JsonRows:
 
     def _converted(self, record: Any) -> Any:
         """A record without MongoDB's types; tells of the first that has some."""
-        if not is_object(record) or not extended_json.applies_to(record):
+        if self._is_dump or not is_object(record) or not extended_json.applies_to(record):
             return record
         converted = {name: extended_json.plain(value) for name, value in record.items()}
         if not self._has_converted and converted != record:

@@ -6,9 +6,12 @@ import struct
 from collections.abc import Sequence
 from hashlib import sha1
 from typing import Any, Final
+from unicodedata import normalize
 from uuid import UUID
 
 import msgspec
+
+from themis.files.series import is_point
 
 __all__ = ["Ends", "Keys", "Nameless"]
 
@@ -29,24 +32,46 @@ class Keys:
     Args:
         columns: What names a document; if there are several, they are joined by colons.
         rows: About how many documents there will be.
+        primary_key: That of the collection, by which documents are named that have no `_key`.
+        has_points: Whether the collection takes points, which have no key.
     """
 
-    def __init__(self, columns: Sequence[str], rows: int) -> None:
-        self._columns = columns
+    def __init__(
+        self, columns: Sequence[str], rows: int, *, primary_key: Sequence[str] = (), has_points: bool = False
+    ) -> None:
+        self._columns, self._primary_key, self._has_points = columns, primary_key, has_points
         self._seen = _Seen(rows)
 
     def take(self, document: dict[str, Any]) -> str:
-        """The key of a document, which loses its `_key`, `_id` and `_rev`; raises Nameless."""
-        own = document.pop("_key", None)
-        id_ = document.pop("_id", None)
-        document.pop("_rev", None)
-        if self._columns:
+        """The key of a document, which loses its `_key`, `_id` and `_rev`; empty for a point. Raises Nameless."""
+        if self._has_points and is_point(document):
+            return ""
+        key = self._given(document)
+        for name in ("_key", "_id", "_rev"):
+            document.pop(name, None)
+        if key is not None:
+            return key
+        try:
+            row = _encode(document)
+        except UnicodeEncodeError:
+            raise Nameless("a text has half a character (a lone surrogate)") from None
+        # A row has the same uuid however its accents are composed.
+        return self._uuid(row if row.isascii() else normalize("NFC", row.decode()).encode())
+
+    def _given(self, document: dict[str, Any]) -> str | None:
+        is_primary = sorted(self._columns) == sorted(self._primary_key)
+        if self._columns and not is_primary:
             return ":".join([_text(document.get(column), column) for column in self._columns])
-        if own is not None:
-            return _text(own, "_key")
-        if id_ is not None:
-            return _text(id_, "_id")
-        return self._uuid(_encode(document))
+        if not self._columns and document.get("_key") is not None:
+            return _text(document["_key"], "_key")
+        if self._columns or (self._primary_key and all(column in document for column in self._primary_key)):
+            values = [_text(document.get(column), column) for column in self._primary_key]
+            return (
+                ",".join([value.replace("%", "%25").replace(",", "%2C") for value in values])
+                if len(values) > 1
+                else values[0]
+            )
+        return None if document.get("_id") is None else _text(document["_id"], "_id")
 
     def _uuid(self, row: bytes) -> str:
         """A uuid (version 5) of a row. Equal rows have their number in it, so that none is lost."""
@@ -108,5 +133,5 @@ def _text(value: Any, column: str) -> str:
     if value is None or value == "":
         raise Nameless(f"{column} is empty, and names the document")
     if isinstance(value, str):
-        return value
+        return value if value.isascii() else normalize("NFC", value)
     return _encode(value).decode()

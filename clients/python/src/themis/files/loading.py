@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from themis.files.checkpoint import Checkpoint
 from themis.files.keys import Ends, Keys, Nameless
-from themis.files.piece import Piece, Reject
+from themis.files.piece import KEY, Piece, Reject
 from themis.files.storing import Store, Stored
 
 __all__ = ["Batch", "Counts", "load", "named"]
@@ -31,6 +31,10 @@ class Counts:
     def total(self) -> int:
         """All rows."""
         return self.written + self.unchanged + self.skipped + self.rejected
+
+    def stored_nothing(self) -> bool:
+        """Whether no row is in the collection, or has left the place to one that is."""
+        return self.total() == self.rejected
 
 
 class Batch(NamedTuple):
@@ -66,8 +70,7 @@ def load(
             counts.unchanged += stored.unchanged
             counts.skipped += stored.skipped
             faults = [
-                Reject(batch.rows[place], reason, {"_key": batch.items[place][0], **batch.items[place][1]})
-                for place, reason in stored.rejected
+                Reject(batch.rows[place], reason, _record(*batch.items[place])) for place, reason in stored.rejected
             ]
             for fault in sorted([*batch.rejects, *faults]):
                 counts.rejected += 1
@@ -96,6 +99,10 @@ def load(
                 answer.cancel()
             raise
     return counts
+
+
+def _record(key: str, document: dict[str, Any]) -> dict[str, Any]:
+    return {KEY: key, **document} if key else document
 
 
 def named(piece: Piece, keys: Keys, ends: Ends | None) -> Batch:

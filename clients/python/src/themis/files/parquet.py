@@ -41,10 +41,8 @@ class Parquet:
         names = [field.name for field in fields]
         if twice := [name for name, count in Counter(names).items() if count > 1]:
             raise Unreadable(f"{source.name} has two columns called {twice[0]}: rename one")
-        self._as_text = {column_called(name, names) for name in wishes.types}
-        for field in fields:
-            if field.name in self._as_text and not self._can_be_text(field, wishes):
-                raise Unreadable(f"{source.name} states its types: only a column of numbers can be given the type text")
+        as_text = {column_called(name, names) for name, type_ in wishes.types.items() if type_ == "text"}
+        self._as_text = [field.name for field in fields if field.name in as_text and self._is_number(field.type)]
         first = next(self.pieces(), Piece([], [], [])).documents
         self.members = [
             Member(field.name, self._type(field), list(islice(_examples(first, field.name), _EXAMPLES)))
@@ -101,10 +99,9 @@ class Parquet:
             shutil.copyfileobj(stream, unpacked)
             yield unpacked
 
-    def _can_be_text(self, field: Any, wishes: Wishes) -> bool:
+    def _is_number(self, type_: Any) -> bool:
         types = self._pyarrow.types
-        kinds = (types.is_decimal, types.is_integer, types.is_floating, types.is_string)
-        return set(wishes.types.values()) == {"text"} and any(is_kind(field.type) for is_kind in kinds)
+        return bool(types.is_decimal(type_) or types.is_integer(type_) or types.is_floating(type_))
 
     def _type(self, field: Any) -> str:
         return "string" if field.name in self._as_text else JSON if JSON in flags_of(field) else str(field.type)

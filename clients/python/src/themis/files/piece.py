@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from typing import Any, Final, NamedTuple, Protocol, TypeGuard, TypeVar
 
-__all__ = ["KEY", "ROWS", "TIME", "Member", "Piece", "Reject", "Rows", "chunks", "is_list", "is_object"]
+__all__ = ["FIELD", "KEY", "ROWS", "TAG", "TIME", "Member", "Piece", "Reject", "Rows", "chunks", "is_list", "is_object"]
 
 ROWS: Final = 1000
 """How many documents are written at once."""
@@ -14,6 +14,9 @@ KEY: Final = "_key"
 """The column with the keys of documents."""
 TIME: Final = "_time"
 """The column with the times of points."""
+TAG: Final = "tags."
+FIELD: Final = "fields."
+"""What the other columns of points begin with."""
 
 _T = TypeVar("_T")
 

@@ -73,7 +73,7 @@ def summary(name: str, counts: Counts, took_s: float) -> str:
 class Progress:
     """A line that tells how far a file is: drawn anew at a terminal, else written every few seconds."""
 
-    def __init__(self, name: str, share: Callable[[], float], out: TextIO | None = None) -> None:
+    def __init__(self, name: str, share: Callable[[], float] | None, out: TextIO | None = None) -> None:
         self._out: Any = out or sys.stderr
         self._is_live = self._out.isatty()
         self._name, self._share = name, share
@@ -89,7 +89,8 @@ class Progress:
             return
         self._drawn = now
         rate = (total - self._before) / (now - self._begun)
-        line = f"{self._name}: {self._share():.0%}, {total:,} rows, {rate:,.0f} a second"
+        share = "" if self._share is None else f"{self._share():.0%}, "
+        line = f"{self._name}: {share}{total:,} rows, {rate:,.0f} a second"
         self._out.write(f"\r\x1b[K{line}" if self._is_live else f"{line}\n")
         self._out.flush()
 

@@ -26,7 +26,8 @@ from themis import (
     Unavailable,
 )
 from themis._generated.models import Model
-from themis.files.piece import is_object
+from themis.files.piece import is_list, is_object
+from themis.files.series import series_of
 
 __all__ = ["DUPLICATES", "Duplicates", "Store", "Stored"]
 
@@ -75,7 +76,10 @@ class Store:
         self._stopped.set()
 
     def put(self, items: Sequence[Item]) -> Stored:
-        """Write a batch; waits for a cluster that is in trouble. Raises ThemisError if that lasts."""
+        """Write a batch, in which items without a key are points; waits for a cluster that is in trouble.
+
+        Raises ThemisError if that lasts.
+        """
         deadline = time.monotonic() + _PATIENCE_S
         while True:
             try:
@@ -85,8 +89,27 @@ class Store:
                     raise
 
     def _put(self, items: Sequence[Item]) -> Stored:
+        # Documents first: a point would make the document of its series, with the tags alone.
+        stored = self._put_documents({place: item for place, item in enumerate(items) if item[0]})
+        points = [(place, point) for place, (key, point) in enumerate(items) if not key]
+        refused = self._append(points) if points else []
+        written = stored.written + len(points) - len(refused)
+        return stored._replace(written=written, rejected=sorted([*stored.rejected, *refused]))
+
+    def _append(self, points: Sequence[tuple[int, dict[str, Any]]]) -> list[tuple[int, str]]:
+        """Append points; returns the faulty ones, which are found by bisection. Appending twice changes nothing."""
+        try:
+            self._client.append_points(self._collection, series_of([point for _, point in points]))
+        except _OWN_FAULT as error:
+            half = len(points) // 2
+            return (
+                self._append(points[:half]) + self._append(points[half:]) if half else [(points[0][0], _reason(error))]
+            )
+        return []
+
+    def _put_documents(self, items: dict[int, Item]) -> Stored:
         condition = None if self._duplicates == "replace" else _MUST_NOT_EXIST
-        taken, rejected = self._write(dict(enumerate(items)), dict.fromkeys(range(len(items)), condition))
+        taken, rejected = self._write(items, dict.fromkeys(items, condition))
         written = len(items) - len(taken) - len(rejected)
         unchanged = skipped = 0
         while taken:
@@ -97,13 +120,13 @@ class Store:
             versions: dict[int, int | None] = {}
             for place, old in zip(taken, there, strict=True):
                 key, new = items[place]
-                if old == new:
+                if _same(old, new):
                     unchanged += 1
                 elif self._duplicates == "skip":
                     skipped += 1
                 elif self._duplicates == "fail":
                     rejected.append((place, f"another document is called {key}"))
-                elif (both := _merged(old or {}, new)) == old:
+                elif _same(both := _merged(old or {}, new), old):
                     unchanged += 1
                 else:
                     entity = entities.get(key) or entities.get(key.lower())
@@ -138,6 +161,15 @@ class Store:
 
 def _reason(error: ThemisError) -> str:
     return (error.detail or error.title) if isinstance(error, ApiError) else str(error)
+
+
+def _same(one: object, other: object) -> bool:
+    """Whether two values are equal in JSON, where true is not 1."""
+    if is_object(one) and is_object(other):
+        return one.keys() == other.keys() and all(_same(value, other[name]) for name, value in one.items())
+    if is_list(one) and is_list(other):
+        return len(one) == len(other) and all(map(_same, one, other))
+    return isinstance(one, bool) == isinstance(other, bool) and one == other
 
 
 def _merged(old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:

@@ -20,13 +20,12 @@ from themis.files.formulas import defused, restored
 from themis.files.looks import look
 from themis.files.numbers import unmistakable
 from themis.files.opening import Input
-from themis.files.piece import KEY, TIME, Reject
+from themis.files.piece import FIELD, KEY, TIME, Reject
 from themis.files.records import TypedTable
 from themis.files.trouble import Unreadable
 
 __all__ = ["Dialect", "typed_csv"]
 
-_FIRST_NAMES: Final = (KEY, TIME)
 _SIGNATURE: Final = re.compile(rf'(?:\xef\xbb\xbf)?"(?:{KEY}|{TIME})"([\x00-\x7f]|$)'.encode())
 _HEAD_BYTES: Final = 16
 _RECORD_CHARS_MAX: Final = 64 << 20
@@ -37,18 +36,20 @@ _encode: Final = msgspec.json.Encoder().encode
 
 
 class Dialect:
-    """Writes and splits lines with one separator and decimal mark."""
+    """Writes and splits lines with one separator and decimal mark; cells with one of `also_quoted` get quotes."""
 
-    def __init__(self, separator: str, decimal: str = ".") -> None:
+    def __init__(self, separator: str, decimal: str = ".", *, also_quoted: str = "") -> None:
         self._separator, self._decimal = separator, decimal
         mark = re.escape(separator)
-        self._special = re.compile(f'[{mark}"\r\n]')
+        self._special = re.compile(f'[{mark}{re.escape(also_quoted)}"\r\n]')
         self._cell = re.compile(f'("[^"]*+(?:""[^"]*+)*+"|[^{mark}"]*+)(?:{mark}|(\\Z))')
 
     def keeps_types(self, names: Sequence[str]) -> bool:
         """Whether a table with these columns has the signature; a number that needs quotes would be a text."""
         in_numbers = self._separator.isalnum() or self._separator in f"+-{self._decimal}"
-        return bool(names) and names[0] in _FIRST_NAMES and self._separator.isascii() and not in_numbers
+        first = names[0] if names else None
+        is_marked = first == KEY or (first == TIME and any(name.startswith(FIELD) for name in names))
+        return is_marked and self._separator.isascii() and not in_numbers
 
     def header(self, names: Sequence[str]) -> str:
         """The first line."""

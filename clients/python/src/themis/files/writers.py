@@ -104,9 +104,11 @@ def _array(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
 
 
 def _csv(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
-    dialect = Dialect(separator_of(manner.separator), manner.decimal)
+    separator = separator_of(manner.separator)
     kinds: defaultdict[str, set[str]] = defaultdict(set)
     with _Kept(rows) as kept:
+        # In a single column nothing else tells these characters from a separator.
+        dialect = Dialect(separator, manner.decimal, also_quoted=",;|\t" if len(kept.names) == 1 else "")
         typed = dialect.keeps_types(kept.names)
         text = io.TextIOWrapper(out, manner.encoding, newline="", write_through=True)
         if kept.names:
@@ -116,12 +118,18 @@ def _csv(rows: Iterable[Any], out: BinaryIO, manner: Manner) -> list[str]:
             for name, value in () if typed else record.items():
                 kinds[name].add(_untyped_kind(value))
         text.detach()
-    unsure = [name for name, found in kinds.items() if name != KEY and ("lookalike" in found or len(found - {""}) > 1)]
+    unsure = [name for name, found in kinds.items() if name != KEY and _is_unsure(name, found - {""})]
     return _lost_nulls(kept.with_nulls) + _loss(
         unsure,
         "values may be imported with another type or spelling: CSV keeps them only if rows have a _key, and the "
         "separator is not the decimal mark",
     )
+
+
+def _is_unsure(name: str, kinds: set[str]) -> bool:
+    """Whether a column without types may be imported as another."""
+    is_plain_name = bool(name) and name == " ".join(name.split()) and is_normalized("NFC", name)
+    return "lookalike" in kinds or len(kinds) > 1 or not is_plain_name
 
 
 def _untyped_kind(value: object) -> str:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import socket
 from collections.abc import Callable
 from pathlib import Path
-from typing import Final, NoReturn, cast
+from typing import Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
-from themis.files.destination import Naming, collection_for, usual_model
+from themis.files.destination import Naming, destination_for
 from themis.files.formats import understood
 from themis.files.loading import Counts, load, named
 from themis.files.opening import DAMAGES, Input
@@ -33,7 +33,7 @@ def read(order: Read, door: socket.socket, tell: Callable[[Told], None]) -> Told
                 return Told("previewed", preview=reading.preview())
             transport = DoorTransport(door)
             with ThemisClient("http://localhost", order.namespace, transport=transport, discover=False) as client:
-                return Told("done", progress=reading.store(client, order.collection, tell))
+                return reading.store(client, order.collection, tell)
     except Unclear as unclear:
         return Told("unclear", [terms.question_of(question) for question in unclear.questions[:_COLUMNS_MAX]])
     except FaultyRows as faulty:
@@ -69,12 +69,11 @@ class _Reading:
         self._rows = understood(self._source, terms.wishes_of(options), _nobody)
         edge = [end for end in (options.edge_from, options.edge_to) if isinstance(end, str)]
         self._naming = Naming.of(self._rows, given(options.key, []), edge)
-        self._keys = self._naming.keys(self._rows, self._source)
 
     def preview(self) -> models.ImportPreview:
-        sound, ends = 0, self._naming.ends()
+        sound, keys, ends = 0, self._naming.keys(self._rows, self._source), self._naming.ends()
         for piece in self._rows.pieces():
-            batch = named(piece, self._keys, ends)
+            batch = named(piece, keys, ends)
             sound += len(batch.items)
             for reject in sorted(batch.rejects):
                 self._rejects.add(terms.row_of(reject))
@@ -87,11 +86,11 @@ class _Reading:
             faulty_rows=self._rejects.first,
         )
 
-    def store(self, client: ThemisClient, name: str, tell: Callable[[Told], None]) -> models.ImportProgress:
+    def store(self, client: ThemisClient, name: str, tell: Callable[[Told], None]) -> Told:
         options, rows, naming = self._options, self._rows, self._naming
-        table = given(options.table, False)
-        model = given(options.model, usual_model(edges=bool(naming.edge), table=table))
-        collection = collection_for(client, name, model, rows, naming.key, table=table)
+        model, table = given(options.model, None), given(options.table, False)
+        destination = destination_for(client, name, rows, naming, model=model, table=table)
+        rows.notes += destination.notes
         share = 0.0
 
         def report(counts: Counts) -> None:
@@ -102,14 +101,17 @@ class _Reading:
 
         counts = load(
             rows.pieces(),
-            self._keys,
+            naming.keys(rows, self._source, destination),
             naming.ends(),
-            Store(client, cast(models.Model, collection.model), collection.name, given(options.on_duplicate, "fail")),
+            Store(client, destination.model, destination.collection.name, given(options.on_duplicate, "fail")),
             None,
             lambda reject: self._rejects.add(terms.row_of(reject)),
             report,
         )
-        return self._progress(counts, 1.0)
+        progress = self._progress(counts, 1.0)
+        if counts.stored_nothing():
+            return Told("failed", progress=progress, error="Nothing was stored: all rows were rejected.")
+        return Told("done", progress=progress)
 
     def _progress(self, counts: Counts, share: float) -> models.ImportProgress:
         return models.ImportProgress(
