@@ -5,7 +5,7 @@ lock        held (flock) while a process has the directory
 raft/       the log
 data/       the state
 snapshots/  snapshots on their way in; nothing in it is missed
-queries/    what RocksDB notes of its life in workers; nothing in it is missed
+queries/    RocksDB's info log of each worker, by process id; nothing in it is missed
 """
 
 from __future__ import annotations

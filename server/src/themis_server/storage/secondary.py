@@ -2,18 +2,21 @@
 
 RocksDB calls it a secondary. It shows the state as of the last time it caught up, whatever is written, compacted or
 removed afterwards: it has all table files open. (With a limit of open files, the rows of those that were removed are
-missing.) To catch up, it reads which table files there are, and then the write-ahead logs. Two things can go wrong, and
-RocksDB tells of neither:
+missing.) To catch up, it reads which table files there are, and then the write-ahead logs. Three things can go wrong,
+and RocksDB reports none of them:
 
     a log is removed in between, as its rows are in a new table file     rows are missing
     the newest log is empty, as its writer has just begun it             rows that were deleted since are there again
+    the writer has reopened the database, as after a full disk           old memtables hide newer rows, for good
 
-So the logs are looked at before and after; and the writer takes care that there is something in them
-(`RocksEngine.landmark`).
+So the logs are compared before and after, and the writer takes care that there is something in them
+(`RocksEngine.landmark`). A writer that reopens begins a new manifest: then the secondary is reopened, too.
 """
 
 from __future__ import annotations
 
+import os
+import shutil
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice, takewhile
@@ -37,19 +40,30 @@ _TRIES_MAX: Final = 20
 class Secondary:
     """The state of another process. Belongs to one thread."""
 
-    def __init__(self, path: Path, notes_path: Path) -> None:
-        """Open the database at `path`; RocksDB writes its notes to `notes_path`. Raises `EngineError`."""
+    def __init__(self, path: Path, info_logs: Path) -> None:
+        """Open the database at `path`; RocksDB writes its info log below `info_logs`. Raises `EngineError`."""
         self._path = path
+        self._info_logs = info_logs
+        self._open()
+
+    def _open(self) -> None:
         self._is_whole = False
-        notes_path.mkdir(parents=True, exist_ok=True)
+        manifest = self._current_manifest()
         try:
             self._db = Rdict(
-                str(path),
+                str(self._path),
                 tuned(Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
-                access_type=AccessType.secondary(str(notes_path)),
+                access_type=AccessType.secondary(str(_own_directory(self._info_logs))),
             )
         except Exception as error:
-            raise EngineError(f"{path} does not open beside its writer: {error}") from error
+            raise EngineError(f"{self._path} does not open beside its writer: {error}") from error
+        self._manifest = manifest
+
+    def _current_manifest(self) -> bytes:
+        try:
+            return (self._path / "CURRENT").read_bytes()
+        except OSError as error:
+            raise EngineError(f"{self._path} does not open beside its writer: {error}") from error
 
     @property
     def sequence(self) -> int:
@@ -64,16 +78,18 @@ class Secondary:
         Args:
             landmark: what `RocksEngine.landmark` has returned.
         """
-        if self._is_whole and self.sequence >= landmark:
+        if self._is_whole and self.sequence >= landmark and self._current_manifest() == self._manifest:
             return True
         self._is_whole = False
         for _ in range(_TRIES_MAX):
+            if self._current_manifest() != self._manifest:
+                self._open()
             logs = self._logs()
             try:
                 self._db.try_catch_up_with_primary()
             except Exception as error:
                 raise EngineError(f"{self._path} cannot be followed: {error}") from error
-            if logs.keys() <= self._logs().keys():
+            if logs.keys() == self._logs().keys() and self._current_manifest() == self._manifest:
                 self._is_whole = bool(logs) and logs[max(logs)] > 0
                 break
         return self._is_whole and self.sequence >= landmark
@@ -135,6 +151,29 @@ class Secondary:
         if last is not None and witness.valid():
             (witness.prev if descends else witness.next)()
         _check(witness, is_over=not witness.valid() or (descends and witness.key() < start))
+
+
+def _own_directory(info_logs: Path) -> Path:
+    """Make a directory for this process, and remove those of processes that have ended.
+
+    RocksDB rotates its info log when it opens, and fails to open if another process rotates the same files.
+    """
+    own = info_logs / str(os.getpid())
+    own.mkdir(parents=True, exist_ok=True)
+    for other in info_logs.iterdir():
+        if other.name.startswith("LOG"):
+            other.unlink(missing_ok=True)  # releases up to 0.3 shared one log
+        elif other.name.isdecimal() and not _is_running(int(other.name)):
+            shutil.rmtree(other, ignore_errors=True)  # another process may be removing it, too
+    return own
+
+
+def _is_running(pid: int) -> bool:
+    try:
+        os.kill(pid, 0)
+    except (ProcessLookupError, PermissionError):  # the workers of a node all belong to one user
+        return False
+    return True
 
 
 def _options(end: bytes) -> ReadOptions:

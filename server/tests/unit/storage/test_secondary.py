@@ -1,5 +1,7 @@
 from __future__ import annotations
 
+import os
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from random import Random
@@ -83,6 +85,34 @@ def test_what_a_store_has_taken_over_is_seen_at_once(writer: RocksEngine, reader
     assert _numbers(reader) == list(range(10, 20))
 
 
+def test_it_follows_a_writer_that_has_reopened(writer: RocksEngine, reader: Secondary) -> None:
+    assert reader.reach(writer.landmark())
+    changes = Overlay(writer)
+    changes.put(b"k000000", b"new")
+    changes.delete(b"k000001")
+    for _ in range(2):
+        writer.write(changes)
+        writer.reopen()
+        assert reader.reach(writer.landmark())
+        assert reader.multi_get([b"k000000", b"k000001", b"k000002"]) == [b"new", None, b"2"]
+        assert _numbers(reader) == [0, 2]
+
+
+def test_processes_do_not_share_an_info_log_and_leave_none_behind(writer: RocksEngine, tmp_path: Path) -> None:
+    with subprocess.Popen(["true"]) as ended:
+        pass
+    logs = tmp_path / "notes"
+    for pid in (ended.pid, os.getppid()):
+        (logs / str(pid)).mkdir(parents=True)
+        (logs / str(pid) / "LOG").touch()
+    (logs / "LOG.old.1").touch()
+
+    Secondary(tmp_path / "data", logs)
+
+    assert {path.name for path in logs.iterdir()} == {str(os.getpid()), str(os.getppid())}
+    assert (logs / str(os.getpid()) / "LOG").exists()
+
+
 class _Removing:
     """A database whose logs are removed while it catches up: the first `times`."""
 
@@ -106,6 +136,7 @@ class _Removing:
 
 def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: Secondary) -> None:
     (tmp_path / "000001.log").write_bytes(b"something")
+    (tmp_path / "CURRENT").write_bytes((tmp_path / "data" / "CURRENT").read_bytes())
     reader._path, removing = tmp_path, _Removing(tmp_path, times=2)
     reader._db = removing  # type: ignore[assignment]
     assert reader.reach(7)
@@ -132,13 +163,15 @@ def test_whatever_was_written_flushed_and_compacted_it_sees_the_same(tmp_path: P
                 overlay.delete(key)
 
     for _ in range(60):
-        step = random.choice(("change", "change", "flush", "compact", "look"))
+        step = random.choice(("change", "change", "flush", "compact", "reopen", "look", "look"))
         if step == "change":
             overlay = Overlay(writer)
             change(overlay)
             writer.write(overlay)
         elif step == "flush":
             writer.flush()
+        elif step == "reopen":
+            writer.reopen()
         elif step == "compact":
             writer.flush()
             writer.compact(b"k", b"l")
