@@ -13,6 +13,7 @@ from typing import Final
 from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError, Http
+from themis_server.security.pem import PemFile, TlsFilesError, load_pair
 
 __all__ = ["run"]
 
@@ -38,7 +39,7 @@ def run(arguments: argparse.Namespace) -> int:
         if not arguments.ready and config.tls and _is_refusal(error):
             return print_text("the node answers, and does not take its own certificate for a client's\n")
         return _refuse(f"{config.host}:{config.port}: {error}")
-    except ConfigError as refused:
+    except (ConfigError, TlsFilesError) as refused:
         return _refuse(str(refused))
     except (OSError, http.client.HTTPException) as error:
         return _refuse(f"no answer from {config.host}:{config.port}: {str(error) or type(error).__name__}")
@@ -62,7 +63,7 @@ def _connection(config: Http) -> http.client.HTTPConnection:
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     if config.tls_client_ca:
-        context.load_cert_chain(config.tls_cert, config.tls_key)
+        load_pair(context, PemFile("http.tls_cert", config.tls_cert), PemFile("http.tls_key", config.tls_key))
     return http.client.HTTPSConnection(host, config.port, timeout=_TIMEOUT_S, context=context)
 
 

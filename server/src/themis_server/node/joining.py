@@ -14,6 +14,7 @@ from themis_server.metadata.topology import Node
 from themis_server.node.peering import seeds
 from themis_server.observability.log import get_logger
 from themis_server.peer import PeerCalls, PeerFailed, PeerRefused
+from themis_server.security.text_files import read_normalized
 
 _PATIENCE_S: Final = 60.0
 _PAUSE_S: Final = 0.5
@@ -101,7 +102,7 @@ async def receive_metadata(
 def _token(config: Config) -> str:
     file = Path(config.cluster.join_token_file)
     try:
-        token = file.read_text(encoding="ascii").strip()
+        token = read_normalized(file).decode("ascii").strip()
     except (OSError, UnicodeDecodeError) as error:
         raise StartRefusedError(f"cluster.join_token_file: {file} cannot be read: {error}") from error
     if not token:

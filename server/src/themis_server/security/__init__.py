@@ -5,6 +5,7 @@ or an error message, and nothing here falls back to less than was asked for. Mus
 
     names         what a certificate says about its holder (`themis://CLUSTER/node/NODE`)
     certificates  makes the cluster's CA and certificates of it; the only importer of `cryptography`
+    text_files    reads files whatever byte order marks and line ends an editor gave them
     pem           PEM files into a TLS context, or which one cannot be used and why
     handshake     a handshake in memory
     tls           between nodes: TLS 1.3 with a certificate on both sides

@@ -25,6 +25,7 @@ from cryptography.hazmat.primitives.serialization import pkcs12
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from themis_server.security.names import CertificateName
+from themis_server.security.text_files import read_normalized
 
 __all__ = [
     "Authority",
@@ -116,8 +117,8 @@ def load_ca(directory: Path) -> Authority:
     try:
         if key_file.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
             raise CertificateError(f"{key_file} can be read by other users; make it `chmod 600` (or a new authority)")
-        certificate = x509.load_pem_x509_certificate(file.read_bytes())
-        key = serialization.load_pem_private_key(key_file.read_bytes(), password=None)
+        certificate = x509.load_pem_x509_certificate(read_normalized(file))
+        key = serialization.load_pem_private_key(read_normalized(key_file), password=None)
     except OSError as error:
         raise CertificateError(
             f"no certificate authority in {directory}: {error.strerror}: {error.filename}"
@@ -179,10 +180,10 @@ def write_pkcs12(issued: Issued, file: Path, passphrase: str) -> None:
         .hmac_hash(hashes.SHA1())
         .build(passphrase.encode())
     )
-    key = serialization.load_pem_private_key(issued.key.read_bytes(), password=None)
+    key = serialization.load_pem_private_key(read_normalized(issued.key), password=None)
     assert isinstance(key, ec.EllipticCurvePrivateKey)
     certificate, authority = (
-        x509.load_pem_x509_certificate(pem.read_bytes()) for pem in (issued.certificate, issued.ca)
+        x509.load_pem_x509_certificate(read_normalized(pem)) for pem in (issued.certificate, issued.ca)
     )
     name = f"ThemisDB {issued.certificate.stem}".encode()
     _write(file, pkcs12.serialize_key_and_certificates(name, key, certificate, [authority], encryption), private=True)
@@ -191,7 +192,7 @@ def write_pkcs12(issued: Issued, file: Path, passphrase: str) -> None:
 def hosts_of(certificate: Path) -> set[str]:
     """Return the names and addresses that a certificate is for. Raises CertificateError if it cannot be read."""
     try:
-        loaded = x509.load_pem_x509_certificate(certificate.read_bytes())
+        loaded = x509.load_pem_x509_certificate(read_normalized(certificate))
         names = loaded.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except (OSError, ValueError, x509.ExtensionNotFound) as error:
         raise CertificateError(f"{certificate} cannot be read: {error}") from error
@@ -207,7 +208,7 @@ def _issue(
         if file.exists() or file.name in (_CA_FILE, _CA_KEY_FILE):
             raise CertificateError(f"{file} is there already; it is not overwritten")
     ca_pem = _certificate_pem(authority.certificate)
-    if issued.ca.exists() and issued.ca.read_bytes() != ca_pem:
+    if issued.ca.exists() and read_normalized(issued.ca) != ca_pem:
         raise CertificateError(f"{issued.ca} is another certificate authority; it is not overwritten")
     key = ec.generate_private_key(ec.SECP256R1())
     names: list[x509.GeneralName] = [x509.UniformResourceIdentifier(holder.uri), *map(_host, hosts)]

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import os
 import re
 import ssl
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import IO, Final, NamedTuple
+
+from themis_server.security.text_files import read_normalized
 
 __all__ = ["PemFile", "TlsFilesError", "load_authorities", "load_pair"]
 
@@ -34,9 +41,10 @@ class _HasPassphrase(ValueError):
 
 def load_authorities(context: ssl.SSLContext, authorities: PemFile) -> None:
     """Trust the certificates of a file. Raises TlsFilesError."""
-    _look_into(authorities, "CERTIFICATE")
+    content = _read(authorities, "CERTIFICATE")
     try:
-        context.load_verify_locations(authorities.path)
+        with _as_file(content, authorities) as path:
+            context.load_verify_locations(path)
     except (OSError, ValueError) as error:
         raise TlsFilesError(f"{authorities} has a certificate that cannot be read: {_reason(error)}") from error
 
@@ -46,10 +54,10 @@ def load_pair(context: ssl.SSLContext, certificate: PemFile, key: PemFile, *, as
 
     With `ask` a passphrase is asked for on the terminal; otherwise a key may have none. Raises TlsFilesError.
     """
-    _look_into(certificate, "CERTIFICATE")
-    _look_into(key, "PRIVATE KEY")
+    chain, secret = _read(certificate, "CERTIFICATE"), _read(key, "PRIVATE KEY")
     try:
-        context.load_cert_chain(certificate.path, key.path, password=None if ask else _no_passphrase)
+        with _as_file(chain, certificate) as chain_path, _as_file(secret, key) as key_path:
+            context.load_cert_chain(chain_path, key_path, password=None if ask else _no_passphrase)
     except _HasPassphrase as error:
         raise TlsFilesError(
             f"{key} has a passphrase, and nobody is there to type it when a node restarts; write the key without one "
@@ -67,15 +75,33 @@ def _no_passphrase() -> str:
     raise _HasPassphrase
 
 
-def _look_into(file: PemFile, wanted: str) -> None:
-    """Find what OpenSSL would only call `no start line`."""
+@contextmanager
+def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
+    """Yield the path of a file with some content, as `ssl` takes keys from files only: the original, or a copy."""
+    if content == Path(original.path).read_bytes():
+        yield original.path
+        return
+    with _anonymous_file() as copy:
+        copy.write(content)
+        copy.seek(0)
+        yield f"/dev/fd/{copy.fileno()}"
+
+
+def _anonymous_file() -> IO[bytes]:
+    if sys.platform == "linux":  # in memory: a key does not belong on another disk
+        return os.fdopen(os.memfd_create("pem"), "w+b")
+    return tempfile.TemporaryFile()
+
+
+def _read(file: PemFile, wanted: str) -> bytes:
+    """Return the text of a file, and name what OpenSSL would only call `no start line`."""
     try:
-        content = Path(file.path).read_bytes()
+        content = read_normalized(file.path)
     except OSError as error:
         raise TlsFilesError(f"{file} cannot be read: {error.strerror}") from error
     found = {kind.decode() for kind in _BEGIN.findall(content)}
     if any(kind.endswith(wanted) and not kind.startswith("OPENSSH") for kind in found):
-        return
+        return content
     what = wanted.lower()
     if found:
         raise TlsFilesError(f"{file} has no {what}, but: {', '.join(sorted(found)).lower()}")
@@ -87,8 +113,8 @@ def _look_into(file: PemFile, wanted: str) -> None:
 def _damaged(certificate: PemFile, key: PemFile) -> PemFile:
     """Tell which file of a pair cannot be read."""
     try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_verify_locations(certificate.path)
-    except (OSError, ValueError):
+        load_authorities(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), certificate)
+    except TlsFilesError:
         return certificate
     return key
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import textwrap
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -12,6 +13,7 @@ from cryptography.hazmat.primitives import serialization
 from themis_server.config import Config, ConfigError, Http, Metadata, Node, Peer
 from themis_server.security.certificates import Issued, issue_node, make_ca
 from themis_server.security.configured import try_tls_files
+from themis_server.security.text_files import read_normalized
 
 NOW = datetime.now(UTC)
 YEAR = timedelta(days=365)
@@ -76,8 +78,8 @@ KEYS: dict[str, Callable[[Files], tuple[Path, str]]] = {
     "a certificate": lambda files: (files.good.certificate, "has no private key, but: certificate"),
     "binary": binary,
     "empty": lambda files: (files.written("empty.pem", b""), "no line begins with -----BEGIN PRIVATE KEY-----"),
-    "indented": lambda files: (
-        files.written("indented.pem", files.good.key.read_bytes().replace(b"-----BEGIN", b"  -----BEGIN")),
+    "quoted": lambda files: (
+        files.written("quoted.pem", files.good.key.read_bytes().replace(b"-----BEGIN", b"> -----BEGIN")),
         "no line begins with -----BEGIN PRIVATE KEY-----",
     ),
     "cut off": lambda files: (files.written("cut.pem", files.good.key.read_bytes()[:100]), "cannot be used"),
@@ -152,3 +154,30 @@ def test_an_authority_of_clients_that_has_expired_lets_nobody_in(files: Files, t
     (warning,) = try_tls_files(http(files.good.certificate, files.good.key, past.file))
 
     assert warning == f"http.tls_client_ca: {past.file} has expired: every client is refused"
+
+
+SAVED: dict[str, Callable[[str], bytes]] = {
+    "with a byte order mark": lambda text: text.encode("utf-8-sig"),
+    "on Windows": lambda text: text.replace("\n", "\r\n").encode("utf-8-sig"),
+    "by PowerShell": lambda text: text.replace("\n", "\r\n").encode("utf-16"),
+    "indented": lambda text: textwrap.indent(text, "  ").encode(),
+}
+
+
+@pytest.mark.parametrize("how", SAVED)
+def test_files_work_however_an_editor_has_saved_them(files: Files, how: str) -> None:
+    certificate, key, ca = [
+        files.written(f"saved-{file.name}", SAVED[how](file.read_text()))
+        for file in (files.good.certificate, files.good.key, files.good.ca)
+    ]
+    peer = Peer(tls_cert=str(certificate), tls_key=str(key), tls_ca=str(ca))
+    assert try_tls_files(Config(http=http(certificate, key, ca).http, peer=peer)) == []
+    assert read_normalized(files.written("token", SAVED[how]("secret\n"))) == b"secret\n"
+
+
+def test_every_authority_of_a_bundle_of_marked_files_is_trusted(files: Files, tmp_path: Path) -> None:
+    make_ca(tmp_path, "other", now=NOW)
+    parts = [f"{file.read_text()}\n".encode("utf-8-sig") for file in (tmp_path / "ca.pem", files.good.ca)]
+    bundle = files.written("bundle.pem", b"".join(parts))
+    peer = Peer(tls_cert=str(files.good.certificate), tls_key=str(files.good.key), tls_ca=str(bundle))
+    assert try_tls_files(Config(peer=peer)) == []

@@ -147,9 +147,11 @@ class Client:
 
 
 def _context(tls: TlsFiles) -> ssl.SSLContext:
-    if tls.ca is not None:  # what Python says of it would not name the file
-        load_authorities(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT), PemFile("--ca", str(tls.ca)))
-    context = ssl.create_default_context(cafile=tls.ca)
+    context = ssl.create_default_context()
+    if tls.ca is not None:  # instead of the system's authorities, with the same checks
+        checks, context = context.verify_flags, ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.verify_flags = checks
+        load_authorities(context, PemFile("--ca", str(tls.ca)))
     if tls.certificate is not None:
         certificate = PemFile("--cert", str(tls.certificate))
         load_pair(context, certificate, certificate if tls.key is None else PemFile("--key", str(tls.key)), ask=True)

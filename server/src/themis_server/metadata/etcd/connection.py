@@ -19,6 +19,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.security.text_files import read_normalized
 
 os.environ.setdefault("PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION", "python")
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # a member that is away is reported by the store, once
@@ -251,9 +252,6 @@ def _credentials(settings: EtcdSettings) -> Any:
         return None
 
     def read(path: str) -> bytes | None:
-        if not path:
-            return None
-        with open(path, "rb") as file:
-            return file.read()
+        return read_normalized(path) if path else None
 
     return grpc.ssl_channel_credentials(read(settings.ca), read(settings.key), read(settings.cert))

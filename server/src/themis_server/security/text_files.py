@@ -1,0 +1,19 @@
+"""Keys, certificates and tokens as editors and shells save them."""
+
+from __future__ import annotations
+
+import codecs
+from pathlib import Path
+
+__all__ = ["read_normalized"]
+
+
+def read_normalized(path: str | Path) -> bytes:
+    """Return a text file as UTF-8 with plain line ends, without indentation and byte order marks; raises `OSError`.
+
+    A mark may stand before any line: bundles are made by concatenating files.
+    """
+    content = Path(path).read_bytes()
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        content = content.decode("utf-16", "replace").encode()
+    return b"".join([line.strip() + b"\n" for line in content.replace(codecs.BOM_UTF8, b"").splitlines()])
