@@ -485,10 +485,10 @@ def _findings(
     for node_id in silent:
         yield f"node {node_id} does not answer: it is stopped, stuck or cut off"
     able = sum(node.kind == "data" and node.state != "leaving" for node in topology.nodes)
-    if able < topology.replicas:
+    if able < topology.voters_expected:
         yield f"{topology.replicas} replicas are wanted, and only {able} nodes can hold one: add nodes"
     few = [shard.shard_id for shard in topology.shards if len(shard.voters) < min(able, topology.replicas)]
-    alone = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 and topology.replicas > 1]
+    alone = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 < topology.voters_expected]
     if alone:
         yield f"{_named(alone, 'shard')} with a single copy: who loses that disk loses the data"
     if few and few != alone:

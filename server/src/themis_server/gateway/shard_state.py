@@ -79,7 +79,7 @@ def assemble(
     complete = all(
         replica.role == replica.wanted and replica.state not in ("absent", "unreachable") for replica in replicas
     )
-    enough = sum(place.role == "voter" for place in wanted) >= topology.replicas or group == 0
+    enough = sum(place.role == "voter" for place in wanted) >= topology.voters_expected or group == 0
     settled = None if facts is None else facts.settled and all(replica.role == replica.wanted for replica in replicas)
     return ShardState(
         shard_id=shard_id,

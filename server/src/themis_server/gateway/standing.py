@@ -96,7 +96,7 @@ class Standing:
         if self.leader(shard.group) is None:
             return "down"
         well = all(self.health(place.node_id).health == "healthy" for place in shard.replicas)
-        return "healthy" if well and len(shard.voters) >= self._topology.current.replicas else "degraded"
+        return "healthy" if well and len(shard.voters) >= self._topology.current.voters_expected else "degraded"
 
     def settled(self, shard: Shard) -> bool:
         """Tell whether a shard's replicas are known to be where the topology wants them, by its leader's report."""

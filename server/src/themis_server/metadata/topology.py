@@ -100,6 +100,11 @@ class Topology(msgspec.Struct, frozen=True):
     release: str = ""
     tokens_since: int = 1
 
+    @property
+    def voters_expected(self) -> int:
+        """How many voters a healthy shard has: `replicas`, but one on a standalone node, which nobody can join."""
+        return 1 if len(self.nodes) == 1 and not self.nodes[0].peer else self.replicas
+
     def node(self, node_id: str) -> Node | None:
         """Return a node by its name."""
         return next((node for node in self.nodes if node.node_id == node_id), None)

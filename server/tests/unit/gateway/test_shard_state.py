@@ -82,3 +82,14 @@ def test_nobody_leads_and_nobody_answers() -> None:
     assert (state.health, state.leader, state.settled) == ("down", None, None)
     assert {replica.state for replica in state.replicas} == {"unreachable"}
     assert [replica.role for replica in state.replicas] == [place.role for place in PLACES], "as the topology has it"
+
+
+def test_one_copy_is_healthy_on_a_standalone_node_and_not_on_the_first_node_of_a_cluster() -> None:
+    places = (ReplicaPlace("node-1", "voter"),)
+    told = {"node-1": {1: msgspec.structs.replace(LEADER, voters=(RAFT["node-1"],), learners=())}}
+    found = []
+    for peer in ("", "10.0.0.1:9080"):
+        topology = msgspec.structs.replace(TOPOLOGY, nodes=(msgspec.structs.replace(TOPOLOGY.nodes[0], peer=peer),))
+        found.append(assemble(topology, "shard_001", 1, places, Leader("node-1", 7), told).health)
+
+    assert found == ["healthy", "degraded"]

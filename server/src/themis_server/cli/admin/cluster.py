@@ -66,10 +66,12 @@ def status(client: Client, options: argparse.Namespace) -> int:
 
     def draw(wide: bool) -> str:
         nodes, shards, metadata = found["nodes"], found["shards"], found["metadata"]
+        is_standalone = nodes["total"] == 1 and shards["healthy"] > 0
+        replicas = "a single copy of each" if is_standalone else f"{found['replicas']} replicas each"
         lines = [
             f"cluster {found['cluster']}, topology epoch {found['epoch']}, as {found['node_id']} sees it",
             f"nodes     {_counts(nodes)}",
-            f"shards    {_counts(shards)}, {found['replicas']} replicas each",
+            f"shards    {_counts(shards)}, {replicas}",
             f"metadata  {metadata['store']}, {'available' if metadata['available'] else 'NOT AVAILABLE'}"
             + (f", led by {metadata['leader']}" if metadata.get("leader") else ""),
         ]
