@@ -4,6 +4,7 @@ The methods between nodes (MessagePack; fields may be added, with defaults):
 
     query.next      rows of a cursor of the node that is asked: a `QueryResult` as JSON
     query.close     end the query of such a cursor
+    query.renew     restart the idle timeout of such a cursor
     query.part      run the part of a query that works next to the data, and answer its first rows
     query.stop      stop the queries that have an id
     query.list      those that run, or the latest that were slow
@@ -32,6 +33,7 @@ from themis_server.shard.reading import Consistency, Level
 
 NEXT: Final = "query.next"
 CLOSE: Final = "query.close"
+RENEW: Final = "query.renew"
 PART: Final = "query.part"
 STOP: Final = "query.stop"
 LIST: Final = "query.list"
@@ -55,7 +57,7 @@ class NextAsked(msgspec.Struct, frozen=True):
 
 
 class CloseAsked(msgspec.Struct, frozen=True):
-    """The query of which cursor is to end."""
+    """The query of which cursor is to end, or to be renewed."""
 
     token: str
 
@@ -150,6 +152,10 @@ class QueriesEverywhere:
         async def close(_: Identity, payload: bytes) -> bytes:
             return _encode(Stopped(*here.close_cursor(Cursor(self._me, _decoded(_close, payload).token, 0))))
 
+        async def renew(_: Identity, payload: bytes) -> bytes:
+            here.renew(_decoded(_close, payload).token)
+            return b""
+
         async def part(_: Identity, payload: bytes) -> bytes:
             asked = _decoded(_part, payload)
             if asked.release != __version__:
@@ -164,7 +170,7 @@ class QueriesEverywhere:
         async def show(_: Identity, payload: bytes) -> bytes:
             return _encode(here.slow() if _decoded(_list, payload).slow else here.running())
 
-        return {NEXT: following, CLOSE: close, PART: part, STOP: stop, LIST: show}
+        return {NEXT: following, CLOSE: close, RENEW: renew, PART: part, STOP: stop, LIST: show}
 
     # Cursors
 
@@ -211,6 +217,14 @@ class QueriesEverywhere:
     async def _part_here(self, asked: Asked) -> Begun:
         first = await self._here.run(asked)
         return Begun(first.body, session.parse(first.session) if first.session else {})
+
+    async def renew_part(self, text: str) -> None:
+        """Restart the idle timeout of the part that a cursor leads to; parts run in nodes of this release only."""
+        cursor = parse_cursor(text)
+        if cursor.node_id == self._me:
+            self._here.renew(cursor.token)
+        else:
+            await self._calls.ask(self._node(cursor), RENEW, _encode(CloseAsked(cursor.token)))
 
     async def end_part(self, text: str) -> None:
         """End the part that a cursor leads to."""

@@ -3,8 +3,8 @@
     worker of the query  <── rows ── Parts <── a query of its own in this node
                                           <── one in another node, by its cursor
 
-Each part is an answer ahead of what was taken. One that never began where it should runs here instead: its reads find
-the data wherever that is.
+Each part is an answer ahead of what was taken, and its cursor is kept alive for as long as the query's own. One that
+never began where it should runs here instead: its reads find the data wherever that is.
 """
 
 from __future__ import annotations
@@ -24,6 +24,10 @@ from themis_server.query.store import Gathering, Measured
 
 _ROWS: Final = 20_000
 """So many rows a part sends at once, if they are no more bytes than an answer may have."""
+_IDLE_TTL_MIN_S: Final = 10.0
+"""A part outlasts a hiccup between nodes, however short the life of its query's cursor."""
+_RENEWALS: Final = 4
+"""So often a waiting part is renewed within the life of its cursor."""
 _MOVED: Final = frozenset(
     {
         ErrorCode.NODE_UNREACHABLE,
@@ -53,6 +57,10 @@ class Runner(Protocol):
 
     async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
         """Return the rows that a cursor leads to."""
+        ...
+
+    async def renew_part(self, text: str) -> None:
+        """Restart the idle timeout of the part that a cursor leads to."""
         ...
 
     async def end_part(self, text: str) -> None:
@@ -108,7 +116,12 @@ class Parts:
         """Prepare; nothing runs before the first rows are wanted."""
         self._me = me
         # A part answers rows, also where only the plan of the whole is wanted.
-        self._asked = msgspec.structs.replace(asked, explains=False, profile=asked.profile and not asked.prepares)
+        self._asked = msgspec.structs.replace(
+            asked,
+            explains=False,
+            profile=asked.profile and not asked.prepares,
+            idle_ttl_s=max(asked.idle_ttl_s, _IDLE_TTL_MIN_S),
+        )
         self._places = places
         self._runner = runner
         self._sources = sources
@@ -152,7 +165,7 @@ class Parts:
                 count, told, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
                 steps = () if extra.plan is None else extra.plan.steps
-                await self._ready.put(Gathering(bytes(result.results), warnings, count, node_id, steps))
+                await self._hand_over(Gathering(bytes(result.results), warnings, count, node_id, steps), cursor)
                 if cursor is not None:
                     body = await self._runner.next(cursor, None, None)
             await self._ready.put(None)
@@ -163,6 +176,21 @@ class Parts:
             raise
         except Exception as error:  # whoever waits for rows has to be told, whatever it is
             await self._ready.put(error)
+
+    async def _hand_over(self, rows: Gathering, cursor: str | None) -> None:
+        """Wait until there is room for rows: that takes as long as the client needs for those of all parts."""
+        renewing = None if cursor is None else asyncio.create_task(self._renew(cursor), name="query-part-renewal")
+        try:
+            await self._ready.put(rows)
+        finally:
+            if renewing is not None:
+                renewing.cancel()
+
+    async def _renew(self, cursor: str) -> None:
+        while True:
+            await asyncio.sleep(self._asked.idle_ttl_s / _RENEWALS)
+            with suppress(ThemisServerError):  # if the part is lost, the request for its next rows says so
+                await self._runner.renew_part(cursor)
 
     async def _begun(self, node_id: str, asked: Asked) -> Begun:
         try:

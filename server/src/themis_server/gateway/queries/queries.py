@@ -90,7 +90,7 @@ class Queries:
         self._figures = Figures(instruments, lambda: self._living.values(), lambda: len(workers.all))
         self._living: dict[str, Query] = {}
         self._over = Over()
-        self._remembered = Remembered(data.shards, limits.remembered_bytes_max)
+        self._remembered = Remembered(data.shards, data.freshness.catalog, limits.remembered_bytes_max)
         self._lookups = Lookups(data.router, data.shards, data.cache, clock)
         self._matrices = Matrices(data.kept["vectors"], data.columns)
         self._brief = BriefQueries(data.freshness.catalog, clock, self._lookups, self._matrices)
@@ -200,6 +200,11 @@ class Queries:
         if query is None:
             raise failures.cursor_not_found()
         return await query.next(cursor.number, after, rows_max)
+
+    def renew(self, token: str) -> None:
+        """Restart the idle timeout of a query of this node, unless it has ended."""
+        if (query := self._living.get(token)) is not None:
+            query.renew()
 
     def close_cursor(self, cursor: Cursor) -> tuple[str, bool]:
         """End the query of a cursor of this node; return its id, and whether it had not ended before."""

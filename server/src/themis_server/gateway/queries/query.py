@@ -134,7 +134,7 @@ class Query:
         if self._end is not None:
             raise self._end
         if last is not None and (last.number == number if after is None else last.begins == after < last.ends):
-            self._renew()
+            self.renew()
             return last
         if last is None or (last.number + 1 != number if after is None else last.ends != after):
             raise _not_kept(last, after)
@@ -161,9 +161,9 @@ class Query:
             return answer.result()
         finally:
             self._waiting -= 1
-            self._renew()
+            self.renew()
 
-    def _renew(self) -> None:
+    def renew(self) -> None:
         """Begin anew to wait for somebody who wants rows, unless somebody waits for them."""
         self._asked()
         if not self._waiting and self.lives:

@@ -20,6 +20,7 @@ import msgspec
 from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.served import Served, Sources
 from themis_server.gateway.shards import Shards, is_strong
+from themis_server.metadata.catalog import Catalog
 from themis_server.shard.reading import STRONG
 from themis_server.worker.messages import Rows
 
@@ -53,6 +54,8 @@ class Known(NamedTuple):
 
     rows: Rows | None = None
     versions: Versions | None = None
+    collections: tuple[int, ...] = ()
+    """Those that the versions are of."""
 
 
 _extra: Final = msgspec.json.Decoder(_Extra).decode
@@ -62,7 +65,8 @@ _NOTHING: Final = Known()
 class Remembered:
     """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
 
-    def __init__(self, shards: Shards, bytes_max: int) -> None:
+    def __init__(self, shards: Shards, catalog: Catalog, bytes_max: int) -> None:
+        self._catalog = catalog
         self._shards = shards
         self._bytes_max = bytes_max
         self._noted: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
@@ -79,9 +83,14 @@ class Remembered:
         if collections is None:
             return _NOTHING
         versions = await self._versions(collections, sources)
+        # A drop removes the name first. The shards follow, after a crash only much later.
+        if versions is None or not all(collection in self._catalog.by_id for collection in collections):
+            self._forget(key)
+            return _NOTHING
         if kept is None or versions != kept.versions:
-            return Known(versions=versions)
-        self._kept.move_to_end(key)
+            return Known(versions=versions, collections=collections)
+        if key in self._kept:  # it may have been evicted during the wait
+            self._kept.move_to_end(key)
         extra = (
             b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
             b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
@@ -91,11 +100,11 @@ class Remembered:
     async def _versions(self, collections: tuple[int, ...], sources: Sources) -> Versions | None:
         """Return which versions collections have; None if a shard does not say.
 
-        None as well if one was never written to: it may have been dropped, and another have its name now.
+        None as well if one is empty: it may have been dropped, and another have its name, before this node hears of it.
         """
         if not collections:
             return ()
-        written = [False] * len(collections)
+        totals = [0] * len(collections)
         found = []
         for job, counted in self._shards.answered(await self._shards.count(collections, STRONG)):
             if counted.versions is None:
@@ -103,8 +112,8 @@ class Remembered:
             shard_id = job.place.shard_id
             sources.add(Served(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
             found.append((shard_id, tuple(counted.versions)))
-            written = [was or version > 0 for was, version in zip(written, counted.versions, strict=True)]
-        return tuple(sorted(found)) if all(written) else None
+            totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
+        return tuple(sorted(found)) if all(totals) else None
 
     def keep(self, asked: Asked, known: Known, rows: Rows | None, worked_s: float) -> None:
         """Take note of a question that was run; `rows` are all that it has, None if there were more."""
@@ -115,7 +124,7 @@ class Remembered:
         self._noted.move_to_end(key)
         if len(self._noted) > _NOTED_MAX:
             self._noted.popitem(last=False)
-        if known.versions is None:
+        if known.versions is None or known.collections != rows.reads:
             return
         kept = _Kept(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
         if kept.size() > self._bytes_max // 8:
