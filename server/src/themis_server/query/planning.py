@@ -78,8 +78,8 @@ class Plan(NamedTuple):
 
 class _Kept(NamedTuple):
     plan: Plan
-    fixed: Mapping[str, Any]
-    """The parameters whose values are part of the plan."""
+    fixed: Mapping[str, str]
+    """The parameters whose values are part of the plan, each with its `repr`: `==` takes `[True]` for `[1]`."""
 
 
 _kept: Final[OrderedDict[tuple[Any, ...], _Kept]] = OrderedDict()
@@ -111,7 +111,7 @@ def plan_of(question: Question, run: Run) -> Plan:
         return kept.plan
     plan, fixed = _planned(question, run)
     if len(question.text) <= KEPT_CHARACTERS_MAX:
-        _kept[key] = _Kept(plan, {name: params[name] for name in fixed})
+        _kept[key] = _Kept(plan, {name: repr(params[name]) for name in fixed})
         if len(_kept) > PLANS_KEPT:
             _kept.popitem(last=False)
     return plan
@@ -122,7 +122,7 @@ def _still_serves(kept: _Kept, params: Mapping[str, Any], run: Run) -> bool:
     found, graphs = plan.collections, plan.graphs
     return (
         list(map(store.collection, found)) == list(found.values())
-        and (not kept.fixed or all([params[name] == value for name, value in kept.fixed.items()]))
+        and (not kept.fixed or all([repr(params[name]) == value for name, value in kept.fixed.items()]))
         and (not graphs or all([store.graph(name) == graph for name, graph in graphs.items()]))
     )
 

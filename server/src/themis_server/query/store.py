@@ -314,12 +314,12 @@ class Store(Protocol):
         ...
 
     def in_order(
-        self, collection: Collection, index: int, span: Span, *, descends: bool
+        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span of an index in the order of their entries.
 
-        Those with equal entries come together, in the order of a scan; if they are too many for that, the last piece is
-        None. None at once if that cannot be said.
+        Those whose entries have the same `ordering_prefix` behind `fixed_bytes` come together, equal ones in the order
+        of a scan; if they are too many for that, the last piece is None. None at once if that cannot be said.
         """
         ...
 

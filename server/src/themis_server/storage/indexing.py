@@ -20,7 +20,7 @@ import msgspec
 from themis_server.storage import cells
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.references import ENDS, reference_of
-from themis_server.storage.sortable import sortable
+from themis_server.storage.sortable import ordering_prefix, sortable
 from themis_server.storage.values import document_of, pack
 
 ENTRIES_MAX: Final = 1000
@@ -184,8 +184,8 @@ def spans(index: Index, asked: Asked) -> list[Span] | None:
         return None
     found = [Span(MANY, _AFTER_MANY)] if any(_STAR in field for field in index.fields) else []
     for prefix in set(map(b"".join, product(*[[sortable(value) for value in values] for values in asked.equal]))):
-        start = prefix + sortable(asked.low) if asked.has_low else prefix
-        last = prefix + sortable(asked.high) if asked.has_high else prefix
+        start = prefix + ordering_prefix(sortable(asked.low)) if asked.has_low else prefix
+        last = prefix + ordering_prefix(sortable(asked.high)) if asked.has_high else prefix
         found.append(Span(start, after_prefix(last) if last else b"\xff"))
     return found
 

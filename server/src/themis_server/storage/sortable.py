@@ -6,9 +6,10 @@
     array               07, its members without nulls at the end, then 01
     object              08, by name, without nulls: the name turned around, FF, the value; then 01
 
-A greater value never has lesser bytes, and equal ones have the same. Others may share them: integers beyond 2^53, and
-what begins with the same `BYTES_MAX` bytes or nests deeper than `DEPTH_MAX`. So whoever looks up by them takes both
-ends of a range in, and checks what is found.
+Equal values have the same bytes, but others may share them: integers beyond 2^53, and what begins with the same
+`BYTES_MAX` bytes or nests deeper than `DEPTH_MAX`. Bytes that follow such a lossy value, in an array or in an entry of
+several fields, say nothing about order: only the `ordering_prefix` of a greater value is never less. So whoever looks
+up by them takes both ends of a range in, and checks what is found.
 """
 
 from __future__ import annotations
@@ -25,6 +26,9 @@ _tagged: Final = struct.Struct(">Bd").pack
 _SIGN: Final = 1 << 63
 _ALL: Final = (1 << 64) - 1
 _SCALARS: Final = {None: b"\x02", False: b"\x03", True: b"\x04"}
+_EXACT: Final = 1 << 53
+_NUMBER, _TEXT, _ARRAY, _OBJECT, _END = 5, 6, 7, 8, 1
+_NUMBER_BYTES: Final = 9
 _TURNED: Final = bytes([0xFF - byte for byte in range(256)])
 
 
@@ -59,6 +63,38 @@ def text_of(entry: bytes) -> str | None:
     return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
 
 
+def ordering_prefix(entry: bytes, start: int = 0) -> bytes:
+    """Return sortable values, one behind the other, up to and including the first lossy one from `start` on."""
+    at, is_exact = start, True
+    while is_exact and at < len(entry):
+        at, is_exact = _extent(entry, at, min(at + BYTES_MAX, len(entry)), DEPTH_MAX)
+    return entry[:at]
+
+
+def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
+    """Return where a value ends and True, or where its first lossy part ends and False. It is cut at `limit`."""
+    if at >= limit:
+        return limit, False
+    tag = entry[at]
+    if tag == _NUMBER:
+        end = at + _NUMBER_BYTES
+        return (end, _number(-_EXACT) < entry[at:end] < _number(_EXACT)) if end <= limit else (limit, False)
+    if tag == _TEXT:
+        end = entry.find(b"\x00\x01", at, limit)
+        return (limit, False) if end < 0 else (end + 2, True)
+    at += 1
+    if tag not in (_ARRAY, _OBJECT):
+        return at, True
+    is_exact = depth > 0
+    while is_exact and at < limit:
+        if entry[at] == _END:
+            return at + 1, True
+        if tag == _OBJECT:
+            at = entry.find(b"\xff", at, limit) + 1 or limit
+        at, is_exact = _extent(entry, at, limit, depth - 1)
+    return at, False
+
+
 def _write(value: Any, written: bytearray, depth: int) -> None:
     if len(written) > BYTES_MAX:
         raise _Enough
@@ -66,7 +102,7 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
     if kind is not list and kind is not dict:
         written += sortable(value)
         return
-    written.append(7 if kind is list else 8)
+    written.append(_ARRAY if kind is list else _OBJECT)
     if not depth:
         raise _Enough
     if kind is list:
@@ -81,7 +117,7 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
                 # Of two first names the later one is less: there the other object has null.
                 written += _name(name)
                 _write(value[name], written, depth - 1)
-    written.append(1)
+    written.append(_END)
 
 
 def _number(value: float) -> bytes:

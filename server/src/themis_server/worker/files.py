@@ -57,6 +57,7 @@ class View:
     ) -> None:
         self._state = state
         self._placement = placement
+        self._dropped: dict[int, bool] = {}
         self.indexes = IndexView(state, sorted(shards))
         self.shards = shards
         """The numbers of those that can be read here: one at least."""
@@ -92,8 +93,10 @@ class View:
 
     def is_dropped(self, collection: int) -> bool:
         """Whether a collection was dropped from one of the shards."""
-        (mark,) = self._state.multi_get([keys.dropped(min(self.shards), collection)])
-        return mark is not None
+        if collection not in self._dropped:
+            marks = self._state.multi_get([keys.dropped(shard, collection) for shard in self.shards])
+            self._dropped[collection] = any(mark is not None for mark in marks)
+        return self._dropped[collection]
 
 
 class Files:

@@ -13,6 +13,7 @@ from themis_server.storage.indexing import Span
 from themis_server.storage.layouts import Layout, decode
 from themis_server.storage.pages import Pair, entities_at, paged, values_at
 from themis_server.storage.secondary import Secondary
+from themis_server.storage.sortable import ordering_prefix
 
 _FETCHED: Final = 256
 _FIRST: Final = 16
@@ -121,25 +122,29 @@ class IndexView:
             size = _FETCHED
 
     def in_order(
-        self, collection: int, index: int, span: Span, *, descends: bool
+        self, collection: int, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterator[Pair] | None] | None:
         """Return the documents of a span in the order of their entries, those with equal ones in that of a scan.
 
-        Equal entries are never parted: they come together. None at the end if they are too many for that. None at once
-        if the index is not complete.
+        Entries that do not tell the order of their documents come together; the first `fixed_bytes` of each are of
+        fields that are not sorted by. None at the end if they are too many for that. None at once if the index is not
+        complete.
         """
-        return self._ordered(collection, index, span, descends) if self._is_complete(collection, index) else None
+        if not self._is_complete(collection, index):
+            return None
+        return self._ordered(collection, index, span, descends, fixed_bytes)
 
-    def _ordered(self, collection: int, index: int, span: Span, descends: bool) -> Iterator[Iterator[Pair] | None]:
-        by_entry = itemgetter(0)
+    def _ordered(
+        self, collection: int, index: int, span: Span, descends: bool, fixed_bytes: int
+    ) -> Iterator[Iterator[Pair] | None]:
         entries = heapq.merge(
             *[self._entries(at, collection, index, span, descends) for at in range(len(self._shards))],
-            key=by_entry if descends else None,
+            key=itemgetter(0) if descends else None,
             reverse=descends,
         )
         wanted: list[bytes] = []
         size = _FIRST
-        for _, same in groupby(entries, by_entry):
+        for _, same in groupby(entries, lambda place: ordering_prefix(place[0], fixed_bytes)):
             places = []
             for place in same:
                 places.append(place)

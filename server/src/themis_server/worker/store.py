@@ -204,6 +204,16 @@ class NodeStore:
             self._view, self._has_looked = self._look(), True
         return self._view
 
+    def _complete_view(self, collection: Collection) -> View | None:
+        """Return the files if they have all of a collection, as every fast path needs; None: it has to be scanned.
+
+        A dropped collection looks empty in them. Only a scan finds out what has its name now.
+        """
+        view = self._looked()
+        if view is None or not view.shards.issuperset(self._shards) or view.is_dropped(collection.id):
+            return None
+        return view
+
     def _scanned(
         self,
         collection: Collection,
@@ -232,8 +242,8 @@ class NodeStore:
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
         """Return attributes of a collection that are in memory, or that are worth to be brought there."""
-        view = self._looked()
-        if self._columns is None or view is None or not view.shards.issuperset(self._shards):
+        view = self._complete_view(collection)
+        if self._columns is None or view is None:
             return None
         found = self._columns.find(collection.id, names, view)
         if found is None:
@@ -282,19 +292,17 @@ class NodeStore:
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with one entry of an index, as they are taken; None if that cannot be said."""
-        view = self._looked()
-        if view is None or not view.shards.issuperset(self._shards):
-            return None
-        return view.indexes.with_entry(collection.id, index, entry)
+        view = self._complete_view(collection)
+        return None if view is None else view.indexes.with_entry(collection.id, index, entry)
 
     def in_order(
-        self, collection: Collection, index: int, span: Span, *, descends: bool
+        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in the order of their entries; None if that cannot be said."""
-        view = self._looked()
-        if view is None or not view.shards.issuperset(self._shards):
+        view = self._complete_view(collection)
+        if view is None:
             return None
-        return view.indexes.in_order(collection.id, index, span, descends=descends)
+        return view.indexes.in_order(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
 
     def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one; None if that cannot be said."""
@@ -302,10 +310,8 @@ class NodeStore:
             return None
         if not self._has_looked:
             self._vectors.watch(collection.id, near)
-        view = self._looked()
-        if view is None or not view.shards.issuperset(self._shards):
-            return None
-        return self._vectors.pages(collection.id, near, view, self._columns)
+        view = self._complete_view(collection)
+        return None if view is None else self._vectors.pages(collection.id, near, view, self._columns)
 
     def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
         """Return which words an attribute has; None if that is not known without reading the collection."""
@@ -326,10 +332,8 @@ class NodeStore:
             return None
         if not self._has_looked:
             self._words.watch(collection.id, fields)
-        view = self._looked()
-        if view is None or not view.shards.issuperset(self._shards):
-            return None
-        return self._words.find(collection.id, fields, view)
+        view = self._complete_view(collection)
+        return None if view is None else self._words.find(collection.id, fields, view)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""

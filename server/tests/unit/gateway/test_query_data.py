@@ -25,6 +25,7 @@ from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import NOTHING
 from themis_server.query.store import Change, Collection, End, Ended
 from themis_server.storage import values
+from themis_server.storage.engine import DiskFull
 from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import Watch
 from themis_server.worker.messages import (
@@ -191,6 +192,16 @@ async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProces
     node.replicas.by_group[2].view.removed = True  # type: ignore[misc]
     assert (await worker.ask(LookAgain(2), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
     assert (await worker.ask(Look(3), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
+
+
+async def test_no_files_are_read_while_the_disk_takes_no_landmark(
+    node: InProcess, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(_: _State) -> int:
+        raise DiskFull("no space left on device")
+
+    monkeypatch.setattr(_State, "landmark", full)
+    assert (await _Worker(node).ask(Look(1), Sight)).installs == {}
 
 
 async def test_a_query_tells_what_it_has_seen_of_each_shard(node: InProcess) -> None:

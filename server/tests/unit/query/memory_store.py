@@ -34,6 +34,7 @@ from themis_server.storage.columns import Columns as ColumnFile
 from themis_server.storage.indexing import Index, Reader, Span
 from themis_server.storage.keys import entity_prefix
 from themis_server.storage.ranking import Matrix, Measure, Ranking, nulls, pages
+from themis_server.storage.sortable import ordering_prefix
 from themis_server.storage.vectors import VectorReader
 from themis_server.storage.words import Field, read
 from themis_server.worker.columns import CurrentColumns
@@ -179,7 +180,7 @@ class MemoryStore:
         return found
 
     def in_order(
-        self, collection: Collection, index: int, span: Span, *, descends: bool
+        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in its order, a few at a time."""
         self.asked.append(f"order {index} of {collection.name}")
@@ -188,7 +189,7 @@ class MemoryStore:
         for uuid, stored in sorted(self.stored[collection.name].items()):
             for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
                 if span.start <= entry + uuid < span.end:
-                    found.setdefault(entry, []).append((uuid, stored))
+                    found.setdefault(ordering_prefix(entry, fixed_bytes), []).append((uuid, stored))
         pages: list[Sequence[tuple[bytes, bytes]] | None] = [found[entry] for entry in sorted(found, reverse=descends)]
         return iter(pages if self.few else [*pages[:2], None])
 

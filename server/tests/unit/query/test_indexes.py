@@ -159,3 +159,34 @@ def test_a_join_of_many_rows_reads_all_once(has_all: bool, asked: int) -> None:
 def test_what_is_no_field_is_refused(text: str) -> None:
     with pytest.raises(InvalidField):
         field_of(text)
+
+
+@pytest.mark.parametrize("way", ["ASC", "DESC"])
+@pytest.mark.parametrize(
+    "values",
+    [[2**60 + n for n in range(40)], ["x" * 1100 + f"{n:02}" for n in range(40)], [[2**60 + n, -n] for n in range(40)]],
+    ids=["large integers", "long texts", "arrays"],
+)
+def test_values_that_an_index_cannot_tell_apart_are_sorted_and_filtered_exactly(values: list[Any], way: str) -> None:
+    store = MemoryStore()
+    store.create("things", [{"_key": f"k{n}", "a": value, "b": -n} for n, value in enumerate(values)])
+    store.index("things", "a", "b")
+    numbers = list(range(40))
+
+    first = ask(f"FOR d IN things SORT d.a {way}, d.b {way} LIMIT 3 RETURN -d.b", store).rows
+    bounds = {"low": values[10], "high": values[13]}
+    between = ask("FOR d IN things FILTER d.a >= @low && d.a < @high RETURN -d.b", store, bounds).rows
+
+    assert first == (numbers if way == "ASC" else numbers[::-1])[:3]
+    assert sorted(between) == [10, 11, 12]
+    assert store.asked == ["order 1 of things", "index 1 of things"]
+
+
+def test_a_large_integer_that_is_compared_for_equality_does_not_slow_the_order_behind_it() -> None:
+    store = MemoryStore()
+    store.create("things", [{"_key": f"k{n}", "tenant": 2**60 + n % 2, "n": n} for n in range(100)])
+    store.index("things", "tenant", "n")
+
+    told = ask("FOR d IN things FILTER d.tenant == @tenant SORT d.n LIMIT 2 RETURN d.n", store, {"tenant": 2**60 + 1})
+
+    assert (told.rows, told.answer.stats.documents_looked_up) == ([1, 3], 4)

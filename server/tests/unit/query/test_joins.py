@@ -136,3 +136,20 @@ def test_values_of_every_kind_can_be_joined(value: Any) -> None:
 
     assert rows("FOR o IN one FOR p IN other FILTER p.v == o.v RETURN p.v", store) == [value]
     assert rows("FOR o IN one FOR p IN other FILTER p.v == o.v && o.w == p.w RETURN p.v", store) == [value]
+
+
+@pytest.mark.parametrize("has_columns", [False, True])
+@pytest.mark.parametrize("wanted", [[True], [False, 1], [0, 1.0], [None, [1], {"x": 1}, "1"]], ids=str)
+def test_a_long_join_matches_values_of_every_kind_with_their_equals(wanted: list[Any], has_columns: bool) -> None:
+    """The compiled reader begins to leave out documents after some hundreds."""
+    values = [*_VALUES, False]
+    store = MemoryStore()
+    store.has_columns = has_columns
+    store.create("long", [{"_key": f"k{n}", "n": n, "v": values[n % len(values)]} for n in range(900)])
+    store.create("short", [{"_key": f"k{n}", "v": value} for n, value in enumerate(wanted)])
+
+    found = rows("FOR a IN long FOR b IN short FILTER b.v == a.v RETURN a.n", store)
+
+    typed = [(isinstance(value, bool), value) for value in wanted]
+    expected = [n for n in range(900) if (isinstance(values[n % 9], bool), values[n % 9]) in typed]
+    assert sorted(found) == expected

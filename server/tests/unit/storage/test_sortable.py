@@ -9,7 +9,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from themis_server.query.values.order import compare
-from themis_server.storage.sortable import BYTES_MAX, DEPTH_MAX, sortable
+from themis_server.storage.sortable import BYTES_MAX, DEPTH_MAX, ordering_prefix, sortable
 
 _TEXTS = st.text(st.characters(codec="utf-8"), max_size=4) | st.sampled_from(["", "a", "ab", "a\0", "a\1", "\0", "\1"])
 _NUMBERS = (
@@ -75,3 +75,40 @@ def _nested(depth: int, innermost: Any) -> Any:
 def test_what_is_long_or_deep_is_cut_and_never_in_the_wrong_order(less: Any, greater: Any) -> None:
     assert sortable(less) <= sortable(greater)
     assert len(sortable(greater)) <= BYTES_MAX
+
+
+def _nested(value: Any, depth: int) -> Any:
+    return _nested([value], depth - 1) if depth else value
+
+
+_LOSSY = st.sampled_from(
+    [
+        *[sign * (2**53 + step) for sign in (1, -1) for step in (-1, 0, 1, 2)],
+        *["x" * length + end for length in range(BYTES_MAX - 6, BYTES_MAX + 1) for end in "ab"],
+        *[_nested(value, depth) for depth in (DEPTH_MAX, DEPTH_MAX + 1) for value in (1, 2)],
+    ]
+)
+_FIELD = (
+    _LOSSY | st.integers(0, 1) | st.lists(_LOSSY | _SCALARS, max_size=2) | st.dictionaries(_TEXTS, _LOSSY, max_size=2)
+)
+
+
+@given(st.tuples(_FIELD, _FIELD), st.tuples(_FIELD, _FIELD))
+@example((2**53 + 1, 0), (2**53, 1))
+@example(([2**53 + 1, 0], 0), ([2**53, 1], 0))
+@example(({"a": 2**53 + 1, "b": 0}, 0), ({"a": 2**53, "b": 1}, 0))
+@example(("x" * BYTES_MAX + "b", 0), ("x" * BYTES_MAX + "a", 1))
+@example((_nested(2, DEPTH_MAX + 1), 0), (_nested(1, DEPTH_MAX + 1), 1))
+@settings(max_examples=300)
+def test_the_ordering_prefix_of_several_fields_never_contradicts_their_order(
+    one: tuple[Any, Any], other: tuple[Any, Any]
+) -> None:
+    left, right = [ordering_prefix(b"".join(map(sortable, fields))) for fields in (one, other)]
+
+    assert left == right or compare(list(one), list(other)) == (-1 if left < right else 1)
+
+
+def test_exact_values_keep_all_their_bytes() -> None:
+    entry = b"".join(map(sortable, [None, True, 2**53 - 1, 0.5, "a\0b", [1, ["x"]], {"": 1, "é": {"b": []}}, 7]))
+    assert ordering_prefix(entry) == entry
+    assert ordering_prefix(sortable(2**60) + entry, len(sortable(2**60))) == sortable(2**60) + entry

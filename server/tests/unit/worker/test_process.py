@@ -17,7 +17,7 @@ import pytest
 from themis_server.query.answer import Answer, Explanation, Question
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Store
+from themis_server.query.store import Collection, Near, Store
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
@@ -288,6 +288,25 @@ def test_what_a_search_shows_is_read_from_the_files_that_have_it(
             node.send(told(said.number, [b"from the node"] * 2))
             said = node.receive()
         assert _json(said) == expected
+        engine.close()
+
+
+@pytest.mark.parametrize("marked", [1, 2])
+def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Path, marked: int) -> None:
+    def make(_: Question, store: Store) -> Iterator[Any]:
+        yield store.columns(ITEMS, ["a"])
+        yield store.words(ITEMS, "text", "text_en")
+        yield store.nearest(ITEMS, Near("vector", [1.0], "cosine", 1, 1.0))
+
+    with worker(make, tmp_path) as node:
+        engine = RocksEngine(tmp_path / "data", Role.STATE)
+        overlay = Overlay(engine)
+        overlay.put(keys.dropped(marked, ITEMS.id), b"")
+        engine.write(overlay)
+        look = node.ask(remembers=True)
+        assert isinstance(look, Look)
+        node.send(told(look.number, Sight(engine.landmark(), {1: 0, 2: 0}, (ITEMS.id,))))
+        assert _json(node.receive()) == [None] * 3
         engine.close()
 
 

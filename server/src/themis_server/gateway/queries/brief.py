@@ -286,7 +286,7 @@ class _Documents:
         _too_much()
 
     def in_order(
-        self, collection: Collection, index: int, span: Span, *, descends: bool
+        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Refuse."""
         _too_much()

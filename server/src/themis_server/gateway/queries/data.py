@@ -29,6 +29,7 @@ from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, Gathering, Graph
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import FoundPart
+from themis_server.storage.engine import EngineError
 from themis_server.worker.messages import (
     ColumnsFound,
     CountEntities,
@@ -232,7 +233,11 @@ class QueryData:
     def _sight(self) -> Sight:
         # Looked at before and after: a state that is replaced meanwhile may be half there as of that write.
         before = [replica.view.installs for replica in self._seen_here]
-        landmark = self._of.here.landmark()
+        try:
+            landmark = self._of.here.landmark()
+        except EngineError as error:  # it may have to write, and the disk be full: the node serves the pages then
+            _log.warning("query.files.unavailable", why=str(error))
+            return Sight(0, {})
         whole = {
             replica.group: installs
             for replica, installs in zip(self._seen_here, before, strict=True)
@@ -299,9 +304,14 @@ class QueryData:
         return await self.reads.replaced(collection)
 
     async def _is_dropped(self, collection: Collection) -> bool:
-        place = self._of.shards.routing.places()[0]
+        """Whether any shard that the query reads has dropped it: a drop empties them one by one."""
         nobody = collection.id.to_bytes(4) + bytes(UUID_BYTES)
-        return (await self._of.shards.read_one(place.shard_id, nobody, self.reads.consistency(place.shard_id))).dropped
+        wanted = {shard_id(number): nobody for number in self.shards}
+        fetched = await self._of.shards.read_many(wanted, self.reads.consistency(*wanted), _PAGE_BYTES)
+        for got in fetched.values():
+            if got.error is not None:
+                raise got.error
+        return any(got.dropped for got in fetched.values())
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
         shards = self._of.shards

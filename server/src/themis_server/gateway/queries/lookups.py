@@ -60,9 +60,10 @@ class Lookups:
 
     def keep(self, asked: Asked, lookup: Lookup, params: Mapping[str, Any]) -> None:
         """Take note of a question whose plan is a look-up."""
-        if not _is_plain(asked):
-            return
         others = {name: value for name, value in params.items() if name != lookup.parameter}
+        # They are compared with texts and integers, and to Python true is 1.
+        if not _is_plain(asked) or any(isinstance(value, bool) for value in others.values()):
+            return
         collection = lookup.collection
         prefix = UrnPrefix(collection.model, collection.namespace, collection.name).text
         self._kept[asked.text, asked.namespace] = _Kept(lookup, prefix, others)

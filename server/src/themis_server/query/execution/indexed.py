@@ -13,6 +13,7 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.indexing import Asked, Index, Span, spans
 from themis_server.storage.pages import Pair, paged
+from themis_server.storage.sortable import sortable
 
 PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole, all the more when its columns are in memory."""
@@ -101,7 +102,10 @@ class Indexed:
         if places is None:
             return None
         run, collection = self._run, self._collection
-        pages = run.store.in_order(collection, self._index.number, places[0], descends=descends)
+        fixed_bytes = sum([len(sortable(value)) for (value,) in equal])
+        pages = run.store.in_order(
+            collection, self._index.number, places[0], descends=descends, fixed_bytes=fixed_bytes
+        )
         if pages is None:
             return None
         found = chain.from_iterable(map(self._read, until(run, collection, rows, count, pages)))

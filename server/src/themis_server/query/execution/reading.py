@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, compress
 from typing import Any, Final
 
@@ -65,8 +65,14 @@ def scanned(
     if columns is not None:
         among = [(at, lambda value, table=table: arrays.key_of(value) in table) for at, table in single]
         return _columned(run, columns, read, [*tests, *among], others)
-    read_columns = read.scan(tests, single)
+    read_columns = read.scan(tests, [(at, _raw_values(table)) for at, table in single])
     return chain.from_iterable(_matching(read_columns(page), others) for page in _values(run, collection))
+
+
+def _raw_values(table: Mapping[Any, Any]) -> Container[Any]:
+    """Return the keys of a join's table for a reader that looks for raw values: booleans are not their own keys."""
+    booleans = [value for value in (False, True) if arrays.key_of(value) in table]
+    return {*table, *booleans} if booleans else table
 
 
 def _columned(
