@@ -37,6 +37,7 @@ from themis_server.query.plan.steps import (
 from themis_server.query.printing import printed
 from themis_server.query.store import Store
 from themis_server.query.tree import Array, Binary, Bind, Literal, Name, Node
+from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, rebuilt
 from themis_server.storage.indexing import Index, field_of
 
@@ -45,6 +46,8 @@ _KEPT: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.3
 _KEPT_OTHERWISE: Final = 0.5
 _FOUND: Final = 0.01
 """Which part of the documents is expected to have a value by which an index was made."""
+_ROWS_MAX: Final = float(1 << 53)
+"""No estimate is greater: every client can read it as an integer."""
 _MEMBERS: Final = 10
 """So many members is an array expected to have."""
 _SAME: Final = 10
@@ -147,6 +150,7 @@ class _Explainer:
             for inner in _inner(step):
                 self._gathered_rows = self._explain(inner, depth + 1, 1.0, found)
             rows, note = self._estimate(step, rows)
+            rows = min(rows, _ROWS_MAX)
             operation, text = self._said(step)
             found.append(Explained(0, depth, operation, text, note, max(round(rows), 0), full_scan=_reads_all(step)))
             if isinstance(step, Loop | Gathered):
@@ -325,10 +329,7 @@ def _members_of(source: Node) -> float:
     if isinstance(source, Binary) and source.operator == "..":
         low, high = source.left, source.right
         if isinstance(low, Literal) and isinstance(high, Literal):
-            try:
-                return abs(float(high.value or 0) - float(low.value or 0)) + 1
-            except ValueError:
-                return _MEMBERS
+            return abs(float(to_number(high.value)) - float(to_number(low.value))) + 1
     return _MEMBERS
 
 

@@ -11,7 +11,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.numeric_texts import check_ordering
 from themis_server.query.functions.searching import like, regex_test
 from themis_server.query.run import Run
-from themis_server.query.values.arrays import NUMBERS, key_of
+from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed, to_number, to_string
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.order import compare, equal
@@ -20,7 +20,8 @@ _NUMBERS: Final[Any] = NUMBERS
 """Without its type, by which mypy would take every value for an object whose class is looked up in it."""
 _LEAST: Final = INTEGER_MIN
 _MOST: Final = INTEGER_MAX
-_RANGE_MAX: Final = 10_000_000
+_EXACT: Final = 1 << 53
+"""From here on floats lack some integers."""
 _MANY: Final = 16
 _LATELY_MAX: Final = 8
 
@@ -57,13 +58,15 @@ def divide(run: Run, left: Any, right: Any) -> Any:
         left.__class__ in _NUMBERS
         and right.__class__ in _NUMBERS
         and right
-        and _LEAST <= (made := left / right) <= _MOST
+        and -_EXACT < (made := left / right) < _EXACT
     ):
         return int(made) if made.is_integer() else made
     divisor = to_number(right)
     if not divisor:
         return run.warn(Number.DIVISION_BY_ZERO, "division by zero")
-    result = finite(run, to_number(left) / divisor, "/")
+    dividend = to_number(left)
+    is_whole = dividend.__class__ is int and divisor.__class__ is int and not dividend % divisor
+    result = finite(run, dividend // divisor if is_whole else dividend / divisor, "/")
     return narrowed(result) if result.__class__ is float else result
 
 
@@ -93,20 +96,12 @@ def too_large(run: Run) -> Any:
     return run.warn(Number.NUMBER_OUT_OF_RANGE, "a number in the text is too large")
 
 
-def span(low: Any, high: Any) -> range:
-    """`low..high`: integers, both ends included, downwards if need be."""
-    first, last = int(to_number(low)), int(to_number(high))
-    return range(first, last + 1) if first <= last else range(first, last - 1, -1)
-
-
 def span_array(run: Run, low: Any, high: Any) -> list[int]:
     """`low..high` as an array."""
     numbers = span(low, high)
-    if len(numbers) > _RANGE_MAX:
-        raise QueryError(
-            Number.RESOURCE_LIMIT,
-            f"{numbers[0]}..{numbers[-1]} has more than {_RANGE_MAX:,} members, the most of an array",
-        )
+    if abs(numbers[-1] - numbers[0]) >= MEMBERS_MAX:  # len() overflows from 2^63 members on
+        shown = "..".join([to_string(to_number(end)) for end in (low, high)])
+        raise QueryError(Number.RESOURCE_LIMIT, f"{shown} has more than {MEMBERS_MAX:,} members, the most of an array")
     return list(numbers)
 
 

@@ -56,6 +56,7 @@ def by_value(run: Run, rows: list[Row], aggregates: Sequence[str], preceding: An
             first += 1
         while last < count and (high is None or places[last] <= high):
             last += 1
+        last = max(last, first)  # a negative bound may leave the window empty
         return first, last
 
     yield from _framed(run, [row[1:] for row in placed], aggregates, ends)

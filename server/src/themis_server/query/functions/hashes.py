@@ -19,6 +19,7 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_string
 from themis_server.query.values.hashing import hash_of
+from themis_server.query.values.numbers import finite
 
 _CASTAGNOLI: Final = 0x82F63B78
 """The polynomial of CRC-32C, its lowest power in the highest bit."""
@@ -111,7 +112,8 @@ def minhash_count(run: Run, error: Any) -> Any:
     """Return how big a signature of MINHASH must be for an error."""
     if (error.__class__ is not int and error.__class__ is not float) or not 0 < error < 1:
         return refuse(run, "MINHASH_COUNT", "the error lies between 0 and 1")
-    return math.ceil(1 / (error * error))
+    count = finite(run, 1 / (error * error) if error * error else math.inf, "MINHASH_COUNT")
+    return None if count is None else finite(run, math.ceil(count), "MINHASH_COUNT")
 
 
 @function("MINHASH_ERROR", examples={"MINHASH_ERROR(400)": "0.05"})

@@ -11,7 +11,7 @@ import msgspec
 INTEGER_MIN: Final = -(1 << 63)
 INTEGER_MAX: Final = (1 << 63) - 1
 _NUMBER: Final = re.compile(r"[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?", re.ASCII)
-_INTEGER: Final = re.compile(r"[+-]?\d{1,18}", re.ASCII)
+_INTEGER: Final = re.compile(r"[+-]?\d{1,19}", re.ASCII)
 _BLANKS: Final = " \t\n\r\f\v"
 _encoder: Final = msgspec.json.Encoder()
 _CHANGES_AT: Final = 1e21
@@ -44,8 +44,8 @@ def is_numeric_text(text: str) -> bool:
 
 def _number_in(text: str) -> int | float:
     text = text.strip(_BLANKS)
-    if _INTEGER.fullmatch(text):
-        return int(text)
+    if _INTEGER.fullmatch(text) and INTEGER_MIN <= (whole := int(text)) <= INTEGER_MAX:
+        return whole
     if not _NUMBER.fullmatch(text):
         return 0
     number = float(text)

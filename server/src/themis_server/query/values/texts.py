@@ -78,7 +78,7 @@ def all_replaced(function: str, text: str, replacements: Mapping[str, str], limi
     if len(text) + places * max(map(len, replacements.values())) > CHARACTERS_MAX:
         found = [match[0] for match in islice(pattern.finditer(text), limit)]
         check_length(function, len(text) + sum([len(replacements[sought]) - len(sought) for sought in found]))
-    return pattern.sub(lambda match: replacements[match[0]], text, limit or 0)
+    return pattern.sub(lambda match: replacements[match[0]], text, min(limit or 0, places))
 
 
 def any_of(texts: tuple[str, ...]) -> re.Pattern[str]:

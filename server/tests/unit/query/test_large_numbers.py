@@ -1,0 +1,41 @@
+"""Very large numbers give an exact result or an error of the query, never one of the server."""
+
+from __future__ import annotations
+
+from random import Random
+from typing import Any
+
+import pytest
+
+from server.tests.unit.query.asking import ask, people, rows
+from themis_server.query.answer import Question, explain
+from themis_server.query.errors import Number, QueryError
+
+
+@pytest.mark.parametrize("array", ["-9e18..9e18", "1e308..-1e308", "1e19..1e20", "RANGE(1e19, 1e20)", "0..10000000"])
+def test_a_range_that_is_too_long_is_refused(array: str) -> None:
+    with pytest.raises(QueryError) as raised:
+        ask(f"RETURN LENGTH({array})")
+    assert raised.value.number == Number.RESOURCE_LIMIT
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("FOR n IN 1..1e300 LIMIT 2 RETURN n", [1, 2]),
+        ("RETURN TO_NUMBER('1700000000000000001')", [1_700_000_000_000_000_001]),
+        ("RETURN TO_NUMBER('9999999999999999999')", [1e19]),
+        ("RETURN 3400000000000000002 / 2", [1_700_000_000_000_000_001]),
+        ("RETURN SUBSTITUTE('ab', ['a', 'b'], ['x', 'y'], 1e300)", ["xy"]),
+        ("RETURN MINHASH_COUNT(1e-200)", [None]),
+        ("FOR n IN 1..2 WINDOW n WITH {preceding: -9e18, following: 0} AGGREGATE c = COUNT() RETURN c", [0, 0]),
+    ],
+)
+def test_the_result_is_exact(text: str, expected: list[Any]) -> None:
+    assert rows(text) == expected
+
+
+def test_a_plan_over_countless_rows_is_explained() -> None:
+    question = Question("FOR a IN 1..1e308 FOR b IN 1..1e308 RETURN a")
+    steps = explain(question, people(), now_ms=0, random=Random(0)).steps
+    assert [step.rows_estimated for step in steps] == [2**53] * 3
