@@ -98,7 +98,9 @@ OPERATIONS: Final = (
     Operation(
         "SORT",
         ("SORT expression [ASC | DESC], ...",),
-        "Puts rows in order: null, false, true, numbers, texts by code point, arrays, objects.",
+        "Puts rows in order: null, false, true, numbers, texts by code point, arrays, objects. "
+        '`SORT COLLATION_KEY(d.name, "sv")` orders texts as a language does. A bind parameter may give the direction: '
+        '`"ASC"` or true, `"DESC"` or false.',
         Example('FOR v IN ["b", 2, null, "a"] SORT v DESC RETURN v', '["b", "a", 2, null]'),
     ),
     Operation(

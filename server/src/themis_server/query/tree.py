@@ -238,7 +238,7 @@ class Let(Node, frozen=True):
 
 
 class SortKey(Node, frozen=True):
-    """One element of a SORT. A bind parameter may give its direction: the text `asc` or `desc`."""
+    """One element of a SORT. A bind parameter may give its direction: `asc` or true, `desc` or false."""
 
     value: Expression
     descending: bool | Bind = False

@@ -7,6 +7,7 @@ from typing import Any
 import msgspec
 import pytest
 
+from server.tests.unit.query.asking import people, rows
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import Documents, Fields, decoder
@@ -66,3 +67,22 @@ def test_attributes_that_a_query_names_are_read_one_by_one_or_for_many(name: str
 
     assert one_by_one == [(1, None), (None, {"a": 1}), (None, None)]
     assert for_many == [(1, None), (None, {"a": 1}), (None, None)]
+
+
+def test_document_finds_nothing_outside_the_collection_that_it_is_given() -> None:
+    store = people()
+    (bob, bonn), *_ = rows("RETURN [URN('people/bob'), URN('cities/Bonn')]", store)
+    inside = ["bob", "people/bob", bob, {"_id": "people/bob"}]
+    outside = ["cities/Bonn", bonn, {"_id": "cities/Bonn"}, "Bonn", 5]
+
+    assert rows("FOR key IN @keys RETURN DOCUMENT(people, key).name", store, keys=inside) == ["Bob"] * 4
+    assert rows("FOR key IN @keys RETURN DOCUMENT(people, key)", store, keys=outside) == [None] * 5
+    assert rows("RETURN DOCUMENT('people', @keys)[*].name", store, keys=outside + inside) == [["Bob"] * 4]
+    assert rows("FOR name IN ['nowhere', 7, null] RETURN DOCUMENT(name, 'people/bob')", store) == [None] * 3
+
+
+def test_the_urn_of_another_collection_may_be_a_key() -> None:
+    store = people()
+    (bonn,) = rows("RETURN URN('cities/Bonn')", store)
+    store.create("notes", [{"_key": bonn, "text": "on the Rhine"}])
+    assert rows("RETURN DOCUMENT(notes, @key).text", store, key=bonn) == ["on the Rhine"]

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from server.tests.unit.query.asking import ask
+from themis_server.query.errors import QueryError
 from themis_server.query.values.order import sort_key
 
 _ROWS = 12_000
@@ -46,3 +47,12 @@ def test_a_limit_gives_the_first_of_all_rows(kind: str, order: str, limit: str) 
     params = {"rows": mixed(kind)}
 
     assert ask(text, params=params).rows == ask(text, params=params, rules=["-all"]).rows
+
+
+def test_a_parameter_gives_the_direction_as_a_word_or_a_boolean() -> None:
+    text = "FOR n IN [2, 3, 1] SORT n @direction RETURN n"
+    found = [ask(text, params={"direction": direction}).rows for direction in ("asc", True, "DESC", False)]
+    assert found == [[1, 2, 3], [1, 2, 3], [3, 2, 1], [3, 2, 1]]
+    for direction in (1, None, "up"):
+        with pytest.raises(QueryError, match="direction"):
+            ask(text, params={"direction": direction})

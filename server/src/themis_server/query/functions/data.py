@@ -9,36 +9,46 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.models.relational.keys import key_of_values
 from themis_server.query.errors import Number
 from themis_server.query.execution.documents import Documents
-from themis_server.query.execution.reading import Keyed, as_stored
+from themis_server.query.execution.reading import Keyed, as_stored, uuid_of
 from themis_server.query.execution.references import place_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.references import reference_of
 
+_Place = tuple[Collection, bytes]
+
 
 @function("DOCUMENT", pure=False, collections=(0,), examples={'DOCUMENT("users/nobody")': "null"})
 def document(run: Run, id_or_collection: Any, key: Any = None) -> Any:
     """Returns the document with an `_id` or URN, or with a key of a collection; null if there is none.
 
-    Given an array, it returns an array of the documents that there are.
+    Given an array, it returns an array of the documents that there are. Given a collection, it finds none of another.
     """
-    wanted = id_or_collection if key is None else _within(id_or_collection, key)
-    if wanted.__class__ is not list:
-        found = _found(run, [wanted])
-        return found[0] if found else None
-    return _found(run, wanted)
+    wanted = id_or_collection if key is None else key
+    many = wanted if wanted.__class__ is list else [wanted]
+    places = [place_of(run, one) if key is None else _place_in(run, id_or_collection, one) for one in many]
+    found = _found(run, places)
+    if wanted.__class__ is list:
+        return found
+    return found[0] if found else None
 
 
-def _within(collection: Any, key: Any) -> Any:
-    if key.__class__ is list:
-        return [_within(collection, one) for one in key]
-    return f"{collection}/{key}" if collection.__class__ is str and key.__class__ is str and "/" not in key else key
+def _place_in(run: Run, name: Any, key: Any) -> _Place | None:
+    """Return where a key, an `_id`, a URN or a document leads to within one collection."""
+    if name.__class__ is not str:
+        return None
+    place = place_of(run, key)
+    if place is not None and (place[0].namespace, place[0].name) == (run.store.namespace, name):
+        return place
+    # The URN of another collection may be a name in this one; an `_id` cannot, as names have no slash.
+    uuid = uuid_of(key)
+    collection = None if uuid is None else run.store.collection(name)
+    return None if collection is None or uuid is None else (collection, uuid)
 
 
-def _found(run: Run, ids: list[Any]) -> list[Any]:
+def _found(run: Run, places: list[_Place | None]) -> list[Any]:
     """Read documents, those of a collection together; leave out what is not there."""
-    places = [place_of(run, one) for one in ids]
     by_collection: dict[Collection, list[bytes]] = {}
     for place in places:
         if place is not None:

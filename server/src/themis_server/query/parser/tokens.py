@@ -77,7 +77,7 @@ def tokens_of(text: str) -> Tokens:
             kind, value = group, word[2:]
         elif group == "radix":
             kind, value = "number", radix_number(word, at)
-        elif group == "end":
+        elif group == "end" or (word == ";" and _ends_at(text, at)):
             places.append(match.start())
             break
         else:
@@ -90,3 +90,8 @@ def tokens_of(text: str) -> Tokens:
     kinds.append("end")
     values.append("")
     return Tokens(kinds, values, places)
+
+
+def _ends_at(text: str, at: int) -> bool:
+    """Whether nothing but semicolons, blanks and comments follows."""
+    return all(match.lastgroup == "end" or match["unreadable"] == ";" for match in _TOKEN.finditer(text, at))

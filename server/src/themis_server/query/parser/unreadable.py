@@ -17,7 +17,7 @@ _CHARACTERS: Final = {
     "´": "this quoted name has no end: a ´ is missing",
     "/": "this comment has no end: */ is missing",
     "@": "behind @ stands the name of a bind parameter: letters, digits and _",
-    ";": "one query is sent at a time, and ends without a semicolon",
+    ";": "one query is sent at a time: a semicolon may only stand at its end",
     "#": "a comment begins with //",
     "&": "the operator is && or AND; bits are combined by BIT_AND(a, b)",
     "|": "the operator is || or OR; bits are combined by BIT_OR(a, b)",

@@ -148,8 +148,11 @@ class Builder:
         if isinstance(key.descending, bool):
             return key.descending
         word = self._parameters.literal(key.descending, "a direction").value
+        if isinstance(word, bool):
+            return not word  # true is ascending, as in ArangoDB
         if not isinstance(word, str) or word.upper() not in ("ASC", "DESC"):
-            raise QueryError(Number.BIND_PARAMETER_TYPE, 'the direction of SORT is "asc" or "desc"', key.at)
+            detail = 'the direction of SORT is "asc" or true, or "desc" or false'
+            raise QueryError(Number.BIND_PARAMETER_TYPE, detail, key.at)
         return word.upper() == "DESC"
 
     def _limit(self, operation: LimitText) -> Limit:

@@ -29,7 +29,7 @@ from server.tests.unit.query.parser.reading import refusal
         ("FOR u IN users RETURN u LIMIT 5", 24, "RETURN comes last"),
         ("FOR u IN users RETURN u.a, u.b", 25, "[a, b]"),
         ("FOR u IN users RETURN *", 22, "RETURN doc"),
-        ("FOR u IN users RETURN u;", 23, "semicolon"),
+        ("FOR u IN users RETURN u; RETURN 1", 23, "semicolon"),
         ("FOR u IN users LET a = FOR x IN y RETURN x RETURN a", 23, "in parentheses"),
         ("FOR u IN users x = 5 RETURN x", 15, "by LET"),
         ("SELECT * FROM users", 0, "FOR doc IN users"),

@@ -135,3 +135,8 @@ def test_signs_stay_apart_from_numbers() -> None:
     one = Literal(value=1)
 
     assert value("[-1, +1]") == Array(items=(Unary(operator="-", operand=one), Unary(operator="+", operand=one)))
+
+
+@pytest.mark.parametrize("end", [";", " ;\r\n", ";;", "; // done", " /* ; */ ; /* done */ "])
+def test_a_query_may_end_in_a_semicolon(end: str) -> None:
+    assert parse(f"RETURN ';'{end}") == parse("RETURN ';'")

@@ -1,0 +1,64 @@
+"""Sorting by language."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import lru_cache
+from typing import Any, Final
+
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.functions.registry import function
+from themis_server.query.run import Run
+from themis_server.query.values.casts import to_json
+from themis_server.query.values.texts import check_length
+
+_TAG_CHARACTERS_MAX: Final = 100
+
+SortKey = Callable[[str], bytes]
+
+
+@function(
+    "COLLATION_KEY",
+    examples={
+        'COLLATION_KEY("ash", "en") < COLLATION_KEY("Birch", "en")': "true",
+        'COLLATION_KEY("Öl", "sv") > COLLATION_KEY("Zink", "sv")': "true",
+        'COLLATION_KEY("É", "fr-u-ks-level1") == COLLATION_KEY("e", "fr-u-ks-level1")': "true",
+    },
+)
+def collation_key(run: Run, value: Any, locale: Any) -> Any:
+    """Return a text that sorts and compares as a text does in a locale, such as `"sv"` or `"de-u-co-phonebk"`.
+
+    The members of an array become keys; other values stay as they are. An unknown locale ends the query.
+    """
+    if locale.__class__ is not str or len(locale) > _TAG_CHARACTERS_MAX:
+        raise _refused(locale, "is no language tag")
+    return _key_of(value, _sort_key_in(locale))
+
+
+def _key_of(value: Any, sort_key: SortKey) -> Any:
+    if value.__class__ is list:
+        return [_key_of(member, sort_key) for member in value]
+    if value.__class__ is not str:
+        return value
+    key = sort_key(value)
+    check_length("COLLATION_KEY", 2 * len(key))
+    return key.hex()
+
+
+@lru_cache(64)
+def _sort_key_in(tag: str) -> SortKey:
+    # Imported here: ICU takes 11 MB, which a node and the workers that never collate are spared.
+    from themis_server.query.values.collators import UnknownLocale, sort_key_in
+
+    try:
+        return sort_key_in(tag)
+    except UnknownLocale as error:
+        raise _refused(tag, str(error)) from None
+
+
+def _refused(locale: Any, problem: str) -> QueryError:
+    shown = to_json(locale)[:_TAG_CHARACTERS_MAX]
+    return QueryError(
+        Number.BAD_PARAMETER,
+        f'COLLATION_KEY: the locale {shown} {problem}. Write one such as "en", "sv-SE" or "de-u-co-phonebk"',
+    )
