@@ -11,7 +11,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.numeric_texts import check_ordering
 from themis_server.query.functions.searching import like, regex_test
 from themis_server.query.run import Run
-from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span
+from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span, span_size
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed, to_number, to_string
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.order import compare, equal
@@ -98,11 +98,10 @@ def too_large(run: Run) -> Any:
 
 def span_array(run: Run, low: Any, high: Any) -> list[int]:
     """`low..high` as an array."""
-    numbers = span(low, high)
-    if abs(numbers[-1] - numbers[0]) >= MEMBERS_MAX:  # len() overflows from 2^63 members on
+    if span_size(low, high) > MEMBERS_MAX:
         shown = "..".join([to_string(to_number(end)) for end in (low, high)])
         raise QueryError(Number.RESOURCE_LIMIT, f"{shown} has more than {MEMBERS_MAX:,} members, the most of an array")
-    return list(numbers)
+    return list(span(low, high))
 
 
 def less(run: Run, left: Any, right: Any) -> bool:

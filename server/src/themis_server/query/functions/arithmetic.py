@@ -12,7 +12,7 @@ from themis_server.query.errors import Number
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.values.arrays import check_size, span
+from themis_server.query.values.arrays import check_size, span, span_size
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.numbers import finite
 
@@ -186,9 +186,8 @@ def rand(run: Run) -> Any:
 def range_(run: Run, start: Any, stop: Any, step: Any = None) -> Any:
     """Return the numbers from one to another, both included; without a step integers, upwards or downwards."""
     if step is None:
-        integers = span(start, stop)
-        check_size("RANGE", abs(integers.stop - integers.start))
-        return list(integers)
+        check_size("RANGE", span_size(start, stop))
+        return list(span(start, stop))
     first: Any = to_number(start)
     last, by = to_number(stop), to_number(step)
     if not by or (last != first and (last > first) is not (by > 0)):

@@ -7,7 +7,7 @@ from types import NoneType
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.values.casts import to_number
+from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, to_number
 from themis_server.query.values.order import sort_key
 
 MEMBERS_MAX: Final = 10_000_000
@@ -60,8 +60,13 @@ def index_of(array: list[Any], value: Any) -> int:
 
 def span(start: Any, stop: Any) -> range:
     """Return the integers from one value to another, both included, upwards or downwards: what `start..stop` means."""
-    first, last = int(to_number(start)), int(to_number(stop))
+    first, last = (max(INTEGER_MIN, min(INTEGER_MAX, int(to_number(end)))) for end in (start, stop))
     return range(first, last + 1) if first <= last else range(first, last - 1, -1)
+
+
+def span_size(start: Any, stop: Any) -> int:
+    """Return how many integers lie from one value to another, also beyond the 64 bits of `span` and `len`."""
+    return abs(int(to_number(stop)) - int(to_number(start))) + 1
 
 
 def check_size(function: str, members: int) -> None:
