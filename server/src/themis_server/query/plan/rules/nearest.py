@@ -37,10 +37,10 @@ def nearest_first(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
                 pass
             case Sort(keys=(key,), limit=limit) if limit is not None:
                 # The nearest are read with nulls last, which an ascending key has only if it is guarded.
-                value = key.value if key.descending else unguarded(key.value)
-                if value is None:
+                sorted_by = key.value if key.descending else unguarded(key.value)
+                if sorted_by is None:
                     return steps
-                compared = computed.get(getattr(value, "id", 0), value)
+                compared = computed.get(getattr(sorted_by, "id", 0), sorted_by)
                 nearest = _nearest(compared, first, limit, descends=key.descending)
                 return steps if nearest is None else (msgspec.structs.replace(first, nearest=nearest), *steps[1:])
             case _:
