@@ -94,6 +94,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("paths that `graph_paths` returns", "GraphPathSearch/k/maximum"),
         Limit("dimensions of a vector search", "VectorSearch/embedding/maxItems"),
         Limit("results of a vector search", "VectorSearch/k/maximum"),
+        Limit("comparisons in its filter", "gateway.queries.vector_filters:COMPARISONS_MAX"),
+        Limit("nesting of its filter", "gateway.queries.vector_filters:DEPTH_MAX", "levels"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
     ),
     "Time series": (
