@@ -2010,6 +2010,9 @@ paths:
         come at once however many there are; with `options.full_count` or a change of data the whole query runs first. A
         collection is looked for in `namespace`, whatever its model. A query writes in parts of up to 1,000 documents,
         and a part is atomic in each shard; if it breaks off, the error says in `writes_executed` what was written.
+        A write is conditional on the version of its document that the query has read; after a conflict the query is
+        evaluated again. With an `Idempotency-Key`, a query that writes is carried out once, through whichever node it is
+        repeated; the key belongs to the namespace, the text and the parameters, and not to the options.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: query
@@ -2017,6 +2020,7 @@ paths:
       x-themis-sdk: {by_hand: [query, stream]}
       x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, schema_changed, stale_epoch]
       parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
       requestBody:
         description: The text, its parameters and its options.
@@ -2041,6 +2045,7 @@ paths:
         '200':
           description: The first rows.
           headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
           content:
             application/json:

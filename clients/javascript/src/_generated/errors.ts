@@ -352,9 +352,10 @@ export const ErrorCode = {
   IMPORT_LIMIT: "import_limit",
   /**
    * 409: A document that the query was to write is there already, or was
-   * changed meanwhile.
+   * changed meanwhile and the query could not be evaluated again.
    *
-   * What to do: Use UPSERT or `overwriteMode`, or ask again.
+   * What to do: Use UPSERT or `overwriteMode`. Ask again if `writes_executed`
+   * is absent; otherwise those writes stay.
    */
   QUERY_CONFLICT: "query_conflict",
   /**

@@ -777,7 +777,7 @@ export interface AdminCreateJoinTokenOptions extends CallOptions {
 }
 
 /** Options of `query`. */
-export interface QueryOptions extends CallOptions {
+export interface QueryOptions extends WriteOptions {
   /** How many rows an answer has at most. Without it, 1000. */
   readonly batchSize?: number;
 

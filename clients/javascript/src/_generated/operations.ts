@@ -450,7 +450,7 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     method: "POST",
     path: "/query/aql",
     idempotent: false,
-    isKeyed: false,
+    isKeyed: true,
     isRead: false,
   },
   queryNext: {

@@ -779,9 +779,9 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         code=ErrorCode.QUERY_CONFLICT,
         status=409,
         title="Query conflict",
-        meaning="A document that the query was to write is there already, or was changed meanwhile.",
-        cause="INSERT with a key that exists, or another write to the same document at the same time.",
-        remedy="Use UPSERT or `overwriteMode`, or ask again.",
+        meaning="A document that the query was to write is there already, or was changed meanwhile and the query could not be evaluated again.",
+        cause="INSERT with a key that exists; a `_rev` that is outdated; or other writes to the same documents, until the query's time was up or after it had written what no longer follows from them.",
+        remedy="Use UPSERT or `overwriteMode`. Ask again if `writes_executed` is absent; otherwise those writes stay.",
         retryable="no",
     ),
     ErrorCode.QUERY_STOPPED: ErrorInfo(

@@ -3304,6 +3304,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         path_params=(),
         query_params=(),
         header_params=(
+            Param("Idempotency-Key", "string", min_length=1, max_length=255, pattern=r"^[!-~]+\Z"),
             Param(
                 "Themis-Session",
                 "string",

@@ -422,7 +422,7 @@ def _written(job: Job[MutatePart, Wrote]) -> tuple[Mutated | KeyReused, str] | T
     if wrote.reused:
         return KeyReused(), job.node_id
     outcomes = tuple([Outcome(*outcome) for outcome in wrote.outcomes])
-    return Mutated(outcomes, wrote.replayed, wrote.version), job.node_id
+    return Mutated(outcomes, wrote.replayed, wrote.version, wrote.value), job.node_id
 
 
 def _complete(jobs: Sequence[Job[P, R]]) -> None:

@@ -52,8 +52,10 @@ from themis_server.gateway.queries.everywhere import QueriesEverywhere
 from themis_server.gateway.queries.graphs import GraphQuestions
 from themis_server.gateway.queries.here import Here, State
 from themis_server.gateway.queries.lasting import Lasting
+from themis_server.gateway.queries.locks import Locks
 from themis_server.gateway.queries.queries import Queries
 from themis_server.gateway.queries.questions import Questions
+from themis_server.gateway.queries.records import Records
 from themis_server.gateway.queries.vectors import VectorQuestions
 from themis_server.gateway.queries.verifying import Verifying
 from themis_server.gateway.router import Router
@@ -263,7 +265,7 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         part_bytes_max=config.raft.entry_bytes_max // 2,
         atomic_bytes_max=limits.batch_bytes_max,
     )
-    kept = config.node.data_path
+    kept, records = config.node.data_path, Records(router, parts.shards, writer)
     return DataOf(
         router,
         parts.freshness,
@@ -278,6 +280,8 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         },
         asking,
         limits.request_timeout_s,
+        records,
+        Locks(records.swap),
     )
 
 

@@ -10,12 +10,14 @@ from typing import Any
 import msgspec
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.measuring import Measures
 from themis_server.query.explaining import Explained, as_text, explained, numbered
 from themis_server.query.lookup import Lookup
 from themis_server.query.planning import Plan, Question, plan_of
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Store
+from themis_server.query.statement import SEED_BITS, Statement, replayed
+from themis_server.query.store import Store, WritingStore
 
 __all__ = ["Answer", "Explanation", "Question", "Stats", "answer", "explain"]
 
@@ -70,22 +72,41 @@ class Explanation(msgspec.Struct):
 def answer(question: Question, store: Store, *, now_ms: int, random: Random) -> Answer:
     """Plan a query and begin it; raises `QueryError`."""
     run = _run_of(question, store, now_ms, random)
+    journal = _journal_of(question, run)
+    if journal is not None and journal.record.result is not None:
+        return Answer(replayed(journal.record.result, run), run, run.stats, changes_data=True)
     plan = plan_of(question, run)
-    if not question.profile:
-        rows = plan.program(run, question.params)
-        return Answer(
-            rows,
-            run,
-            run.stats,
-            changes_data=bool(plan.written),
-            is_brief=plan.is_brief,
-            lookup=plan.lookup,
-            reads=plan.follows_from,
-        )
-    measures = Measures(numbered(plan.block))
-    rows = plan.measured(measures)(run, question.params)
-    told = partial(_explanation, plan, run, measures)
-    return Answer(rows, run, run.stats, changes_data=bool(plan.written), explain=told)
+    measures = Measures(numbered(plan.block)) if question.profile else None
+    program = partial(plan.program if measures is None else plan.measured(measures), run, question.params)
+    changes_data = bool(plan.writes.collections)
+    rows = _written(plan, run, program, journal) if changes_data else program()
+    if measures is not None:
+        told = partial(_explanation, plan, run, measures)
+        return Answer(rows, run, run.stats, changes_data=changes_data, explain=told)
+    return Answer(
+        rows,
+        run,
+        run.stats,
+        changes_data=changes_data,
+        is_brief=plan.is_brief,
+        lookup=plan.lookup,
+        reads=plan.follows_from,
+    )
+
+
+def _journal_of(question: Question, run: Run) -> Journal | None:
+    """Return the journal of a question's idempotency key. Options may differ from one request to the next."""
+    if question.idempotency_key is None:
+        return None
+    assert isinstance(run.store, WritingStore)
+    request = msgspec.json.encode([run.store.namespace, question.text, question.params], order="sorted")
+    seed = run.random.getrandbits(SEED_BITS)
+    return Journal(run.store, question.idempotency_key, request, seed=seed, now_ms=run.now_ms)
+
+
+def _written(plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None) -> Iterator[Any]:
+    assert isinstance(run.store, WritingStore)
+    yield from Statement(run, run.store, plan.writes, program, journal).rows()
 
 
 def explain(question: Question, store: Store, *, now_ms: int, random: Random) -> Explanation:
@@ -98,7 +119,7 @@ def explain(question: Question, store: Store, *, now_ms: int, random: Random) ->
     plan = plan_of(question, run)
     if not question.profile:
         return _explanation(plan, run, None)
-    if plan.written:
+    if plan.writes.collections:
         raise QueryError(
             Number.BAD_PARAMETER, "a query that changes data is not run to explain it: ask without profile"
         )
@@ -122,4 +143,4 @@ def _run_of(question: Question, store: Store, now_ms: int, random: Random) -> Ru
 def _explanation(plan: Plan, run: Run, measures: Measures | None) -> Explanation:
     steps = explained(plan.block, run.store, measures)
     warnings = [(int(number), detail) for number, detail in run.warnings]
-    return Explanation(as_text(steps), steps, plan.rules, plan.read, plan.written, warnings)
+    return Explanation(as_text(steps), steps, plan.rules, plan.read, sorted(plan.writes.collections), warnings)

@@ -16,6 +16,7 @@ class Number(IntEnum):
     INTERNAL = 4
     NOT_IMPLEMENTED = 9
     BAD_PARAMETER = 10
+    LOCKED = 28
     RESOURCE_LIMIT = 32
     CONFLICT = 1200
     DOCUMENT_NOT_FOUND = 1202
@@ -91,6 +92,14 @@ class Unsupported(QueryError):
 
     def __init__(self, detail: str, at: int | None = None) -> None:
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
+
+
+class Repeated(QueryError):
+    """The error of an earlier request with the same idempotency key, and how many writes that had made."""
+
+    def __init__(self, number: Number, detail: str, at: int | None, written: int) -> None:
+        super().__init__(number, detail, at)
+        self.written = written
 
 
 class Place(NamedTuple):

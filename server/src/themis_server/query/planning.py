@@ -25,6 +25,7 @@ from themis_server.query.plan.parameters import Parameters
 from themis_server.query.plan.rules import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimiser, switched_on
 from themis_server.query.plan.splitting import is_ranked, near_part, split
 from themis_server.query.plan.steps import Block
+from themis_server.query.plan.writes import Writes, with_volatile_scans, writes_of
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 
@@ -47,6 +48,7 @@ class Question(msgspec.Struct, frozen=True, array_like=True):
     """Whether only that part of the query is wanted which works next to the data: another place does the rest."""
     prepares: bool = False
     """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
+    idempotency_key: str | None = None
 
 
 class Plan(NamedTuple):
@@ -60,7 +62,7 @@ class Plan(NamedTuple):
     """Every collection that was looked for, and what was found."""
     graphs: Mapping[str, Graph | None]
     read: list[str]
-    written: list[str]
+    writes: Writes
     program: Program
     warnings: list[tuple[Number, str]]
     """What was to be said of the text."""
@@ -134,7 +136,8 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
     parameters.check_all_used()
     if question.full_count:
         block = counting_all(block)
-    whole = block
+    whole = block = with_volatile_scans(block)
+    writes = writes_of(block)
     on = switched_on(question.rules)
     optimiser = Optimiser(on)
     if LARGEST_FIRST in on and store.places == 1 and not question.is_part:  # all places have to plan the same
@@ -144,7 +147,9 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
             block = ordered
     block = optimiser.improved(block)
     brief = is_brief(block)  # for the node, which splits nothing
-    if RUN_AT_THE_DATA in on and (question.is_part or (store.places > 1 and not (store.has_all and is_ranked(block)))):
+    # Who writes has to know the versions of all that was read.
+    splits = store.places > 1 and not writes.collections and not (store.has_all and is_ranked(block))
+    if RUN_AT_THE_DATA in on and (question.is_part or splits):
         parted = split(block)
         if parted is not block:
             optimiser.applied.append(RUN_AT_THE_DATA)
@@ -158,7 +163,7 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
         collections.found,
         collections.graphs,
         sorted(collections.read),
-        sorted(collections.written),
+        writes,
         compiled(block, reads_used_attributes=reads_used_attributes),
         list(run.warnings),
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(whole) else None,

@@ -33,6 +33,8 @@ class Run:
     __slots__ = (
         "_shared",
         "fails_on_warning",
+        "is_replay",
+        "key_random",
         "now_ms",
         "random",
         "stats",
@@ -63,6 +65,10 @@ class Run:
         self.store = store
         self.now_ms = now_ms
         self.random = random
+        self.key_random = random
+        """For generated keys. It goes on where a query is evaluated again, while `random` begins anew."""
+        self.is_replay = False
+        """Whether the answer is that of an earlier request with the same idempotency key."""
         self.fails_on_warning = fails_on_warning
         self.warnings_max = warnings_max
         self.stats = Stats()

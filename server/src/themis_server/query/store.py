@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
-from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar
+from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar, runtime_checkable
 
 import msgspec
 import numpy as np
@@ -256,7 +256,7 @@ class SeriesPoints(msgspec.Struct, frozen=True):
 
 
 class Store(Protocol):
-    """Collections to read and write. What it raises of its own ends the query."""
+    """Collections to read. What it raises of its own ends the query."""
 
     namespace: str
     """The namespace in which names of collections are looked for."""
@@ -361,6 +361,35 @@ class Store(Protocol):
         """Read points of time series."""
         ...
 
-    def write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
-        """Make changes, in order; with `atomic` all of those in one shard or none of them."""
+
+@runtime_checkable
+class WritingStore(Store, Protocol):
+    """A store that can be written."""
+
+    def write(
+        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
+    ) -> Sequence[Ended]:
+        """Make changes, in order; with `atomic` all of those in one shard or none of them.
+
+        Under an idempotency `key` they are made at most once, and have the same ends each time.
+        """
+        ...
+
+    def back_off(self) -> bool:
+        """Wait a while after a conflict, and show the latest data from then on; False if the time is nearly up."""
+        ...
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Set the record of an idempotency key if it has the expected value (None: only read it).
+
+        Returns its value afterwards, which is empty if there is none. A record with another fingerprint ends the query.
+        """
+        ...
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Wait until no other query holds these collections, hold them, and show the latest data from then on."""
+        ...
+
+    def unlock(self) -> None:
+        """Release them. The end of the query does that, too."""
         ...

@@ -242,7 +242,7 @@ class LocalHost:
             if isinstance(result, KeyReused):
                 return Wrote([], reused=True)
             outcomes = [(int(status), version) for status, version in result.outcomes]
-            return Wrote(outcomes, result.replayed, version=result.version)
+            return Wrote(outcomes, result.replayed, version=result.version, value=result.value)
 
         return await self._each_write(ask, write)
 
@@ -337,6 +337,8 @@ def _checked_mutate(command: bytes, bytes_max: int) -> Mutate:
         raise _unfit(str(error)) from error
     if len(mutate.digest) not in (0, _UUID_BYTES) or not 0 <= mutate.expires_ms <= _SIGNED_64_MAX:
         raise _unfit("a digest or an expiry that cannot be stored")
+    if mutate.swap is not None and not mutate.digest:
+        raise _unfit("a swap without a digest")
     points.check_rows(mutate.points)
     for write in mutate.writes:
         if write.op not in _OPS or len(write.uuid) != _UUID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:

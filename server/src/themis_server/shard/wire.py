@@ -260,6 +260,8 @@ class Wrote(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     replayed: bool = False
     reused: bool = False
     version: int = 0
+    value: bytes = b""
+    """Of a record that was not swapped."""
 
 
 class Dropped(msgspec.Struct, array_like=True, frozen=True, tag="d"):

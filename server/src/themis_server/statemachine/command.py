@@ -55,6 +55,13 @@ class PointRow(msgspec.Struct, array_like=True, frozen=True, gc=False):
     row: bytes
 
 
+class Swap(msgspec.Struct, array_like=True, frozen=True):
+    """Set the value of a record, if the one that it has has this checksum (`idempotency.checksum`)."""
+
+    expected: bytes
+    value: bytes
+
+
 class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """Writes to entities of one shard, each succeeding or failing by itself, all in one atomic write.
 
@@ -84,6 +91,9 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     merged_with: int = -1
     """Of a patch, the version (0: no entity) that it was merged with to be checked; -1: there was nothing to check.
     What it makes of another version may not conform."""
+    swap: Swap | None = None
+    """Instead of writing, compare and swap the record under `digest`. The one outcome is `CHECKED`, or else
+    `PRECONDITION_FAILED`, with the record's value in the answer."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -338,6 +348,8 @@ class Mutated(NamedTuple):
     version: int = 0
     """The shard's last version after it: what has seen that the shard has no such entity has seen the shard up to here.
     0: not known."""
+    value: bytes = b""
+    """Of a record that was not swapped."""
 
 
 class KeyReused(NamedTuple):

@@ -28,6 +28,7 @@ from themis_server.statemachine.command import (
     SetIndexes,
     SetSchema,
     Status,
+    Swap,
     Transacted,
     Trim,
     Unchecked,
@@ -146,6 +147,8 @@ class DataMachine:
     def _mutate(self, command: Mutate, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         if self.state.rules < rules.NEWEST and self.state.rules < _rules_of(command):
             return Mutated((Outcome(Status.RULES_LACKING, 0),) * (len(command.writes) + bool(command.points)))
+        if command.swap is not None:
+            return self._swap(command, command.swap, now_ms, overlay)
         if command.digest:
             record = idempotency.recall(overlay, self.shard, command.digest, now_ms)
             if record is not None:
@@ -162,20 +165,37 @@ class DataMachine:
         make = self._make_all_or_none if command.atomic else self._make_each
         outcomes = make(command, proposed, overlay)
         if command.digest:
-            idempotency.remember(
-                overlay,
-                self.shard,
-                self.state,
-                self._expiries,
-                digest=command.digest,
-                fingerprint=command.fingerprint,
-                expires_ms=command.expires_ms,
-                outcomes=outcomes,
-                uuids=b"".join([write.uuid for write in command.writes]),
-                now_ms=now_ms,
-                records_max=command.records_max,
-            )
+            self._remember(command, outcomes, now_ms, overlay)
         return Mutated(outcomes, False, self.state.last_version)
+
+    def _swap(self, command: Mutate, swap: Swap, now_ms: int, overlay: Overlay) -> Result:
+        if command.table_epoch < self._owned.epoch and self._owned.lacks(_uuids(command)):
+            return Moved(self._owned.epoch)
+        record = idempotency.recall(overlay, self.shard, command.digest, now_ms)
+        if record is not None and record.fingerprint != command.fingerprint:
+            return KeyReused()
+        value = b"" if record is None else record.value
+        if idempotency.checksum(value) != swap.expected:
+            return Mutated((Outcome(Status.PRECONDITION_FAILED, 0),), value=value)
+        outcomes = (Outcome(Status.CHECKED, 0),)
+        self._remember(command, outcomes, now_ms, overlay)
+        return Mutated(outcomes)
+
+    def _remember(self, command: Mutate, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
+        idempotency.remember(
+            overlay,
+            self.shard,
+            self.state,
+            self._expiries,
+            digest=command.digest,
+            fingerprint=command.fingerprint,
+            expires_ms=command.expires_ms,
+            outcomes=outcomes,
+            uuids=b"".join([write.uuid for write in command.writes]),
+            now_ms=now_ms,
+            records_max=command.records_max,
+            value=b"" if command.swap is None else command.swap.value,
+        )
 
     def _make_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max
@@ -307,6 +327,8 @@ class DataMachine:
 
 def _rules_of(command: Mutate) -> int:
     """Return by which rules at least replicas do all that a command says; older ones would pass over some of it."""
+    if command.swap is not None:
+        return rules.RECORDS
     if command.points:
         return rules.POINTS
     return int(command.atomic or any([write.name or write.op == _CHECK for write in command.writes]))

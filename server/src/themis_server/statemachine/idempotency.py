@@ -7,6 +7,7 @@ Each write that adds a record removes up to two, so no entry pays for a whole cl
 from __future__ import annotations
 
 from bisect import bisect_left, insort
+from hashlib import blake2b
 
 import msgspec
 
@@ -30,6 +31,8 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     uuids: bytes = b""
     """Of which entities the outcomes are, 16 bytes each: a range that moves takes its records along. Not there by the
     first rules."""
+    value: bytes = b""
+    """What a `Swap` has put there: the journal of a query, or a lock."""
 
 
 class Expiries:
@@ -73,6 +76,11 @@ _encoder = msgspec.msgpack.Encoder()
 _decoder = msgspec.msgpack.Decoder(Record)
 
 
+def checksum(value: bytes) -> bytes:
+    """Return what a `Swap` names the expected value by. A record that is not there has the empty one."""
+    return blake2b(value, digest_size=16).digest()
+
+
 def recall(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Record | None:
     """Return the record of a digest unless it has expired at `now_ms` (the entry's time, not a clock's)."""
     raw = overlay.get(keys.idempotency(shard, digest))
@@ -95,6 +103,7 @@ def remember(
     uuids: bytes,
     now_ms: int,
     records_max: int,
+    value: bytes = b"",
 ) -> None:
     """Keep what a request answered, and let go of a few records that are due."""
     key = keys.idempotency(shard, digest)
@@ -106,7 +115,8 @@ def remember(
         overlay.delete(expired)
         expiries.discard(expired)
     record = fingerprint, expires_ms, tuple([(int(status), version) for status, version in outcomes])
-    overlay.put(key, _encoder.encode((*record, uuids) if state.rules else record))
+    appended = (uuids, value) if value else (uuids,) if state.rules else ()
+    overlay.put(key, _encoder.encode((*record, *appended)))
     expiry = keys.idempotency_expiry(shard, expires_ms, digest)
     overlay.put(expiry, b"")
     expiries.add(expiry)

@@ -19,6 +19,7 @@ the rules. Which hold is part of the replicated state. The older rules stay: the
    - series have points
 3  release 0.4
    - geo indexes have cells for clockwise polygons and for collections of shapes; those over a shape are rebuilt
+   - the record of an idempotency key may have a value, which is set by compare-and-swap
 """
 
 from __future__ import annotations
@@ -30,6 +31,7 @@ INDEXES: Final = 2
 POINTS: Final = 2
 SCHEMAS: Final = 2
 GEO_SHAPES: Final = 3
+RECORDS: Final = 3
 NEWEST: Final = 3
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4"}
 """The release that all nodes of a cluster must have had before rules begin."""

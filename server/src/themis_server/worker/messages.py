@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import Any, Final, Literal
 
 import msgspec
@@ -46,6 +47,9 @@ class Begin(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """Whether this node has a replica of every shard."""
     prepares: bool = False
     """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
+    runtime_s: float = math.inf
+    """When the node ends the query."""
+    idempotency_key: str | None = None
 
 
 class More(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -109,6 +113,8 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """The collections that these rows follow from, and nothing else; None if they may differ next time."""
     is_brief: bool = False
     """Whether the node may run the same text itself."""
+    is_replay: bool = False
+    """Whether they are the rows of an earlier request with the same idempotency key."""
 
 
 class Following(msgspec.Struct, array_like=True, frozen=True, tag=7):
@@ -130,6 +136,8 @@ class Broken(msgspec.Struct, array_like=True, frozen=True, tag=2):
     column: int = 0
     began: bool = False
     unsupported: bool = False
+    written: int = 0
+    """How many writes an earlier request with the same idempotency key had made before this error."""
 
 
 class Denied(msgspec.Struct, array_like=True, frozen=True, tag=3):
@@ -378,6 +386,37 @@ class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
     collection: Collection
     changes: tuple[Change, ...]
     atomic: bool
+    key: str | None = None
+
+
+class Refresh(msgspec.Struct, array_like=True, frozen=True, tag=50):
+    """Have later reads include all that is acknowledged by now: nothing."""
+
+    number: int
+
+
+class SwapRecord(msgspec.Struct, array_like=True, frozen=True, tag=51):
+    """Compare and swap the record of an idempotency key: `bytes`, its value afterwards."""
+
+    number: int
+    key: str
+    fingerprint: bytes
+    expected: bytes | None
+    wanted: bytes
+
+
+class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
+    """Wait for the exclusive locks of collections: nothing."""
+
+    number: int
+    namespace: str
+    collections: tuple[str, ...]
+
+
+class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
+    """Release them: nothing."""
+
+    number: int
 
 
 class Complaint(msgspec.Struct, array_like=True, frozen=True, tag=19):
@@ -414,6 +453,10 @@ Request = (
     | CountEntities
     | ReadPoints
     | WriteChanges
+    | Refresh
+    | SwapRecord
+    | Lock
+    | Unlock
 )
 FromWorker = Outcome | Request | Complaint
 

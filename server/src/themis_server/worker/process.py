@@ -13,7 +13,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode
 from themis_server.query.answer import Answer, Explanation, Question
-from themis_server.query.errors import Number, QueryError, Unsupported, place_of
+from themis_server.query.errors import Number, QueryError, Repeated, Unsupported, place_of
 from themis_server.query.store import Store
 from themis_server.worker import memory
 from themis_server.worker.batches import Batches
@@ -149,6 +149,7 @@ class _Query:
             WordsOf(self._words, channel, limit),
             places=begin.places,
             has_all=begin.has_all,
+            runtime_s=begin.runtime_s,
         )
         question, now_ms = _question(begin), time.time_ns() // _NS_PER_MS
         if begin.explains:
@@ -165,7 +166,17 @@ class _Query:
             said = self._said(answer)
             private_bytes = self._own.private_bytes()
             channel.send(
-                Rows(batch.json, batch.rows, batch.more, said, count, private_bytes, answer.reads, answer.is_brief)
+                Rows(
+                    batch.json,
+                    batch.rows,
+                    batch.more,
+                    said,
+                    count,
+                    private_bytes,
+                    answer.reads,
+                    answer.is_brief,
+                    answer.run.is_replay,
+                )
             )
             if batch.more is False:
                 return
@@ -187,7 +198,9 @@ class _Query:
     def _end_of(self, error: Exception) -> FromWorker:
         if isinstance(error, QueryError):
             place = (0, 0) if error.at is None else place_of(self._begin.text, error.at)
-            return Broken(int(error.number), error.detail, *place, self._began, isinstance(error, Unsupported))
+            written = error.written if isinstance(error, Repeated) else 0
+            began = self._began or isinstance(error, Repeated)
+            return Broken(int(error.number), error.detail, *place, began, isinstance(error, Unsupported), written)
         if isinstance(error, RecursionError):
             return Broken(int(Number.TOO_MUCH_NESTING), "the query nests too deeply", began=self._began)
         return _failure_of(error)
@@ -204,4 +217,5 @@ def _question(begin: Begin) -> Question:
         rules=begin.rules,
         is_part=begin.is_part,
         prepares=begin.prepares,
+        idempotency_key=begin.idempotency_key,
     )

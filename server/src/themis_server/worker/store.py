@@ -6,6 +6,7 @@ node     1, 2 .............. 3 .............. 4
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
@@ -18,6 +19,7 @@ from themis_server.query.store import (
     Change,
     Collection,
     Columns,
+    End,
     Ended,
     Gathering,
     Graph,
@@ -31,6 +33,7 @@ from themis_server.query.store import (
 from themis_server.query.values.relevance import Formula
 from themis_server.storage.indexing import Span
 from themis_server.storage.words import Field
+from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnsOf
 from themis_server.worker.files import View
@@ -43,10 +46,14 @@ from themis_server.worker.messages import (
     FindGraph,
     Gather,
     ListCollections,
+    Lock,
     Page,
     ReadPage,
     ReadPoints,
+    Refresh,
     Request,
+    SwapRecord,
+    Unlock,
     WriteChanges,
 )
 from themis_server.worker.nearest import Nearest
@@ -115,7 +122,7 @@ class Pages:
 
 
 class NodeStore:
-    """A `query.store.Store` over the data of a node; what the node refuses ends the query (`Denial`)."""
+    """A `query.store.WritingStore` over the data of a node; what the node refuses ends the query (`Denial`)."""
 
     def __init__(
         self,
@@ -129,6 +136,7 @@ class NodeStore:
         *,
         places: int = 1,
         has_all: bool = False,
+        runtime_s: float = math.inf,
     ) -> None:
         """Prepare.
 
@@ -142,7 +150,9 @@ class NodeStore:
             words: finds the words of texts; None: they may not be used.
             places: in how many nodes the part of the query that works next to the data would run.
             has_all: whether this node has a replica of every shard.
+            runtime_s: how long the query may take from now on.
         """
+        self._backoff = Backoff(runtime_s)
         self.namespace = namespace
         self.places = places
         self.has_all = has_all
@@ -366,13 +376,43 @@ class NodeStore:
         answer = _json.decode(self._asked(ReadPoints(self._channel.next_number(), collection, wanted)))
         return _points.decode(answer).series
 
-    def write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
+    def write(
+        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
+    ) -> Sequence[Ended]:
         """Make changes, in order."""
         self._has_looked = False  # what is read from here on includes what is written
         if not collection.id:
             self._found.clear()  # it is there from now on
         number = self._channel.next_number()
-        return _ends.decode(self._asked(WriteChanges(number, collection, tuple(changes), atomic)))
+        ends = _ends.decode(self._asked(WriteChanges(number, collection, tuple(changes), atomic, key)))
+        if any(ended.end is End.WRITTEN for ended in ends):
+            self._backoff.progressed()
+        return ends
+
+    def back_off(self) -> bool:
+        """Wait a while after a conflict; False if the time is nearly up."""
+        if not self._backoff.wait():
+            return False
+        self._refresh()
+        return True
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Compare and swap the record of an idempotency key."""
+        return _json.decode(self._asked(SwapRecord(self._channel.next_number(), key, fingerprint, expected, wanted)))
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Wait for the exclusive locks of collections."""
+        self._asked(Lock(self._channel.next_number(), self.namespace, tuple(collections)))
+        self._refresh()
+
+    def unlock(self) -> None:
+        """Release them."""
+        self._asked(Unlock(self._channel.next_number()))
+
+    def _refresh(self) -> None:
+        self._has_looked = False
+        self._found = {name: found for name, found in self._found.items() if found is not None}
+        self._asked(Refresh(self._channel.next_number()))
 
     def _asked(self, request: Request) -> msgspec.Raw:
         raw: msgspec.Raw = self._channel.answer(self._channel.ask(request))

@@ -19,7 +19,9 @@ from themis_server.gateway.queries.changes import Changes
 from themis_server.gateway.queries.columns import ColumnsKept
 from themis_server.gateway.queries.data import DataOf, QueryData
 from themis_server.gateway.queries.here import Here
+from themis_server.gateway.queries.locks import Locks
 from themis_server.gateway.queries.reads import Reads
+from themis_server.gateway.queries.records import Records
 from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import NOTHING
@@ -80,7 +82,7 @@ class _Worker:
 
     def __init__(self, node: InProcess) -> None:
         changes = Changes(node.router, node.shards, node.writer, _check, part_bytes_max=300, atomic_bytes_max=100_000)
-        state = _State()
+        state, records = _State(), Records(node.router, node.shards, node.writer)
         nothing = ColumnsKept(state, Path("never made"), 0)
         here = Here("node-1", state)
         of = DataOf(
@@ -94,6 +96,8 @@ class _Worker:
             {"vectors": nothing, "words": nothing},
             Asking(Reading(node.router, node.shards, Listing(node.shards, page_bytes_max=1000))),
             1.0,
+            records,
+            Locks(records.swap),
         )
         asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1)
         self.data = QueryData(of, asked, Reads(node.router, node.shards, asked.consistency), None)

@@ -79,6 +79,7 @@ def ask(
     params: Mapping[str, Any] | None = None,
     *,
     rules: Sequence[str] = (),
+    seed: int = 7,
     **options: Any,
 ) -> Told:
     """Ask, and take all rows."""
@@ -86,7 +87,7 @@ def ask(
     store = store or people()
     if isinstance(store, SpreadStore):
         store.question = question
-    answered = answer(question, store, now_ms=NOW_MS, random=Random(7))
+    answered = answer(question, store, now_ms=NOW_MS, random=Random(seed))
     rows = [msgspec.json.decode(msgspec.json.encode(row)) for row in answered.rows]
     return Told(rows, [int(number) for number, _ in answered.run.warnings], answered)
 

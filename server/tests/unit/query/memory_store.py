@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -74,6 +74,12 @@ class MemoryStore:
         self.series: list[SeriesPoints] = []
         self.few = 1000
         """So many entities are found by an index, however few there are."""
+        self.shards = 1
+        self.tries_left = 100
+        self.before_write: Callable[[], object] = lambda: None
+        """Called before each shard is written: here a test has others come between."""
+        self.records: dict[str, bytes] = {}
+        self.outcomes: dict[tuple[str | None, int], Sequence[Ended]] = {}
         self.asked: list[str] = []
         """What was asked of it, for tests of how little that is."""
 
@@ -244,10 +250,42 @@ class MemoryStore:
         self.asked.append(f"{wanted.tags} of {collection.name} from {wanted.start} to {wanted.end}")
         return self.series
 
-    def write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
-        """Make changes."""
+    def back_off(self) -> bool:
+        """Allow so many tries as the test says."""
+        self.tries_left -= 1
+        return self.tries_left >= 0
+
+    def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
+        """Compare and swap."""
+        if self.records.get(key, b"") == expected:
+            self.records[key] = wanted
+        return self.records.get(key, b"")
+
+    def lock(self, collections: Sequence[str]) -> None:
+        """Note it: there is nobody else."""
+        self.asked.append(f"lock {' '.join(collections)}")
+
+    def unlock(self) -> None:
+        """Note it."""
+        self.asked.append("unlock")
+
+    def write(
+        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
+    ) -> Sequence[Ended]:
+        """Make changes, shard by shard."""
         if not collection.id:
             self.create(collection.name)
+        ends: dict[bytes, Ended] = {}
+        for shard in sorted({change.uuid[0] % self.shards for change in changes}):
+            self.before_write()
+            some = [change for change in changes if change.uuid[0] % self.shards == shard]
+            done = self.outcomes.get((key, shard)) or self._write(collection, some, atomic=atomic)
+            if key is not None:
+                self.outcomes[key, shard] = done
+            ends.update(zip([change.uuid for change in some], done, strict=True))
+        return [ends[change.uuid] for change in changes]
+
+    def _write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
         stored = self.stored[collection.name]
         ends = [self._end(stored, change) for change in changes]
         if atomic and any(ended.end is not End.WRITTEN for ended in ends):

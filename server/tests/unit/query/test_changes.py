@@ -174,3 +174,73 @@ def test_a_query_does_not_meet_its_own_documents() -> None:
 )
 def test_what_cannot_be_written(text: str, number: Number) -> None:
     assert refused(text) is number
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "UPDATE 'Ulm' WITH @new IN cities OPTIONS {versionAttribute: 'rank'}",
+        "REPLACE 'Ulm' WITH @new IN cities OPTIONS {versionAttribute: 'rank'}",
+        "UPSERT {_key: 'Ulm'} INSERT {} UPDATE @new IN cities OPTIONS {versionAttribute: 'rank'}",
+        "INSERT MERGE(@new, {_key: 'Ulm'}) INTO cities OPTIONS {overwrite: true, versionAttribute: 'rank'}",
+    ],
+)
+@pytest.mark.parametrize(
+    ("version", "is_written"), [({"rank": 2}, False), ({"rank": 3}, False), ({"rank": 3.5}, True), ({}, True)]
+)
+def test_only_a_greater_version_is_written(change: str, version: dict[str, float], is_written: bool) -> None:
+    store = people()
+    told = ask(f"{change} RETURN HAS(NEW, 'x')", store, {"new": {"x": 1, **version}})
+    assert told.rows == rows("RETURN HAS(DOCUMENT('cities/Ulm'), 'x')", store) == [is_written]
+    assert (told.answer.stats.writes_executed, told.answer.stats.writes_ignored) == (is_written, not is_written)
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "REMOVE {_key: 'Ulm', _rev: @rev} IN cities OPTIONS {ignoreRevs: false}",
+        "UPDATE {_key: 'Ulm', _rev: @rev} IN cities OPTIONS {ignoreRevs: false}",
+        "REPLACE 'Ulm' WITH {_rev: @rev} IN cities OPTIONS {ignoreRevs: false}",
+        "UPSERT {_key: 'Ulm'} INSERT {} UPDATE {_rev: @rev} IN cities OPTIONS {ignoreRevs: false}",
+        "INSERT {_key: 'Ulm', _rev: @rev} INTO cities OPTIONS {ignoreRevs: false, overwriteMode: 'update'}",
+    ],
+)
+def test_a_revision_counts_where_that_is_asked_for(change: str) -> None:
+    store = people()
+    ((old, new),) = rows("UPDATE 'Ulm' WITH {} IN cities RETURN [OLD._rev, NEW._rev]", store)
+    assert refused(change, store, rev=old) is Number.CONFLICT
+    assert ask(change, store, {"rev": new}).answer.stats.writes_executed == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "number"),
+    [
+        ("UPDATE 'Ulm' WITH {} IN cities OPTIONS {keepnull: false}", Number.INVALID_OPTIONS_ATTRIBUTE),
+        ("UPDATE 'Ulm' WITH {} IN cities OPTIONS {overwriteMode: 'ignore'}", Number.INVALID_OPTIONS_ATTRIBUTE),
+        ("UPDATE 'Ulm' WITH {} IN cities OPTIONS {ignoreErrors: 'false'}", Number.BAD_PARAMETER),
+        ("UPDATE 'Ulm' WITH {} IN cities OPTIONS {versionAttribute: 1}", Number.BAD_PARAMETER),
+        ("REPLACE 'Ulm' WITH {} IN cities OPTIONS {keepNull: false}", Number.INVALID_OPTIONS_ATTRIBUTE),
+        ("INSERT {} INTO cities OPTIONS {keepNull: false}", Number.INVALID_OPTIONS_ATTRIBUTE),
+        ("REMOVE 'Ulm' IN cities OPTIONS {versionAttribute: 'rank'}", Number.INVALID_OPTIONS_ATTRIBUTE),
+        (
+            "UPSERT {a: 1} INSERT {} UPDATE {} IN cities OPTIONS {forceIndexHint: true}",
+            Number.FORCED_INDEX_HINT_UNUSABLE,
+        ),
+        ("FOR c IN cities OPTIONS {collections: ['x']} RETURN c", Number.INVALID_OPTIONS_ATTRIBUTE),
+        ("FOR c IN cities COLLECT r = c.rank OPTIONS {order: 1} RETURN r", Number.INVALID_OPTIONS_ATTRIBUTE),
+    ],
+)
+def test_an_option_that_cannot_be_honoured_is_refused(text: str, number: Number) -> None:
+    assert refused(text) is number
+
+
+def test_hints_are_accepted_without_a_word() -> None:
+    hints = "OPTIONS {waitForSync: true, indexHint: 'x', refillIndexCaches: true, forceIndexHint: false}"
+    told = ask(f"FOR c IN cities {hints} REMOVE c IN cities {hints} COLLECT WITH COUNT INTO n RETURN n")
+    assert (told.rows, told.warnings) == ([3], [])
+
+
+def test_an_exclusive_query_reads_and_writes_under_the_lock() -> None:
+    store = people()
+    rows("FOR c IN cities UPDATE c WITH {} IN cities OPTIONS {exclusive: true}", store)
+    assert store.asked == ["lock cities", "scan cities", "fetch 3 of cities", "unlock"]

@@ -54,15 +54,21 @@ class QueryHandlers:
         """Run a query, and answer its first rows."""
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
-        again = self._asking.again(raw, token)
+        key = call.idempotency_key()
+        again = self._asking.again(raw, token) if key is None else None
         first = None if again is None else self._here.look_up(*again)
         if first is None:
             asked = self._asking.asked(raw, token)
-            first = self._here.answer_now(asked)
+            if key is None:
+                first = self._here.answer_now(asked)
+            else:
+                asked = msgspec.structs.replace(asked, idempotency_key=key)
             if first is None:
                 with call.holding(raw):
                     first = await call.while_wanted(self._here.run(asked))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
+        if first.is_replay:
+            head += "Idempotency-Replayed: true\r\n"
         return Answer(200, first.body, head)
 
     async def next(self, call: Call) -> Answer:

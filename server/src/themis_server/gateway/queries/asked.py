@@ -43,6 +43,7 @@ class Asked(msgspec.Struct, frozen=True, kw_only=True):
     consistency: Consistency = STRONG
     part_of: tuple[int, ...] = ()
     """If it is the part of another query that works next to the data: the numbers of the shards that it reads."""
+    idempotency_key: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)

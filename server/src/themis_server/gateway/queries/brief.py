@@ -26,10 +26,8 @@ from themis_server.query.answer import Question, answer
 from themis_server.query.errors import QueryError
 from themis_server.query.planning import PLANS_KEPT
 from themis_server.query.store import (
-    Change,
     Collection,
     Columns,
-    Ended,
     Gathering,
     Graph,
     Near,
@@ -306,10 +304,6 @@ class _Documents:
         _too_much()
 
     def count(self, collection: Collection) -> int:
-        """Refuse."""
-        _too_much()
-
-    def write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
         """Refuse."""
         _too_much()
 

@@ -7,17 +7,17 @@ from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.checking import TURNS_MAX, Checked, conforming, revision_of
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
 from themis_server.gateway.served import Sources
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.writing import Writer, outcome_error
+from themis_server.gateway.writing import Writer, key_in_collection, outcome_error
 from themis_server.metadata import catalog
 from themis_server.query.errors import Number
 from themis_server.query.store import Change, Collection, End, Ended
-from themis_server.statemachine.command import Mutate, Mutated, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import KeyReused, Mutate, Outcome, Status, Write, WriteOp
 
 _WRITE_BYTES: Final = 64
 """What a write takes in a log entry beside its document."""
@@ -47,6 +47,8 @@ class _Part(NamedTuple):
     shard_id: str
     places: list[int]
     writes: list[Write]
+    said: list[Write]
+    """The writes without what the schema has added to them."""
 
 
 class Changes:
@@ -79,8 +81,16 @@ class Changes:
         self._part_bytes_max = part_bytes_max
         self._atomic_bytes_max = atomic_bytes_max
 
-    async def make(self, collection: Collection, changes: Sequence[Change], sources: Sources, *, atomic: bool) -> Made:
-        """Make changes, in order for each document; `sources` learns who took them.
+    async def make(
+        self,
+        collection: Collection,
+        changes: Sequence[Change],
+        sources: Sources,
+        *,
+        atomic: bool,
+        key: str | None = None,
+    ) -> Made:
+        """Make changes, in order for each document, once under an idempotency `key`; `sources` learns who took them.
 
         A collection with the id 0 is not there yet: it is made where that is allowed.
         """
@@ -90,38 +100,47 @@ class Changes:
             self._router.require(Feature.NAMES)
         found = await self._collection(collection)
         table_epoch = self._router.table_epoch
-        made = await self._make(found, changes, sources, atomic=atomic)
+        made = await self._make(found, changes, sources, atomic=atomic, key=key)
         moved = made.error is not None and made.error.code == ErrorCode.STALE_EPOCH
         if moved and not made.written and await self._router.newer_table(table_epoch):
-            return await self._make(found, changes, sources, atomic=atomic)
+            return await self._make(found, changes, sources, atomic=atomic, key=key)
         for _ in range(TURNS_MAX):
             if made.error is None or made.error.code != ErrorCode.SCHEMA_CHANGED or made.written:
                 break
             await self._router.newer_schema(made.error)
             found = await self._collection(collection)
-            made = await self._make(found, changes, sources, atomic=atomic)
+            made = await self._make(found, changes, sources, atomic=atomic, key=key)
         dropped = made.error is not None and made.error.code == ErrorCode.COLLECTION_NOT_FOUND
         if dropped and not made.written and await self._router.renewed(found):  # this node had not heard of the drop
-            return await self._make(await self._collection(collection), changes, sources, atomic=atomic)
+            return await self._make(await self._collection(collection), changes, sources, atomic=atomic, key=key)
         return made
 
     async def _make(
-        self, collection: catalog.Collection, changes: Sequence[Change], sources: Sources, *, atomic: bool
+        self,
+        collection: catalog.Collection,
+        changes: Sequence[Change],
+        sources: Sources,
+        *,
+        atomic: bool,
+        key: str | None,
     ) -> Made:
         ends: list[Ended | None] = [None] * len(changes)
         written = 0
         failed: ThemisServerError | None = None
         table_epoch = self._router.table_epoch
-        for wave in await self._waves(collection, changes, ends, atomic=atomic):
+        for number, wave in enumerate(await self._waves(collection, changes, ends, atomic=atomic)):
+            commands = [self._command(collection, part, table_epoch, key, number, atomic=atomic) for part in wave]
             outcomes = await self._shards.mutate_many(
-                [(part.shard_id, self._command(collection, part, table_epoch, atomic=atomic)) for part in wave]
+                [(part.shard_id, command) for part, command in zip(wave, commands, strict=True)]
             )
             for part, outcome in zip(wave, outcomes, strict=True):
                 if isinstance(outcome, ThemisServerError):
                     failed = failed or outcome
                     continue
                 mutated, node_id = outcome
-                assert isinstance(mutated, Mutated), "without a key none can have been used before"
+                if isinstance(mutated, KeyReused):
+                    failed = failed or outcome_unknown("an earlier request with the key has split its writes otherwise")
+                    continue
                 greatest = mutated.version
                 for place, write, ended in zip(part.places, part.writes, mutated.outcomes, strict=True):
                     if ended.status in _UNMADE:
@@ -169,25 +188,29 @@ class Changes:
                     limit=self._atomic_bytes_max,
                 )
             if part is None or (size > self._part_bytes_max and not atomic):
-                wave, part, size = wave + 1, _Part(shard_id, [], []), len(document) + _WRITE_BYTES
+                wave, part, size = wave + 1, _Part(shard_id, [], [], []), len(document) + _WRITE_BYTES
                 if wave == len(waves):
                     waves.append([])
                 waves[wave].append(part)
             last[shard_id] = wave, part, size
             part.places.append(place)
-            part.writes.append(
-                conforming(
-                    collection,
-                    _write(collection, change, document),
-                    self._writer.now_ms(),
-                    self._writer.limits.document_bytes_max,
-                )
-            )
+            part.said.append(_write(collection, change, document))
+            bytes_max = self._writer.limits.document_bytes_max
+            part.writes.append(conforming(collection, part.said[-1], self._writer.now_ms(), bytes_max))
         return waves
 
-    def _command(self, collection: catalog.Collection, part: _Part, table_epoch: int, *, atomic: bool) -> Mutate:
-        checked = Checked(revision_of(collection))
-        return self._writer.command(tuple(part.writes), None, atomic=atomic, table_epoch=table_epoch, checked=checked)
+    def _command(
+        self, collection: catalog.Collection, part: _Part, table_epoch: int, key: str | None, wave: int, *, atomic: bool
+    ) -> Mutate:
+        checked = Checked(revision_of(collection), said=tuple(part.said))
+        return self._writer.command(
+            tuple(part.writes),
+            key_in_collection(key, collection.id),
+            wave,
+            atomic=atomic,
+            table_epoch=table_epoch,
+            checked=checked,
+        )
 
 
 def _write(collection: catalog.Collection, change: Change, document: bytes) -> Write:

@@ -15,8 +15,10 @@ from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.queries.changes import Changes
 from themis_server.gateway.queries.columns import ColumnsKept, Marks
 from themis_server.gateway.queries.here import Here
+from themis_server.gateway.queries.locks import Held, Locks
 from themis_server.gateway.queries.parts import Parts, Runner, places_of
 from themis_server.gateway.queries.reads import UUID_BYTES, Reads, as_known
+from themis_server.gateway.queries.records import Records
 from themis_server.gateway.router import Router
 from themis_server.gateway.schemas import learn
 from themis_server.gateway.series import asking
@@ -44,6 +46,7 @@ from themis_server.worker.messages import (
     Gather,
     Kind,
     ListCollections,
+    Lock,
     Look,
     LookAgain,
     MadeColumns,
@@ -51,12 +54,15 @@ from themis_server.worker.messages import (
     Page,
     ReadPage,
     ReadPoints,
+    Refresh,
     Refused,
     Request,
     Ring,
     Scanned,
     Sight,
+    SwapRecord,
     Told,
+    Unlock,
     WatchKept,
     WriteChanges,
     told,
@@ -88,6 +94,8 @@ class DataOf:
     series: asking.Asking
     timeout_s: float
     """How long a replica of this node may take to prove that it is current."""
+    records: Records
+    locks: Locks
 
 
 class QueryData:
@@ -127,6 +135,8 @@ class QueryData:
         """How many documents the query has written."""
         self.wrote = False
         """Whether it has tried to write any."""
+        self._held: Held | None = None
+        self._is_closed = False
         self._how: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
@@ -147,6 +157,10 @@ class QueryData:
             CountEntities: self._count,
             ReadPoints: self._points,
             WriteChanges: self._write,
+            Refresh: self._refresh,
+            SwapRecord: self._swap_record,
+            Lock: self._lock,
+            Unlock: self._unlock,
             Gather: self._gather,
         }
 
@@ -157,6 +171,9 @@ class QueryData:
 
     def close(self) -> None:
         """End what still runs for the query."""
+        self._is_closed = True
+        if self._held is not None:
+            self._held.release()
         if self._parts is not None:
             self._parts.close()
         if self._makes:
@@ -369,10 +386,29 @@ class QueryData:
 
     # Writing
 
+    async def _refresh(self, _: Refresh) -> None:
+        self.reads.refresh()
+
+    async def _swap_record(self, request: SwapRecord) -> bytes:
+        return await self._of.records.swap(request.key, request.fingerprint, request.expected, request.wanted)
+
+    async def _lock(self, request: Lock) -> None:
+        if not self._is_closed:  # or nobody would release them
+            self._held = Held(self._of.locks, request.namespace, request.collections)
+            await self._held.acquired()
+
+    async def _unlock(self, _: Unlock) -> None:
+        if self._held is not None:
+            self._held.release()
+
     async def _write(self, request: WriteChanges) -> object:
+        if self._held is not None:
+            await self._held.confirm()
         self.wrote = True
         sources = self.reads.sources
-        made = await self._of.changes.make(request.collection, request.changes, sources, atomic=request.atomic)
+        made = await self._of.changes.make(
+            request.collection, request.changes, sources, atomic=request.atomic, key=request.key
+        )
         self.written += made.written
         if made.error is not None:
             raise made.error

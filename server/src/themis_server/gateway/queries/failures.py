@@ -53,7 +53,10 @@ def failure(end: Outcome, asked: Asked, query_id: str) -> ThemisServerError:
         return ThemisServerError(code, end.detail, **end.fields)
     assert isinstance(end, Broken), "the others are no failures"
     place = {"line": end.line, "column": end.column} if end.line else {}
-    return ThemisServerError(_code(end), end.detail, error_num=end.number, **place)
+    if end.number == Number.LOCKED:
+        return outcome_unknown(end.detail)
+    written = {"writes_executed": end.written} if end.written else {}
+    return ThemisServerError(_code(end), end.detail, error_num=end.number, **place, **written)
 
 
 def _code(end: Broken) -> ErrorCode:

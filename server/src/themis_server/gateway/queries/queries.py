@@ -67,6 +67,7 @@ class First(msgspec.Struct, frozen=True, gc=False):
 
     body: bytes
     session: str
+    is_replay: bool = False
 
 
 class Queries:
@@ -165,6 +166,9 @@ class Queries:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
         reads = self._reads(asked)
+        if asked.idempotency_key is not None:  # only a worker asks what the key was used for
+            query = self._begun(asked, token, reads)
+            return First((await query.first()).body, await self._session_of(query), query.is_replay)
         rows = await self._brief.answer(asked, reads, lambda: self._prove_all(reads))
         if rows is not None:
             self._figures.brief()
@@ -173,14 +177,27 @@ class Queries:
         if known.rows is not None:
             self._figures.remembered()
             return self._all(asked, token, known.rows, reads)
-        query = Query(asked, token, QueryData(self._data, asked, reads, self.runner), self._means)
-        self._living[query.token] = query
-        if self._watching is None:
-            self._watching = asyncio.create_task(self._watch_memory(), name="query-memory")
+        query = self._begun(asked, token, reads)
         answered = await query.first()
         self._brief.keep(asked, query.only)
         self._remembered.keep(asked, known, query.only, query.worked_s)
         return First(answered.body, session.render(reads.sources.session))
+
+    def _begun(self, asked: Asked, token: str, reads: Reads) -> Query:
+        query = Query(asked, token, QueryData(self._data, asked, reads, self.runner), self._means)
+        self._living[query.token] = query
+        if self._watching is None:
+            self._watching = asyncio.create_task(self._watch_memory(), name="query-memory")
+        return query
+
+    async def _session_of(self, query: Query) -> str:
+        """Return a session that includes the writes of a query, also if an earlier request has made them."""
+        sources, shards = query.data.reads.sources, self._data.shards
+        if query.is_replay:
+            for job in await shards.count((), STRONG):
+                if job.answer is not None:
+                    sources.wrote(job.node_id, job.place.shard_id, job.answer.version)
+        return session.render(sources.session)
 
     async def _prove_all(self, reads: Reads) -> bool:
         """Have this node's replicas proven current; return whether there is one of every shard."""

@@ -71,6 +71,8 @@ class Query:
         self.last: Answered | None = None
         self.only: Rows | None = None
         """All rows, if the first answer had them."""
+        self.is_replay = False
+        """Whether its rows are those of an earlier request with the same idempotency key."""
         self.was_preparing = False
         """Whether its time ran out while a file was being made that it needs."""
         self._means = means
@@ -201,6 +203,8 @@ class Query:
             is_part=bool(asked.part_of),
             places=self.data.places,
             has_all=self.data.has_all,
+            runtime_s=asked.runtime_s,
+            idempotency_key=None if asked.part_of else asked.idempotency_key,
         )
 
     async def _rows_of(self, work: Work, answer: asyncio.Future[Answered], before: asyncio.Task[None] | None) -> None:
@@ -275,6 +279,7 @@ class Query:
             raise self._failure(outcome)
         assert self.worker is not None
         self.worker.private_bytes = outcome.private_bytes
+        self.is_replay = outcome.is_replay
         limits = self._means.limits
         if len(outcome.json) > limits.row_bytes_max:
             raise failures.too_large(len(outcome.json), limits.row_bytes_max)
@@ -295,7 +300,7 @@ class Query:
     def _give(self, answer: asyncio.Future[Answered], rows: Rows) -> None:
         """Answer rows; with a cursor unless they are known to be the last."""
         has_cursor = rows.more is not False
-        counts = has_cursor and not self.has_cursor and not self.data.written and not self.asked.part_of
+        counts = has_cursor and not self.has_cursor and not (self.data.written or self.is_replay or self.asked.part_of)
         if counts and not self._means.has_room():
             raise failures.too_many_cursors()
         number = 1 if self.last is None else self.last.number + 1
@@ -343,7 +348,7 @@ class Query:
     def _with_writes(self, error: ThemisServerError) -> ThemisServerError:
         """Say beside an error what was written before it."""
         if self.data.written:
-            error.fields["writes_executed"] = self.data.written
+            error.fields.setdefault("writes_executed", self.data.written)
         return error
 
 

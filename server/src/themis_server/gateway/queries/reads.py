@@ -18,7 +18,7 @@ from themis_server.gateway.served import Served, Sources
 from themis_server.gateway.shards import Shards, is_strong, need_of
 from themis_server.metadata import catalog
 from themis_server.query.store import Collection
-from themis_server.shard.reading import Before, Consistency, Level, Need
+from themis_server.shard.reading import STRONG, Before, Consistency, Level, Need
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
 from themis_server.storage.found import Pairs, found_together
@@ -56,6 +56,11 @@ class Reads:
             return self._asked
         level = Level.EVENTUAL if self._is_strong else self._asked.level
         return Consistency(level, self._asked.max_lag_ms, self.session)
+
+    def refresh(self) -> None:
+        """Have the reads from now on include all that is acknowledged by now, whatever was asked for."""
+        self._asked, self._is_strong = STRONG, True
+        self._proven.clear()
 
     def saw(self, served: Served) -> None:
         """Take note of an answer."""

@@ -21,7 +21,7 @@ from themis_server.query.code.variables import Entity, Local
 from themis_server.query.execution.documents import SYSTEM, Documents, Fields, decoder
 from themis_server.query.execution.gathering import row_decoder
 from themis_server.query.execution.measuring import Measures
-from themis_server.query.plan.facts import conditions, only_attribute
+from themis_server.query.plan.facts import conditions, has_writing_subquery, only_attribute
 from themis_server.query.plan.rules.reading import conditions_behind
 from themis_server.query.plan.steps import (
     Around,
@@ -95,7 +95,7 @@ class BlockWriter:
         for at, step in enumerate(self.steps):
             self._at = at
             self._step(step)
-            if measures is not None and not isinstance(step, Result) and not _stops_early(step):
+            if measures is not None and not isinstance(step, Result) and not self._stops_early(step):
                 self._cut()
         if not isinstance(self.steps[-1], Result):
             write.function.line("if False: yield")
@@ -255,10 +255,11 @@ class BlockWriter:
         collection = write.constant(step.collection)
         if step.key is not None:
             self.read(step.key)
-            source = f"{write.once(f'Keyed(run, {collection}, {read})')}({write.value(step.key)})"
+            keyed = f"Keyed(run, {collection}, {read})"
+            source = f"{keyed if step.is_volatile else write.once(keyed)}({write.value(step.key)})"
         elif step.joined_by:
             source = joined(self, step)
-        elif write.function.repeats:
+        elif write.function.repeats and not step.is_volatile:
             source = write.once(f"Repeated(run, {collection}, {read})")
         else:
             # Rows that are dropped while they are read would be missed by the scan and by the filters that they pass.
@@ -446,10 +447,16 @@ class BlockWriter:
         if step.count is None:
             return
         end = step.offset + step.count
-        if not _stops_early(step):
+        if not self._stops_early(step):
             function.line(f"if {counter} > {end}: continue")
             return
         self._cut(f"if {counter} == {end}: return")
+
+    def _stops_early(self, step: Step) -> bool:
+        """Whether it is a LIMIT that takes no more rows than it needs, and so ends in a generator of its own."""
+        if not isinstance(step, Limit) or not step.count or step.counts_all:
+            return False
+        return not any(map(has_writing_subquery, self.steps[: self._at]))
 
     def _collect(self, step: Collect) -> None:
         write = self.write
@@ -517,8 +524,3 @@ class BlockWriter:
         function.line(f"if ({key} := key_of({seen}v := {write.value(step.value)})) in {seen}: continue")
         function.line(f"{seen}.add({key})")
         function.line(f"yield {seen}v")
-
-
-def _stops_early(step: Step) -> bool:
-    """Whether it is a LIMIT that takes no more rows than it needs, and so ends in a generator of its own."""
-    return isinstance(step, Limit) and bool(step.count) and not step.counts_all

@@ -24,7 +24,7 @@ def change(block: BlockWriter, step: Change) -> None:
         columns = _upserted(block, step)
         paths = write.constant([example.path for example in step.examples])
         writer = f"Upserter(run, {collection}, {options}, {paths}, replaces={step.replaces}, keeps={keeps})"
-        call = "upsert({})" if step.matching is None else "upsert_met({})"
+        call = "upsert({})"
     elif step.kind == "insert":
         columns, call = _values(block, step.document), "insert({})"
     elif step.kind == "remove":

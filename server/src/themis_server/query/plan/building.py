@@ -73,7 +73,7 @@ class Builder:
         self._scopes = Scopes()
         self._distances = Distances()
         self.collections = Collections(run.store, parameters)
-        self._options = Options(parameters, run)
+        self._options = Options(parameters)
         self._resolve = Resolver(self._scopes, parameters, self.collections, self.block)
         self._searches = Searches(self._resolve, parameters)
         self._resolve.score = self._searches.score
@@ -128,7 +128,7 @@ class Builder:
         source, search = operation.source, operation.search
         if isinstance(source, BindCollection) or (isinstance(source, Name) and self._scopes.find(source.name) is None):
             collection = self.collections.reading(source)
-            self._options.of_reading(operation.options, is_search=search is not None)
+            self._options.of_reading(operation.options)
             self._scopes.begin_loop()
             variable = self._scopes.declare(operation.variable, operation.at)
             scan = Scan(variable=variable, collection=collection, at=operation.at)

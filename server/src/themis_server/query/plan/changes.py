@@ -66,7 +66,7 @@ class Changes:
         kind: OneOf["update", "replace"] = "replace" if operation.replaces else "update"
         key = None if operation.key is None else self._resolve(operation.key)
         document = self._resolve(operation.document)
-        options = self._options.of_change(operation.options, kind.upper())
+        options = self._options.of_change(operation.options, kind.upper(), replaces=operation.replaces)
         collection = self._collections.writing(operation.collection)
         return Change(
             kind=kind,
@@ -94,7 +94,7 @@ class Changes:
         )
 
     def _upsert(self, operation: Upsert) -> Change:
-        options = self._options.of_change(operation.options, "UPSERT")
+        options = self._options.of_change(operation.options, "UPSERT", replaces=operation.replaces)
         examples: tuple[Example, ...] = ()
         if operation.example is not None:
             examples = tuple(self._examples(operation.example, ()))
@@ -144,7 +144,7 @@ class Changes:
         condition = _with_current(self._resolve(where), document)
         return Block(
             steps=(
-                Scan(variable=document, collection=collection, at=where.at),
+                Scan(variable=document, collection=collection, is_volatile=True, at=where.at),
                 Keep(condition=condition, at=where.at),
                 Limit(offset=0, count=1, at=where.at),
                 Result(value=document, at=where.at),

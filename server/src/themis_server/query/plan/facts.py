@@ -67,10 +67,18 @@ def is_pure(node: Node) -> bool:
 
     A search of a graph does not: it may lead into any collection.
     """
-    return all(
-        FUNCTIONS[found.name].is_pure if isinstance(found, Call) else not isinstance(found, Change | Search)
-        for found in nodes(node)
-    )
+    return all(map(_is_pure_itself, nodes(node)))
+
+
+def _is_pure_itself(node: Node) -> bool:
+    if isinstance(node, Call):
+        return FUNCTIONS[node.name].is_pure
+    return not node.is_volatile if isinstance(node, Scan) else not isinstance(node, Change | Search)
+
+
+def has_writing_subquery(step: Step) -> bool:
+    """Whether a step has a subquery that writes: then no row that would reach it may be left out earlier."""
+    return any(isinstance(found, Change) and found is not step for found in nodes(step))
 
 
 def is_quiet(node: Node) -> bool:

@@ -1,34 +1,31 @@
-"""OPTIONS of operations: constants, of names that are known."""
+"""OPTIONS of operations: constants. One that is unknown, or that an operation cannot honour, is an error."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from difflib import get_close_matches
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.plan.parameters import Parameters
 from themis_server.query.plan.steps import ChangeOptions, WalkOptions, Weighing
-from themis_server.query.run import Run
 from themis_server.query.tree import Array, Bind, Literal, Member, Node, Object, Unary
 
-_CHANGING: Final = frozenset(
+_HINTS: Final = frozenset(
     {
-        "waitForSync", "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite",
-        "overwriteMode", "versionAttribute", "refillIndexCaches", "readOwnWrites", "indexHint", "forceIndexHint",
-        "disableIndex",
+        "aggregateIntoExpressionOnDBServers", "conditionOptimization", "countApproximate", "disableIndex", "indexHint",
+        "lookahead", "maxProjections", "method", "parallelism", "readOwnWrites", "refillIndexCaches", "useCache",
+        "waitForSync",
     }
 )  # fmt: skip
-_READING: Final = frozenset(
-    {"indexHint", "forceIndexHint", "disableIndex", "maxProjections", "useCache", "lookahead", "parallelism"}
-)
-_FINDING: Final = frozenset({"conditionOptimization", "countApproximate"})
-_GROUPING: Final = frozenset({"method", "disableIndex", "aggregateIntoExpressionOnDBServers"})
-_WEIGHING: Final = frozenset({"weightAttribute", "defaultWeight"})
-_SEARCHING: Final = frozenset({"parallelism", "maxProjections", "indexHint", "useCache"})
-"""Of no effect on what a search finds."""
-_WALKING: Final = _WEIGHING | _SEARCHING | {
-    "order", "bfs", "uniqueVertices", "uniqueEdges", "edgeCollections", "vertexCollections"
+"""They cannot change a result, so every operation accepts them."""
+_READING: Final = frozenset({"forceIndexHint"})
+_CHANGING: Final = _READING | {
+    "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
+    "versionAttribute",
 }  # fmt: skip
+_WEIGHING: Final = frozenset({"weightAttribute", "defaultWeight"})
+_WALKING: Final = _WEIGHING | {"order", "bfs", "uniqueVertices", "uniqueEdges", "edgeCollections", "vertexCollections"}
 _WEIGHED: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
 _ORDERS: Final = ("dfs", "bfs", "weighted")
 _OVERWRITES: Final = ("conflict", "ignore", "update", "replace")
@@ -45,22 +42,16 @@ class TraversalOptions(NamedTuple):
 class Options:
     """Reads the options of operations."""
 
-    def __init__(self, parameters: Parameters, run: Run) -> None:
-        """Prepare; unknown options are told to `run` as warnings."""
+    def __init__(self, parameters: Parameters) -> None:
         self._parameters = parameters
-        self._run = run
 
-    def of_reading(self, node: Node | None, *, is_search: bool = False) -> None:
-        """Check the options of a FOR over a collection. Only an index that must be used would change anything."""
-        options = self._read(node, _READING | _FINDING if is_search else _READING, "FOR")
-        if options.get("forceIndexHint"):
-            raise QueryError(
-                Number.FORCED_INDEX_HINT_UNUSABLE, "forceIndexHint: there is no such index", node.at if node else None
-            )
+    def of_reading(self, node: Node | None) -> None:
+        """Check the options of a FOR over a collection."""
+        self._read(node, _READING, "FOR")
 
     def of_collect(self, node: Node | None) -> None:
         """Check the options of a COLLECT; there is one method."""
-        self._read(node, _GROUPING, "COLLECT")
+        self._read(node, frozenset(), "COLLECT")
 
     def of_traversal(self, node: Node | None) -> TraversalOptions:
         """Return the options of a traversal."""
@@ -68,7 +59,7 @@ class Options:
         at = node.at if node is not None else 0
         order = _one_of(options, "order", _ORDERS, at)
         if "bfs" in options:  # as it was said before there were three orders; it still wins
-            order = "bfs" if options["bfs"] else "dfs"
+            order = "bfs" if _flag(options, "bfs", at, default=False) else "dfs"
         walk = WalkOptions(
             order=order,  # type: ignore[arg-type]
             unique_vertices=_one_of(options, "uniqueVertices", ("none", "path", "global"), at),  # type: ignore[arg-type]
@@ -82,26 +73,34 @@ class Options:
 
     def of_paths(self, node: Node | None, kind: str) -> Weighing | None:
         """Return what edges weigh for a search between two vertices; None if all weigh the same."""
-        options = self._read(node, _SEARCHING | _WEIGHING if kind in _WEIGHED else _SEARCHING, kind)
+        options = self._read(node, _WEIGHING if kind in _WEIGHED else frozenset(), kind)
         weighing = _weighing(options, node.at if node is not None else 0)
         return weighing if weighing.attribute else None
 
-    def of_change(self, node: Node | None, operation: str) -> ChangeOptions:
-        """Return the options of a change of data."""
+    def of_change(self, node: Node | None, operation: str, *, replaces: bool = False) -> ChangeOptions:
+        """Return the options of a change of data; `replaces`: it puts whole documents in place of others."""
         options = self._read(node, _CHANGING, operation)
         at = node.at if node is not None else 0
         overwrite: Any = options.get("overwriteMode")
         if overwrite is None:
-            overwrite = "replace" if options.get("overwrite") else "conflict"
+            overwrite = "replace" if _flag(options, "overwrite", at, default=False) else "conflict"
         if overwrite not in _OVERWRITES:
             raise QueryError(Number.BAD_PARAMETER, f"overwriteMode is one of {', '.join(_OVERWRITES)}", at)
-        return ChangeOptions(
-            ignore_errors=bool(options.get("ignoreErrors", False)),
-            keep_null=bool(options.get("keepNull", True)),
-            merge_objects=bool(options.get("mergeObjects", True)),
-            ignore_revisions=bool(options.get("ignoreRevs", True)),
+        attribute = options.get("versionAttribute")
+        if not isinstance(attribute, str | None):
+            raise QueryError(Number.BAD_PARAMETER, "versionAttribute is the name of an attribute", at)
+        found = ChangeOptions(
+            ignore_errors=_flag(options, "ignoreErrors", at, default=False),
+            keep_null=_flag(options, "keepNull", at, default=True),
+            merge_objects=_flag(options, "mergeObjects", at, default=True),
+            ignore_revisions=_flag(options, "ignoreRevs", at, default=True),
             overwrite=overwrite,
+            version_attribute=attribute or "",
+            exclusive=_flag(options, "exclusive", at, default=False),
         )
+        if (why := _unfit(found, operation, replaces=replaces)) is not None:
+            raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} cannot honour {why}", at)
+        return found
 
     def _read(self, node: Node | None, known: frozenset[str], operation: str) -> Mapping[str, Any]:
         if node is None:
@@ -110,9 +109,33 @@ class Options:
         if not isinstance(options, dict):
             raise QueryError(Number.PARSE, "OPTIONS takes an object", node.at)
         for name in options:
-            if name not in known:
-                self._run.warn(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} has no option {name}")
-        return {name: value for name, value in options.items() if name in known}
+            if name not in known and name not in _HINTS:
+                close = get_close_matches(name, known | _HINTS, 1, 0.7)
+                hint = f"did you mean {close[0]}?" if close else "leave it out"
+                raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} has no option {name}; {hint}", node.at)
+        if options.get("forceIndexHint"):
+            raise QueryError(Number.FORCED_INDEX_HINT_UNUSABLE, "forceIndexHint: there is no such index", node.at)
+        return options
+
+
+def _unfit(options: ChangeOptions, operation: str, *, replaces: bool) -> str | None:
+    """Return which option asks an operation for something that it does not do, and why."""
+    if options.overwrite != "conflict" and operation not in ("INSERT", "UPSERT"):
+        return "overwrite or overwriteMode: they are options of INSERT"
+    if options.version_attribute and operation == "REMOVE":
+        return "versionAttribute: compare the attribute in a FILTER"
+    merges = options.overwrite == "update" if operation == "INSERT" else not replaces
+    if not options.keep_null and not merges:
+        return "keepNull: false, which applies where changes are merged into a document; leave the nulls out instead"
+    return None
+
+
+def _flag(options: Mapping[str, Any], name: str, at: int, *, default: bool) -> bool:
+    """Return an option that is true or false. A text is refused: "false" would count as true."""
+    value = options.get(name, default)
+    if not isinstance(value, int | float | None):
+        raise QueryError(Number.BAD_PARAMETER, f"{name} is true or false", at)
+    return bool(value)
 
 
 def _one_of(options: Mapping[str, Any], name: str, choices: tuple[str, ...], at: int) -> str:

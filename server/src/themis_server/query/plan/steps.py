@@ -135,6 +135,8 @@ class Scan(Step, frozen=True):
     """Where its documents are found, if they are few. Others may be there, too: the conditions stay."""
     nearest: Nearest | None = None
     worded: Worded | None = None
+    is_volatile: bool = False
+    """Whether the query writes the collection between two rows, so that nothing read of it may be kept."""
 
 
 class Each(Step, frozen=True):
@@ -296,6 +298,9 @@ class ChangeOptions(Node, frozen=True):
     merge_objects: bool = True
     ignore_revisions: bool = True
     overwrite: OneOf["conflict", "ignore", "update", "replace"] = "conflict"
+    version_attribute: str = ""
+    """A document is left as it is unless the change has a greater number in this attribute."""
+    exclusive: bool = False
 
 
 class Example(Node, frozen=True):

@@ -190,9 +190,10 @@ def test_what_makes_no_sense_is_refused(text: str, number: Number) -> None:
     assert raised.value.number == number
 
 
-def test_an_unknown_option_is_a_warning() -> None:
-    told = ask("FOR v IN OUTBOUND 'cities/Bonn' roads OPTIONS {speed: 1} RETURN v.first", graph())
-    assert (told.rows, told.warnings) == (["C"], [Number.INVALID_OPTIONS_ATTRIBUTE])
+def test_an_unknown_option_is_refused() -> None:
+    with pytest.raises(QueryError, match="did you mean uniqueVertices") as raised:
+        ask("FOR v IN OUTBOUND 'cities/Bonn' roads OPTIONS {uniqueVertexes: 'path'} RETURN v.first", graph())
+    assert raised.value.number == Number.INVALID_OPTIONS_ATTRIBUTE
 
 
 @pytest.mark.parametrize("rules", [(), ("-all",)])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from themis_server.query.plan.facts import is_pure, made_by, used_in
+from themis_server.query.plan.facts import has_writing_subquery, is_pure, made_by, used_in
 from themis_server.query.plan.steps import Compute, Each, Keep, Scan, Search, Sort, Step
 from themis_server.query.tree import Binary, Node
 
@@ -23,13 +23,17 @@ def filter_early(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
             at = len(placed)
             if is_pure(condition):
                 used = used_in(condition)
-                while at and isinstance(placed[at - 1], _PASSED) and not used & made_by(placed[at - 1]):
+                while at and _may_pass(placed[at - 1], used):
                     at -= 1
                 # Behind the conditions that stand there already: they may guard this one.
                 while at < len(placed) and isinstance(placed[at], Keep):
                     at += 1
             placed.insert(at, Keep(condition=condition, at=step.at))
     return tuple(placed)
+
+
+def _may_pass(step: Step, used: frozenset[int]) -> bool:
+    return isinstance(step, _PASSED) and not used & made_by(step) and not has_writing_subquery(step)
 
 
 def _parts(condition: Node) -> Iterator[Node]:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 import msgspec
 
-from themis_server.query.plan.facts import is_pure, used_in
+from themis_server.query.plan.facts import has_writing_subquery, is_pure, used_in
 from themis_server.query.plan.steps import Keep, Loop, Scan, Step, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Node
 
@@ -43,7 +43,8 @@ def join_by_value(steps: Steps, is_nested: bool) -> Steps:
     """`FILTER inner.a == outer.b` for each outer row: read the inner collection once, and look into what was read."""
 
     def better(at: int, scan: Scan) -> Scan:
-        if scan.key is not None or not (is_nested or any(isinstance(step, Loop) for step in steps[:at])):
+        repeats = is_nested or any(isinstance(step, Loop) for step in steps[:at])
+        if scan.key is not None or scan.is_volatile or not repeats:
             return scan
         own = frozenset({scan.variable.id})
         pairs = []
@@ -70,7 +71,7 @@ def with_scans(steps: Steps, better: Callable[[int, Scan], Scan]) -> Steps:
 def conditions_behind(steps: Steps, at: int) -> Iterator[Node]:
     """Yield the conditions right behind a step."""
     for step in steps[at + 1 :]:
-        if not isinstance(step, Keep):
+        if not isinstance(step, Keep) or has_writing_subquery(step):
             return
         yield step.condition
 

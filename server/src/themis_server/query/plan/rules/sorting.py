@@ -6,6 +6,7 @@ from itertools import pairwise
 
 import msgspec
 
+from themis_server.query.plan.facts import has_writing_subquery
 from themis_server.query.plan.steps import Limit, Parameter, Sort, Step
 from themis_server.query.tree import Literal
 
@@ -28,6 +29,8 @@ def sort_for_limit(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]
     """Of rows that a LIMIT follows, keep only the first ones while they are sorted."""
     found = list(steps)
     for at, (step, behind) in enumerate(pairwise(steps)):
+        if has_writing_subquery(step):  # with a limit, other rules read no more than the first rows
+            break
         if isinstance(step, Sort) and isinstance(behind, Limit) and behind.count is not None and not behind.counts_all:
             found[at] = msgspec.structs.replace(step, limit=behind.offset + behind.count)
     return tuple(found)

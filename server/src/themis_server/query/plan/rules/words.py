@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import Final
 
 import msgspec
 
-from themis_server.query.plan.facts import conditions, is_pure, used_in
+from themis_server.query.plan.facts import conditions, has_writing_subquery, is_pure, used_in
 from themis_server.query.plan.steps import Compute, Keep, Scan, Sort, Step, Variable, Worded
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
 from themis_server.storage.analyzers import IDENTITY
@@ -23,7 +24,7 @@ def search_by_words(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...
     wanted: list[Node] = []
     computed: dict[int, Node] = {}
     worded = Worded(attributes=(), wanted=scan)
-    for step in steps[1:]:
+    for step in takewhile(lambda step: not has_writing_subquery(step), steps[1:]):
         match step:
             case Keep(condition):
                 wanted += [found for one in conditions(condition) if (found := _wanted(one, scan.variable)) is not None]

@@ -394,9 +394,11 @@ public enum ErrorCode {
   IMPORT_LIMIT("import_limit", 409, "No room for the import", Retryable.NO, false),
 
   /**
-   * 409: A document that the query was to write is there already, or was changed meanwhile.
+   * 409: A document that the query was to write is there already, or was changed meanwhile and the
+   * query could not be evaluated again.
    *
-   * <p>What to do: Use UPSERT or {@code overwriteMode}, or ask again.
+   * <p>What to do: Use UPSERT or {@code overwriteMode}. Ask again if {@code writes_executed} is
+   * absent; otherwise those writes stay.
    */
   QUERY_CONFLICT("query_conflict", 409, "Query conflict", Retryable.NO, false),
 

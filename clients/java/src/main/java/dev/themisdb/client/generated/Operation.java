@@ -743,7 +743,7 @@ public enum Operation {
       "/query/aql",
       List.of(),
       List.of(),
-      List.of("Themis-Session"),
+      List.of("Idempotency-Key", "Themis-Session"),
       List.of("application/json"),
       "application/json",
       List.of(200),

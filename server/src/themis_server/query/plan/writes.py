@@ -1,0 +1,117 @@
+"""What the writes of a plan mean for its reads, and for evaluating it again after a conflict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.query.plan.steps import (
+    Block,
+    Change,
+    CollectionName,
+    Compute,
+    Each,
+    Keep,
+    Limit,
+    Scan,
+    Search,
+    Sort,
+    Variable,
+)
+from themis_server.query.tree import Attribute, Call, Literal, Member, Node, Object
+from themis_server.query.walk import nodes, rebuilt
+
+_ROW_WISE: Final = (Scan, Each, Keep, Compute, Sort)
+_READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "CALL", "APPLY"})
+"""Functions that may read any collection, unless their first argument names one."""
+
+
+class Independent(NamedTuple):
+    """A plan in which each write depends on no document of its collection but the one that it writes.
+
+    After a conflict only the documents that are not written yet have to be evaluated again.
+    """
+
+    collection: str
+    limit: int | None
+    """How many rows are written at most."""
+
+
+class Writes(NamedTuple):
+    """The writes of a plan, by the names of collections."""
+
+    collections: frozenset[str]
+    exclusive: tuple[str, ...]
+    independent: Independent | None
+
+
+def writes_of(block: Block) -> Writes:
+    """Describe the writes of a plan to which no rule was applied yet."""
+    changes = list(_changes(block))
+    return Writes(
+        frozenset({change.collection.name for change in changes}),
+        tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
+        _independent(block, changes[0]) if len(changes) == 1 else None,
+    )
+
+
+def with_volatile_scans(block: Block) -> Block:
+    """Mark the scans of collections that a subquery writes: those may change between two rows."""
+    outermost = {id(step) for step in block.steps}
+    names = {change.collection.name for change in _changes(block) if id(change) not in outermost}
+
+    def marked(node: Node) -> Node:
+        if isinstance(node, Scan) and node.collection.name in names:
+            return msgspec.structs.replace(node, is_volatile=True)
+        return rebuilt(node, marked)
+
+    return rebuilt(block, marked) if names else block
+
+
+def _changes(block: Block) -> Iterator[Change]:
+    return (node for node in nodes(block) if isinstance(node, Change))
+
+
+def _independent(block: Block, change: Change) -> Independent | None:
+    at = next((at for at, step in enumerate(block.steps) if step is change), None)
+    if at is None or change.kind in ("insert", "upsert"):
+        return None
+    name, before = change.collection.name, block.steps[:at]
+    readers = [node for step in (*before, change) for node in nodes(step) if _may_read(node, name)]
+    scan = next((step for step in before if isinstance(step, Scan) and step.collection.name == name), None)
+    if scan is None or len(readers) > 1 or not _names(change.key or change.document, scan.variable):
+        return None
+    limit = None
+    for step in before:
+        if isinstance(step, Limit) and limit is None and step.count is not None:
+            limit = step.count
+        elif not isinstance(step, _ROW_WISE if limit is None else (Compute, Sort)):
+            return None
+    return Independent(name, limit)
+
+
+def _may_read(node: Node, collection: str) -> bool:
+    match node:
+        case Scan():
+            return node.collection.name == collection
+        case Call(name, (CollectionName(named), *_)) if name in _READERS:
+            return named.name == collection
+        case Call(name):
+            return name in _READERS
+    return isinstance(node, Search)
+
+
+def _names(key: Node | None, document: Variable) -> bool:
+    """Whether an expression is sure to name the document that a variable has."""
+    match key:
+        case Variable(id=found) | Attribute(Variable(id=found), "_key"):
+            return found == document.id
+        case Object(members):
+            for member in reversed(members):
+                if not isinstance(member, Member) or not isinstance(member.key, Literal):
+                    return False
+                if member.key.value == "_key":
+                    return _names(member.value, document)
+    return False
