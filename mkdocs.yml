@@ -95,6 +95,7 @@ nav:
       - JavaScript in ten minutes: develop/javascript.md
       - Java in ten minutes: develop/java.md
       - AQL in ten minutes: develop/aql.md
+      - Writing in AQL: develop/aql-writes.md
       - From SQL to AQL: develop/sql.md
       - Indexes: develop/indexes.md
       - Tables with rules: develop/schemas.md

@@ -183,7 +183,8 @@ OPERATIONS: Final = (
             "UPSERT FILTER condition on CURRENT INSERT document UPDATE | REPLACE changes IN collection",
         ),
         "Changes the first document that is like the example; if there is none, creates one. `OLD` can be used in the "
-        "changes, and is null behind it where a document was created.",
+        "changes, and is null behind it where a document was created. Concurrent UPSERTs on an attribute other than "
+        "the key can insert twice.",
         Example(
             'FOR w IN ["a", "b", "a"] UPSERT {word: w} INSERT {word: w, n: 1} UPDATE {n: OLD.n + 1} IN words '
             "RETURN NEW.n",
@@ -203,6 +204,8 @@ other characters than letters, digits and `_`, and those that are keywords, stan
 are comments.
 
 `@name` stands for a value that is sent with the query, `@@name` for the name of a collection.
+
+[Writing in AQL](../develop/aql-writes.md) has the isolation and the options of the operations that write.
 """
 
 _OPERATORS: Final = """\
