@@ -441,6 +441,7 @@ class BlockWriter:
         function.first(f"{counter} = 0")
         function.line(f"{counter} += 1")
         if step.counts_all:
+            function.first("run.stats.full_count = 0")
             function.line(f"run.stats.full_count = {counter}")
         if step.offset:
             function.line(f"if {counter} <= {step.offset}: continue")
