@@ -229,6 +229,8 @@ From the strongest to the weakest; those of a line are equally strong.
 
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
 
+Integers are exact from -2^63 to 2^64-1, as in documents; beyond that they are floats.
+
 `a[* FILTER CURRENT > 1 LIMIT 2 RETURN CURRENT * 10]` makes an array of another; `a[**]` opens the arrays in it.
 `a[? ALL FILTER CURRENT > 1]` says whether members meet a condition.
 """

@@ -89,7 +89,8 @@ def test_sums_are_exact_in_any_order() -> None:
     assert aggregate("SUM", [1e100, 1], [-1e100]) == aggregate("SUM", [1e100], [-1e100, 1]) == 1
     assert aggregate("SUM", [0.1] * 1000) == 100
     assert aggregate("SUM", [2**63 - 1], [2**63 - 1], [-(2**63) + 2, -(2**63) + 1]) == 1
-    assert aggregate("SUM", [2**63 - 1] * 2) == 2.0**64
+    assert aggregate("SUM", [2**63 - 1] * 2) == 2**64 - 2
+    assert aggregate("SUM", [2**64 - 1] * 2) == 2.0**65
     assert aggregate("SUM", [1.7e308] * 99, [-1.7e308] * 98) == 1.7e308
 
 

@@ -24,7 +24,8 @@ def test_a_range_that_is_too_long_is_refused(array: str) -> None:
     [
         ("FOR n IN 1..1e300 LIMIT 2 RETURN n", [1, 2]),
         ("RETURN TO_NUMBER('1700000000000000001')", [1_700_000_000_000_000_001]),
-        ("RETURN TO_NUMBER('9999999999999999999')", [1e19]),
+        ("RETURN TO_NUMBER('9999999999999999999')", [9999999999999999999]),
+        ("RETURN TO_NUMBER('99999999999999999999')", [1e20]),
         ("RETURN 3400000000000000002 / 2", [1_700_000_000_000_000_001]),
         ("RETURN SUBSTITUTE('ab', ['a', 'b'], ['x', 'y'], 1e300)", ["xy"]),
         ("RETURN MINHASH_COUNT(1e-200)", [None]),

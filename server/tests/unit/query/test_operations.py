@@ -113,6 +113,19 @@ def test_the_full_count_is_that_of_the_last_limit() -> None:
     assert told.answer.stats.full_count == 90
 
 
+@pytest.mark.parametrize("text", ["FOR i IN [] LIMIT 2 RETURN i", "FOR i IN 1..9 FILTER i > 9 SORT i LIMIT 2 RETURN i"])
+def test_the_full_count_of_no_rows_is_zero(text: str) -> None:
+    told = ask(text, full_count=True)
+    assert (told.rows, told.answer.stats.full_count) == ([], 0)
+
+
+@pytest.mark.parametrize("number", [1_700_000_000_000_000_001, 2**63 + 1, 2**64 - 2, -(2**63) + 1])
+def test_every_integer_that_a_document_can_hold_is_exact(number: int) -> None:
+    assert rows(f'RETURN [{number}, {number} + 1, SUM([{number}, -1]), TO_NUMBER("{number}")]') == [
+        [number, number + 1, number - 1, number]
+    ]
+
+
 def test_rows_come_before_all_documents_are_read() -> None:
     store = people()
     store.create("many", [{"_key": str(number)} for number in range(1000)])

@@ -12,7 +12,7 @@ import orjson
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.values.casts import INTEGER_MAX, to_json, to_string
+from themis_server.query.values.casts import to_json, to_string
 
 _UNRESERVED: Final = "!~*'()"
 """Beside letters, digits and `-_.`, what a part of a URI may hold as it is."""
@@ -21,8 +21,6 @@ _IPV4: Final = re.compile(rf"{_OCTET}\.{_OCTET}\.{_OCTET}\.{_OCTET}", re.ASCII)
 _IPV4_MAX: Final = (1 << 32) - 1
 _DEPTH_MAX: Final = 200
 """So deep may arrays and objects that were text lie in one another: functions go down into them by calls."""
-_DIGITS_TO_ZERO: Final = bytes([48 if 48 <= byte <= 57 else byte for byte in range(256)])
-_LONG_NUMBER: Final = b"0" * 19
 
 
 @function("JSON_STRINGIFY", examples={"JSON_STRINGIFY([1.0, null])": '"[1,null]"', 'JSON_STRINGIFY("a")': "'\"a\"'"})
@@ -41,8 +39,8 @@ def json_parse(run: Run, text: Any) -> Any:
     raw = text.encode()
     try:
         value = orjson.loads(raw)
-        if raw.count(b"[") + raw.count(b"{") > _DEPTH_MAX or _LONG_NUMBER in raw.translate(_DIGITS_TO_ZERO):
-            return _bounded(value, _DEPTH_MAX)
+        if raw.count(b"[") + raw.count(b"{") > _DEPTH_MAX:
+            _check_depth(value, _DEPTH_MAX)
     except orjson.JSONDecodeError as problem:
         return refuse(run, "JSON_PARSE", f"this is not JSON: {problem}")
     except RecursionError:
@@ -50,18 +48,15 @@ def json_parse(run: Run, text: Any) -> Any:
     return value
 
 
-def _bounded(value: Any, depth: int) -> Any:
-    """Return a value with integers beyond 64 bits as floats; raises RecursionError if it is too deep."""
+def _check_depth(value: Any, depth: int) -> None:
+    """Raise RecursionError if a value is nested more deeply."""
     kind = value.__class__
-    if kind is int:
-        return value if value <= INTEGER_MAX else float(value)
     if kind is not list and kind is not dict:
-        return value
+        return
     if not depth:
         raise RecursionError
-    if kind is list:
-        return [_bounded(member, depth - 1) for member in value]
-    return {name: _bounded(member, depth - 1) for name, member in value.items()}
+    for member in value if kind is list else value.values():
+        _check_depth(member, depth - 1)
 
 
 @function("TO_BASE64", examples={'TO_BASE64("ABC.")': '"QUJDLg=="'})

@@ -6,10 +6,10 @@ import re
 from typing import Final
 
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.values.casts import INTEGER_MAX
 
-_INTEGER_MAX: Final = 2**63 - 1
 _RADIX_MAX: Final = 2**32 - 1
-_DIGITS_OF_INTEGERS: Final = 19
+_DIGITS_OF_INTEGERS: Final = 20
 
 _ESCAPE: Final = re.compile(
     r"\\(?:u([dD][89abAB][0-9a-fA-F]{2})\\u([dD][c-fC-F][0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|(.))", re.DOTALL
@@ -26,7 +26,7 @@ def number(digits: str) -> int | float:
     """
     if digits.isdigit() and len(digits) <= _DIGITS_OF_INTEGERS:
         whole = int(digits)
-        if whole <= _INTEGER_MAX:
+        if whole <= INTEGER_MAX:
             return whole
     return float(digits)
 

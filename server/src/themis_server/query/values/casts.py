@@ -9,9 +9,10 @@ from typing import Any, Final
 import msgspec
 
 INTEGER_MIN: Final = -(1 << 63)
-INTEGER_MAX: Final = (1 << 63) - 1
+INTEGER_MAX: Final = (1 << 64) - 1
+"""Integers are exact in the range that documents may hold: that of signed and of unsigned 64 bits together."""
 _NUMBER: Final = re.compile(r"[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?", re.ASCII)
-_INTEGER: Final = re.compile(r"[+-]?\d{1,19}", re.ASCII)
+_INTEGER: Final = re.compile(r"[+-]?\d{1,20}", re.ASCII)
 _BLANKS: Final = " \t\n\r\f\v"
 _encoder: Final = msgspec.json.Encoder()
 _CHANGES_AT: Final = 1e21

@@ -79,7 +79,7 @@ def test_powers_of_integers_are_exact_while_they_fit_64_bits() -> None:
         ((1, 0, -0.25), [1, 0.75, 0.5, 0.25, 0]),
         ((1, 6, 2), [1, 3, 5]),
         ((1, 1, -5), [1]),
-        ((1e300, 1e300), [2**63 - 1]),
+        ((1e300, 1e300), [2**64 - 1]),
     ],
 )
 def test_a_range_has_both_of_its_ends(arguments: tuple[Any, ...], numbers: list[float]) -> None:

@@ -29,8 +29,8 @@ def test_what_is_no_json_is_null_with_a_warning(text: Any) -> None:
 
 
 def test_numbers_beyond_64_bits_are_floats() -> None:
-    assert call("JSON_PARSE", "[9223372036854775807, 9223372036854775808, {}]") == [2**63 - 1, float(2**63), {}]
-    assert type(call("JSON_PARSE", "18446744073709551615")) is float
+    assert call("JSON_PARSE", "[9223372036854775809, 18446744073709551615, {}]") == [2**63 + 1, 2**64 - 1, {}]
+    assert type(call("JSON_PARSE", "18446744073709551616")) is float
 
 
 def test_a_text_may_hold_many_arrays_that_are_not_deep() -> None:

@@ -15,7 +15,7 @@ from themis_server.query.values.numbers import Sum, exact_sum, finite
 
 
 @pytest.mark.parametrize(
-    ("calculated", "shown"), [(2**63 - 1, 2**63 - 1), (2**63, 2.0**63), (-(2**64), -(2.0**64)), (0.5, 0.5)]
+    ("calculated", "shown"), [(2**64 - 1, 2**64 - 1), (2**64, 2.0**64), (-(2**64), -(2.0**64)), (0.5, 0.5)]
 )
 def test_integers_beyond_64_bits_are_floats(calculated: float, shown: float) -> None:
     found = finite(new_run(), calculated, "f")
