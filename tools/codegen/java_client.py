@@ -48,4 +48,6 @@ def _query_options(api: Api) -> str:
         is_level = field.name == "consistency"
         kind = "Consistency" if is_level else type_text(api, field.type, f"a query's {field.name}", is_request=True)
         options.append(Option(field.name, kind, field.description, required=False))
+    once = "Names one query that writes: asked again with this key, it writes nothing twice."
+    options.append(Option("idempotency_key", "String", once, required=False))
     return client_source(api, emit_options("QueryOptions", options, ["query", "stream", "explain"]))

@@ -9,7 +9,7 @@ import { queryAqlBody, type QueryOptions as Asking } from "./_generated/methods.
 import type { QueryExtra, QueryPlan, QueryStats, QueryWarning } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isQueryPlan, isQueryResult, isQueryStopped } from "./_generated/shapes.js";
-import { answered, ask, type Asked, decoded, namespaceOf } from "./calls.js";
+import { answered, ask, type Asked, decoded, keyHeader, namespaceOf } from "./calls.js";
 import type { Answer, Call, Core } from "./core.js";
 import { ConfigurationError } from "./errors.js";
 import { checkCount, type NamespaceOption, type ReadOptions } from "./options.js";
@@ -170,6 +170,8 @@ export class RowReader<T> {
   #first(began: number): Promise<Answer> {
     const mayWrite = CHANGING.test(this.#text);
     const { asked, headers } = requestOf(this.#core, this.#text, this.#params, this.#options);
+    // Not sent again even so: a node of release 0.3 ignores the key.
+    Object.assign(headers, keyHeader(this.#core, this.#options.idempotencyKey ?? false));
     const { queryAql } = OPERATIONS;
     const more = mayWrite
       ? { once: true, repeatable: false }

@@ -251,6 +251,21 @@ test("a query may take longer than an attempt, and is not asked twice", async (t
   await assert.rejects(client.query(TEXT, {}, { timeout: 50 }), { name: "TimeoutError" });
 });
 
+test("only a query that is given a key carries one", async (t) => {
+  const keys = [];
+  const transport = new FakeTransport((request) => {
+    if (request.target === "/query/aql") {
+      keys.push(request.headers["Idempotency-Key"]);
+    }
+    return problemResponse(409, "query_conflict");
+  });
+  const client = new ThemisClient({ endpoints: ["http://a:8080"], transport });
+  t.after(() => client.close());
+  await assert.rejects(client.query("INSERT {} INTO orders", {}, { idempotencyKey: "order-17" }));
+  await assert.rejects(client.query("INSERT {} INTO orders"));
+  assert.deepEqual(keys, ["order-17", undefined]);
+});
+
 function refusing(t, status, code, members) {
   const transport = new FakeTransport(() => problemResponse(status, code, { members }));
   const client = new ThemisClient({ endpoints: ["http://a:8080"], transport });

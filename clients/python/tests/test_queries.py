@@ -172,6 +172,16 @@ def test_a_query_that_may_write_is_never_sent_twice(
     assert [seen.target for seen in server.entity_requests()] == ["/query/aql"]
 
 
+def test_only_a_query_that_is_given_a_key_carries_one() -> None:
+    transport = FakeTransport(lambda _: json_response(200, RESULT))
+    with ThemisClient(["http://a:8080"], transport=transport, discover=False) as client:
+        client.with_options(query_idempotency_key="order-17").query(INSERT)
+        client.query(INSERT)
+        with pytest.raises(ConfigurationError):
+            client.with_options(query_idempotency_key="")
+    assert [request.headers.get("Idempotency-Key") for request in transport.requests] == ["order-17", None]
+
+
 def test_a_query_that_may_write_is_not_sent_again_because_an_answer_allows_it(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:

@@ -48,6 +48,7 @@ class ClientState:
         max_lag_ms: int | None = None,
         batch_size: int | None = None,
         query_id: str | None = None,
+        query_idempotency_key: str | None = None,
         full_count: bool | None = None,
         count: bool | None = None,
         profile: bool | None = None,
@@ -72,6 +73,7 @@ class ClientState:
             max_lag_ms: With bounded consistency: how far behind the leader a replica may be, in milliseconds.
             batch_size: How many rows an answer has at most.
             query_id: An id for queries, by which `stop_query` stops them before they answer.
+            query_idempotency_key: Names one query that writes: asked again with this key, it writes nothing twice.
             full_count: Whether `stats.full_count` says how many rows there would be without the last LIMIT.
             count: Whether all rows are computed before the first is answered, to be counted.
             profile: Whether each step is measured; `plan` of the rows says what it took.
@@ -109,6 +111,9 @@ class ClientState:
             namespace=options.namespace if namespace is None else check_name(namespace, "namespace"),
             model=options.model if model is None else model,
             read=read,
+            query_idempotency_key=(
+                options.query_idempotency_key if query_idempotency_key is None else query_idempotency_key
+            ),
             query=_changed(asked, {"options": _changed(asked.options or QueryOptions(), of_queries)}),
         )
         return other

@@ -127,10 +127,13 @@ class Options:
     model: str | None = None
     discover: bool = True
     query: QueryRequest = _ANY_QUERY
+    query_idempotency_key: str | None = None
 
     def __post_init__(self) -> None:
         check_name(self.namespace, "namespace")
         check_timeout(self.timeout_s)
+        if self.query_idempotency_key is not None:
+            check_idempotency_key(self.query_idempotency_key)
         if self.parallel < 1:
             raise ConfigurationError("parallel is 1 or more")
         if self.refresh_interval_s <= 0:

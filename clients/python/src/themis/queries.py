@@ -15,7 +15,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped
-from themis.calls import ask, decoded, target_of, timeout_of
+from themis.calls import ask, decoded, key_header, target_of, timeout_of
 from themis.core import OPERATION, Call, Core, perform
 from themis.errors import ConfigurationError, QueryError
 from themis.flow import Flow
@@ -131,6 +131,8 @@ class RowReader:
     def _first(self, began: float | None) -> Flow[QueryResult]:
         core, writes = self._core, may_write(self._text)
         body, headers = _request(core, self._text, self._params)
+        # Not sent again even so: a node of release 0.3 ignores the key.
+        headers |= key_header(core, core.options.query_idempotency_key or False)
         call = Call(
             _ASK if writes else _ASK_READING,
             _ASK.path,

@@ -34,6 +34,7 @@ public final class QueryOptions {
   private final @Nullable Boolean cache;
   private final @Nullable Duration idleTtl;
   private final @Nullable List<String> rules;
+  private final @Nullable String idempotencyKey;
 
   private QueryOptions(Builder builder) {
     timeout = builder.timeout;
@@ -53,6 +54,7 @@ public final class QueryOptions {
     cache = builder.cache;
     idleTtl = builder.idleTtl;
     rules = builder.rules;
+    idempotencyKey = builder.idempotencyKey;
   }
 
   /**
@@ -220,6 +222,15 @@ public final class QueryOptions {
     return rules;
   }
 
+  /**
+   * Names one query that writes: asked again with this key, it writes nothing twice.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable String idempotencyKey() {
+    return idempotencyKey;
+  }
+
   /** Makes {@link QueryOptions}. */
   public static final class Builder {
 
@@ -240,6 +251,7 @@ public final class QueryOptions {
     private @Nullable Boolean cache;
     private @Nullable Duration idleTtl;
     private @Nullable List<String> rules;
+    private @Nullable String idempotencyKey;
 
     private Builder() {}
 
@@ -432,6 +444,17 @@ public final class QueryOptions {
      */
     public Builder rules(List<String> rules) {
       this.rules = List.copyOf(rules);
+      return this;
+    }
+
+    /**
+     * Names one query that writes: asked again with this key, it writes nothing twice.
+     *
+     * @param idempotencyKey what to take
+     * @return this
+     */
+    public Builder idempotencyKey(String idempotencyKey) {
+      this.idempotencyKey = idempotencyKey;
       return this;
     }
 

@@ -305,6 +305,19 @@ class QueriesTest {
   }
 
   @Test
+  void onlyAQueryThatIsGivenAKeyCarriesOne() {
+    Node node = Node.counting(1);
+    try (ThemisClient client = node.client()) {
+      QueryOptions keyed = QueryOptions.builder().idempotencyKey("order-17").build();
+      client.query("INSERT {} INTO orders", Integer.class, Map.of(), keyed);
+      client.query("INSERT {} INTO orders");
+    }
+    List<Request> sent = node.transport.requests();
+    assertEquals("order-17", sent.get(0).headers().get("Idempotency-Key"));
+    assertNull(sent.get(1).headers().get("Idempotency-Key"));
+  }
+
+  @Test
   void rowsWhoseAnswerWasLostComeOnce() {
     Node node = Node.counting(9);
     try (ThemisClient client = node.client();
