@@ -214,5 +214,14 @@ def test_a_rolling_restart_of_a_node_alone_is_waited_for_and_comes_to_an_end(fle
         said, _ = waiting.communicate(timeout=90)
 
     assert waiting.returncode == 0, said
-    assert "single copy" in said, "which no waiting changes"
-    assert subprocess.run(command, capture_output=True, check=False).returncode == 1
+    assert "single copy" in said
+    assert subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+
+def test_a_standalone_node_is_healthy_as_soon_as_it_is_ready(fleet: Fleet) -> None:
+    node = fleet.start()
+
+    status = json.loads(exchange(node.port, request("GET", "/api/admin/status")).body)
+
+    assert (status["nodes"]["healthy"], status["shards"]["healthy"]) == (1, status["shards"]["total"])
+    assert status["findings"] == []

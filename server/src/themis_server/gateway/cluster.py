@@ -138,6 +138,8 @@ class ClusterOperations:
         unsettled = [shard.shard_id for shard in topology.shards if not standing.settled(shard)]
         if not standing.metadata_settled:
             unsettled.append(METADATA)
+        if topology.is_standalone:  # nothing can move, although its first report does not say so yet
+            unsettled.clear()
         lagging = [shard.shard_id for shard in topology.shards if standing.lags(shard.group)]
         if standing.lags(GROUP):
             lagging.append(METADATA)

@@ -39,6 +39,7 @@ class Standing:
         topology: TopologyView,
         known_leader: Callable[[int], tuple[int, int] | None],
         reports: Callable[[], Mapping[str, NodeReport]],
+        own_report: Callable[[], NodeReport | None] = lambda: None,
     ) -> None:
         """Prepare.
 
@@ -47,7 +48,9 @@ class Standing:
             topology: the topology as this node knows it.
             known_leader: group -> (Raft id of its leader, term), or None while none is known.
             reports: the reports of the nodes whose leases have not ended, by node id.
+            own_report: what this node would report now; a standalone node goes by it until it has registered.
         """
+        self._own_report = own_report
         self._me = me
         self._topology = topology
         self._known_leader = known_leader
@@ -74,6 +77,8 @@ class Standing:
     def report(self, node_id: str) -> NodeReport | None:
         """Return what a node last reported; None if its lease has ended, or if it is another's that had its name."""
         report = self._reports().get(node_id)
+        if report is None and node_id == self._me and self._topology.current.is_standalone:
+            return self._own_report()
         node = self._topology.current.node(node_id)
         if report is None or node is None or (node.instance and report.instance != node.instance):
             return None

@@ -101,9 +101,14 @@ class Topology(msgspec.Struct, frozen=True):
     tokens_since: int = 1
 
     @property
+    def is_standalone(self) -> bool:
+        """Whether it is a single node without a peer port, which nobody can join."""
+        return len(self.nodes) == 1 and not self.nodes[0].peer
+
+    @property
     def voters_expected(self) -> int:
-        """How many voters a healthy shard has: `replicas`, but one on a standalone node, which nobody can join."""
-        return 1 if len(self.nodes) == 1 and not self.nodes[0].peer else self.replicas
+        """How many voters a healthy shard has."""
+        return 1 if self.is_standalone else self.replicas
 
     def node(self, node_id: str) -> Node | None:
         """Return a node by its name."""

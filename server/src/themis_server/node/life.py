@@ -364,7 +364,7 @@ class Node:
         self._begun.append(self._knowledge.stop)
         await self._knowledge.start()
         self._standing = Standing(
-            config.node.id, self._view, self._leaders.leader, lambda: self._knowledge.nodes.reports
+            config.node.id, self._view, self._leaders.leader, lambda: self._knowledge.nodes.reports, self._report
         )
 
     def _beginning(self) -> Topology:
