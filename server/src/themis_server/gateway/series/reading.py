@@ -65,6 +65,9 @@ class Reading:
         found = await self._collection(namespace, collection)
         sources = Sources(self._shards.routing.me)
         series = await self._series(found, tags, consistency, sources)
+        if not series and await self._is_replaced(found, consistency):
+            found = await self._collection(namespace, collection)
+            series = await self._series(found, tags, consistency, sources)
         if not series or start >= end:
             return [], sources
         answers = await self._rows(found, None if not tags else list(series), (start, end), consistency, sources)
@@ -84,6 +87,12 @@ class Reading:
                 model=found.record.model,
             )
         return found
+
+    async def _is_replaced(self, collection: Collection, consistency: Consistency) -> bool:
+        """Whether a collection is empty because it was dropped before this node heard of it; now it has."""
+        if self._router.is_current or not await self._listing.is_dropped(collection, consistency):
+            return False
+        return await self._router.renewed(collection)
 
     async def _series(
         self,
