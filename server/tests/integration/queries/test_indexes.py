@@ -187,3 +187,14 @@ def test_of_two_indexes_the_one_is_taken_that_leads_to_fewer(things: Asking) -> 
         assert (len(answer["results"]), stats["documents_looked_up"], stats["documents_scanned"]) == (rows, read, 0)
     joined = "FOR x IN [{g: 399, n: 3}] LET n = x.n FOR d IN things FILTER d.g <= x.g && d.n <= n SORT d.n RETURN d.n"
     assert things.rows(joined) == [1, 2, 3]
+
+
+def test_the_first_by_two_fields_are_right_for_integers_that_share_an_entry(shop: Asking) -> None:
+    where: dict[str, Any] = {"namespace": NAMESPACE, "collection": "events"}
+    shop.ask("FOR i IN 0..599 INSERT {at: @base + i, n: -i} INTO events", params={"base": 2**60})
+    shop.client.call("createIndex", {"fields": ["at", "n"]}, expect=202, **where)
+    wait_for(lambda: shop.client.call("listIndexes", **where).json()["items"][0]["state"] == "ready", "the index")
+
+    for way, expected in (("ASC", [0, 1, 2]), ("DESC", [599, 598, 597])):
+        answer = shop.ask(f"FOR e IN events SORT e.at {way}, e.n {way} LIMIT 3 RETURN -e.n").json()
+        assert (answer["results"], answer["extra"]["stats"]["documents_scanned"]) == (expected, 0)

@@ -196,3 +196,8 @@ def test_a_document_with_several_vectors_is_not_found_but_sorted_as_aql_says(sho
             document["_key"] for document in documents
         ]
         assert shop.rows(text) == ["several", "d0"]
+
+
+def test_a_limit_beyond_64_bits_limits_nothing(shop: Asking, articles: dict[str, dict[str, Any]]) -> None:
+    text = "FOR d IN articles SORT COSINE_SIMILARITY(d.embedding, @to) DESC LIMIT 1e300 RETURN d._key"
+    assert sorted(shop.rows(text, params={"to": vector()}, batch_size=100_000)) == sorted(articles)

@@ -40,3 +40,20 @@ def test_a_plan_over_countless_rows_is_explained() -> None:
     question = Question("FOR a IN 1..1e308 FOR b IN 1..1e308 RETURN a")
     steps = explain(question, people(), now_ms=0, random=Random(0)).steps
     assert [step.rows_estimated for step in steps] == [2**53] * 3
+
+
+@pytest.mark.parametrize("clause", ["LIMIT 1e999", "WINDOW n WITH {preceding: 1e999} AGGREGATE s = SUM(n)"])
+def test_a_constant_that_no_float_holds_is_refused(clause: str) -> None:
+    with pytest.raises(QueryError) as raised:
+        ask(f"FOR n IN 1..2 {clause} RETURN n")
+    assert raised.value.number == Number.NUMBER_OUT_OF_RANGE
+
+
+@pytest.mark.parametrize(("boost", "score"), [(1, "BM25(d, -1, 0)"), (1e308, "BM25(d, 1e308)")])
+def test_a_score_that_is_no_number_is_null_and_keeps_its_row(boost: float, score: str) -> None:
+    store = people()
+    store.has_words = True
+    store.create("books", [{"_key": "a", "title": "fox"}])
+    search = f"SEARCH BOOST(ANALYZER(d.title == 'fox', 'text_en'), {boost})"
+    told = ask(f"FOR d IN books {search} SORT {score} DESC LIMIT 1 RETURN {score}", store)
+    assert (told.rows, bool(told.warnings)) == ([None], True)

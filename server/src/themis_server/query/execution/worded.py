@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import chain
-from typing import Any
+from typing import Any, Final
 
 from themis_server.query.execution.indexed import counted, until
 from themis_server.query.execution.reading import Read
@@ -13,6 +13,8 @@ from themis_server.query.store import Collection, Every, Has, Some, Wanted, Wort
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.relevance import Formula
 from themis_server.storage.pages import paged
+
+_FACTOR_MAX: Final = 1e100
 
 
 def worded(
@@ -51,7 +53,11 @@ def worded(
         for attribute, analyzer, words, boost in worths
         for word in _texts(words)
     ]
-    pages = run.store.worded(collection, condition, Formula(name, to_number(k), float(to_number(b))), best)
+    scoring = Formula(name, to_number(k), float(to_number(b)))
+    factors = [scoring.k, *[abs(worth.boost) for worth in best]]
+    if not 0 <= scoring.b <= 1 or not all(0 <= factor <= _FACTOR_MAX for factor in factors):
+        return None  # a score may be no number then, which a ranking would leave out
+    pages = run.store.worded(collection, condition, scoring, best)
     return None if pages is None else chain.from_iterable(map(read, until(run, collection, rows, count, pages)))
 
 

@@ -17,6 +17,7 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, WordCounts
 from themis_server.query.values.casts import to_bool, to_number
+from themis_server.query.values.numbers import finite
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import attributes
 from themis_server.storage.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, terms_by_position, texts_in
@@ -76,7 +77,7 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> l
     if not to_bool(with_unaccented):
         return [word for text in texts_in(value) for word in analyzed(text, checked(analyzer))]
     known = run.shared("words", dict[Any, list[str]])
-    key = (analyzer, value) if value.__class__ is str else None
+    key = (checked(analyzer), value) if value.__class__ is str else None
     found = known.get(key)
     if found is None:
         found = [word for text in texts_in(value) for word in indexed(text, checked(analyzer))]
@@ -166,7 +167,7 @@ class Sought(NamedTuple):
     boost: Any
 
 
-def _score(run: Run, document: list[list[Any]], formula: Formula) -> float:
+def _score(run: Run, document: list[list[Any]], formula: Formula) -> Any:
     score = 0.0
     for sought in [Sought(*one) for one in document]:
         if not sought.found:
@@ -176,8 +177,11 @@ def _score(run: Run, document: list[list[Any]], formula: Formula) -> float:
         for word in sought.wanted if sought.wanted.__class__ is list else [sought.wanted]:
             if count := sought.found.count(word):
                 weight = to_number(sought.boost) * formula.weight(counts.texts, counts.having(word))
-                score += float(formula.score(weight, count, length, counts.words / counts.texts))
-    return score
+                try:
+                    score += float(formula.score(weight, count, length, counts.words / counts.texts))
+                except ZeroDivisionError:
+                    return run.warn(Number.DIVISION_BY_ZERO, f"{formula.name}: these values of k and b divide by zero")
+    return finite(run, score, formula.name)
 
 
 def counts_of(run: Run, name: str, path: list[str], analyzer: str) -> WordCounts:

@@ -62,6 +62,8 @@ from themis_server.query.tree import Window as WindowText
 from themis_server.query.walk import nodes
 
 _BOUNDS: Final = ("preceding", "following")
+_ROWS_MAX: Final = 1 << 53
+"""No query has more rows, and sums and multiples of it still fit the integers of compiled code."""
 
 
 class Builder:
@@ -166,7 +168,7 @@ class Builder:
                 raise QueryError(
                     Number.NUMBER_OUT_OF_RANGE, "LIMIT takes numbers from 0 on", node.at if node else operation.at
                 )
-            numbers.append(int(value))
+            numbers.append(int(min(value, _ROWS_MAX)))
         return Limit(offset=numbers[0] or 0, count=numbers[1], at=operation.at)
 
     def _collect(self, operation: CollectText) -> Collect:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from difflib import get_close_matches
+from math import inf
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
@@ -169,6 +170,8 @@ def _weighing(options: Mapping[str, Any], at: int) -> Weighing:
 def constant_of(node: Node, parameters: Parameters) -> Any:
     """Return the value of an expression that a plan has to know: literals and parameters."""
     match node:
+        case Literal(value) if value == inf:
+            raise QueryError(Number.NUMBER_OUT_OF_RANGE, "this number is too large: 1.7e308 is the most", node.at)
         case Literal(value):
             return value
         case Bind():
