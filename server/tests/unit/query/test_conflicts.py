@@ -60,6 +60,7 @@ INCREMENTS = [
     "FOR d IN c FILTER d.name == 'a' REPLACE MERGE(d, {n: d.n + 1}) IN c",
     "FOR d IN c SORT d.name LIMIT 1 UPDATE d WITH {n: d.n + 1} IN c OPTIONS {ignoreRevs: false}",
     "FOR d IN c FILTER d.name == 'a' UPDATE d WITH {n: d.n + 1} IN c OPTIONS {ignoreErrors: true}",
+    "FOR d IN c FILTER d.name >= 'a' SORT d.name LIMIT 1 UPDATE d WITH {n: d.n + 1} IN c",
     "LET d = DOCUMENT('c/a') UPDATE d WITH {n: d.n + 1} IN c",
     "UPDATE 'a' WITH {n: DOCUMENT(c, 'a').n + 1} IN c",
     "LET n = FIRST(FOR d IN c FILTER d.name == 'a' RETURN d.n) UPDATE 'a' WITH {n: n + 1} IN c",
@@ -184,7 +185,7 @@ def test_a_query_that_has_written_too_much_to_remember_is_not_evaluated_again(mo
     assert rows("RETURN LENGTH(log)", store) == [1]
 
 
-@pytest.mark.parametrize("text", [INCREMENTS[0], INCREMENTS[7], INCREMENTS[-3], INCREMENTS[-1]])
+@pytest.mark.parametrize("text", [INCREMENTS[0], INCREMENTS[8], INCREMENTS[-3], INCREMENTS[-1]])
 def test_conflicts_without_end_are_an_error_when_the_time_is_up(text: str) -> None:
     store = counters("a")
     store.tries_left = 25
@@ -211,6 +212,12 @@ def test_of_two_that_create_one_key_the_second_counts_on(text: str) -> None:
     before_write(store, 0, text)
     rows(text, store)
     assert numbers(store) == [2]
+
+
+def test_of_two_that_create_one_collection_the_second_counts_on() -> None:
+    store, text = counters(), "INSERT {_key: 'a', n: DOCUMENT('fresh/a').n + 1} INTO fresh OPTIONS {overwrite: true}"
+    before_write(store, 0, text)
+    assert rows(f"{text} RETURN NEW.n", store) == [2]
 
 
 @pytest.mark.parametrize("other", ["REMOVE 'a' IN c", "UPDATE 'a' WITH {name: 'b'} IN c"])

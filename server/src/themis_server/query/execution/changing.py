@@ -96,7 +96,8 @@ class Writer:
     def _find_collection(self) -> None:
         """A collection that was not there when the query was planned may be by now."""
         if not self.collection.id:
-            self.collection = self.store.collection(self.collection.name) or self.collection
+            with self.store.untracked():
+                self.collection = self.store.collection(self.collection.name) or self.collection
 
     def insert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""

@@ -201,12 +201,12 @@ class TrackingStore:
         return self._noted(collection, pages) if pages is not None and self._is_written(collection) else pages
 
     def in_order(
-        self, collection: Collection, index: int, span: Span, *, descends: bool
+        self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[Pair] | None] | None:
         """Read the entities of a span in the order of their entries."""
         if self._is_altered(collection):
             return None
-        pieces = self._store.in_order(collection, index, span, descends=descends)
+        pieces = self._store.in_order(collection, index, span, descends=descends, fixed_bytes=fixed_bytes)
         if pieces is None:
             return None
         return (None if piece is None else self._piece(collection, piece) for piece in pieces)
@@ -248,6 +248,13 @@ class TrackingStore:
             return self.fetch(collection, uuids)
         return self._store.fetch_as_scanned(collection, uuids)
 
+    def collection(self, name: str, namespace: str | None = None) -> Collection | None:
+        """Find a collection by its name. Who finds none has read that none of its documents is there."""
+        found = self._store.collection(name, namespace)
+        if found is None and self._is_tracking and name in self._read_sets and namespace in (None, self.namespace):
+            self._read_sets[name].complete()
+        return found
+
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
         ahead = self.log.ahead(collection.name).values() if self._is_written(collection) else ()
@@ -259,10 +266,6 @@ class TrackingStore:
     def gather(self) -> Iterator[Gathering]:
         """Refuse: versions that are read elsewhere would not be noted."""
         raise AssertionError("a query that writes is not split")
-
-    def collection(self, name: str, namespace: str | None = None) -> Collection | None:
-        """Find a collection by its name."""
-        return self._store.collection(name, namespace)
 
     def collections(self) -> Sequence[Collection]:
         """All collections of the namespace, by name."""
