@@ -1711,13 +1711,14 @@ paths:
       description: |
         Points come in columns: times, and for each field as many values. A series is made when its first points come, and so is the
         collection, where it may be. Times may come late and in any order. Of the same series and time the last value of each field
-        counts, so repeating a request changes nothing. If it fails, some of its points may be written.
+        counts, so repeating a request changes nothing. If it fails, some of its points may be written. Points older than the retention
+        of the collection are an error; the others are written.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [append_points]}
-      x-themis-errors: [$every, $path, $body, integer_out_of_range, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
       requestBody:
         description: Points of some series, up to 100,000 points and 8 MiB.
         required: true
@@ -1748,12 +1749,13 @@ paths:
       description: |
         Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are taken, so
         repeating it changes nothing but the windows that have got more points since. If it fails, some of the points may be written.
+        A window that begins before the retention of `collection` does not replace what `into` has of it.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: downsample_points, result: points}
-      x-themis-errors: [$every, $path, $body, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
       requestBody:
         description: Which points, which windows, and where they go.
         required: true
@@ -1825,8 +1827,8 @@ paths:
       parameters:
         - name: bucket
           in: query
-          description: The namespace.
-          schema: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$', default: default}
+          description: The namespace. A retention policy behind a slash is taken and not used.
+          schema: {type: string, default: default}
           example: metrics
         - name: org
           in: query
@@ -1838,13 +1840,18 @@ paths:
           description: Taken and not used.
           schema: {type: string}
           example: themis
+        - name: consistency
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: any
         - name: precision
           in: query
-          description: What the times in the lines count, since 1970.
-          schema: {type: string, enum: [ns, us, ms, s], default: ns}
+          description: What the times in the lines count, since 1970. Empty is `ns`.
+          schema: {type: string, enum: ['', n, ns, u, us, ms, s, m, h], default: ns}
           example: ms
       requestBody:
-        description: Lines, as they are or compressed with gzip.
+        description: Lines, as they are or compressed with gzip, with any Content-Type or none.
         required: true
         content:
           text/plain:
@@ -1856,6 +1863,10 @@ paths:
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
           application/octet-stream:
+            schema: {$ref: '#/components/schemas/Lines'}
+            examples:
+              cpu: {$ref: '#/components/examples/Lines'}
+          '*/*':
             schema: {$ref: '#/components/schemas/Lines'}
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
@@ -1902,11 +1913,11 @@ paths:
           example: secret
         - name: precision
           in: query
-          description: What the times in the lines count, since 1970.
-          schema: {type: string, enum: [n, ns, u, us, ms, s, m, h], default: ns}
+          description: What the times in the lines count, since 1970. Empty is `ns`.
+          schema: {type: string, enum: ['', n, ns, u, us, ms, s, m, h], default: ns}
           example: ms
       requestBody:
-        description: Lines, as they are or compressed with gzip.
+        description: Lines, as they are or compressed with gzip, with any Content-Type or none.
         required: true
         content:
           text/plain:
@@ -1921,17 +1932,57 @@ paths:
             schema: {$ref: '#/components/schemas/Lines'}
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
+          '*/*':
+            schema: {$ref: '#/components/schemas/Lines'}
+            examples:
+              cpu: {$ref: '#/components/examples/Lines'}
       responses:
         '204':
           description: All points are written.
+  /ping:
+    get:
+      operationId: pingInfluxdb
+      tags: [Agents]
+      summary: Tell a client of InfluxDB that the node is there.
+      description: |
+        Answers as InfluxDB does, with `X-Influxdb-Version`: the release whose write API is served.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-errors: [$every]
+      parameters:
+        - name: verbose
+          in: query
+          description: Whether to answer with a body.
+          schema: {type: boolean, default: false}
+          example: true
+        - name: wait_for_leader
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: 5s
+      responses:
+        '200':
+          description: The node is there; with `verbose`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/InfluxdbVersion'}
+              examples:
+                version:
+                  value: {version: 1.8.10}
+        '204':
+          description: The node is there.
   /api/v1/write:
     post:
       operationId: prometheusWrite
       tags: [Agents]
       summary: Take what Prometheus writes to remote storage.
       description: |
-        Remote write 1.0. Each series has its labels as tags, with the name of the metric as `__name__`, and the field `value`. Metadata,
-        exemplars and native histograms are passed over.
+        Remote write 1.0, and 2.0 where the Content-Type has `proto=io.prometheus.write.v2.Request`. Each series has its labels as tags,
+        with the name of the metric as `__name__`, and the field `value`. Metadata and exemplars are not kept. Native histograms are not
+        kept either, and make the answer an error; the samples beside them are written. The headers
+        `X-Prometheus-Remote-Write-Samples-Written`, `-Histograms-Written` and `-Exemplars-Written` say what was stored.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -4746,6 +4797,12 @@ components:
     Lines:
       type: string
       description: Lines of InfluxDB's line protocol.
+    InfluxdbVersion:
+      type: object
+      description: What InfluxDB answers to a verbose ping.
+      required: [version]
+      properties:
+        version: {type: string, description: The release of InfluxDB whose write API is served.}
     PrometheusMessage:
       type: string
       description: A message of Prometheus in Protocol Buffers.
@@ -4826,13 +4883,13 @@ components:
           minItems: 1
           maxItems: 20
           items: {type: string, description: One of them.}
-        fill: {description: 'What windows without points have: `null`, `previous`, `linear` or a number. Without it, they are left out.'}
+        fill: {description: 'What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear` look beyond `from` and `to`. Without it, they are left out.'}
         by:
           type: array
           description: The tags by which series are taken together; an empty one makes one series of all. Without it, each stays alone.
           maxItems: 64
           items: {type: string, description: The name of a tag.}
-        zone: {type: string, maxLength: 100, description: 'The time zone in which windows of days begin, such as `Europe/Berlin`. Without it, UTC.'}
+        zone: {type: string, maxLength: 100, description: 'The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC.'}
         unit: {description: 'What a number stands for that is a time, here and in the answer. Without it, ms.', $ref: '#/components/schemas/TimeUnit'}
         namespace: {description: 'Where the collection is. Without it, `default`.', $ref: '#/components/schemas/Name'}
     PointsDownsampling:
@@ -4859,7 +4916,7 @@ components:
           description: The tags by which series are taken together. Without it, each stays alone.
           maxItems: 64
           items: {type: string, description: The name of a tag.}
-        zone: {type: string, maxLength: 100, description: 'The time zone in which windows of days begin. Without it, UTC.'}
+        zone: {type: string, maxLength: 100, description: 'The time zone by whose clock windows begin. Without it, UTC.'}
         namespace: {description: 'Where the collections are. Without it, `default`.', $ref: '#/components/schemas/Name'}
     SeriesFound:
       type: object

@@ -42,11 +42,12 @@ def _line_cases(operation: str, into: str) -> list[Case]:
         unreadable(LINE + b"\ncpu usage=x"),
         unreadable(b"docs v=1"),
         unreadable(b"% v=1"),
+        unreadable(b"m" * 100 + b" v=1"),
         unreadable(b"nowhere v=1", "closed"),
         Case(operation, "bad_request", lambda _: _lines(LINE, Content_Encoding="gzip")),
-        Case(operation, "invalid_parameter", lambda _: _lines(LINE, f"{into}=a/b")),
+        Case(operation, "invalid_parameter", lambda _: _lines(LINE, f"{into}=a:b")),
         Case(operation, "body_too_large", lambda _: _lines(b"#" * (9 * MIB))),
-        Case(operation, "unsupported_media_type", lambda _: _lines(LINE, Content_Type="application/json")),
+        Case(operation, "unsupported_media_type", lambda _: _lines(LINE, Content_Type="text/plain; charset=UTF-16")),
         Case(operation, "content_encoding_unsupported", lambda _: _lines(LINE, Content_Encoding="br")),
     ]
 
@@ -65,6 +66,8 @@ def _message_cases(operation: str, body: bytes) -> list[Case]:
 AGENT_CASES = [
     *_line_cases("writeLines", "bucket"),
     *_line_cases("writeLinesV1", "db"),
+    Case("pingInfluxdb", 204, lambda _: Call()),
+    Case("pingInfluxdb", 200, lambda _: Call(query="verbose=true")),
     Case("prometheusWrite", 204, lambda _: _message(SAMPLE)),
     Case("prometheusWrite", "collection_not_found", lambda _: _message(SAMPLE, "namespace=closed")),
     *_message_cases("prometheusWrite", SAMPLE),

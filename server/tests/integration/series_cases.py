@@ -25,7 +25,15 @@ def _of_each(**more: object) -> dict[str, object]:
     return _APPEND | {"series": [one, one | {"tags": {"host": "b"}} | more]}
 
 
+def _brief(stage: Stage) -> str:
+    """Return a new collection that keeps points for a day."""
+    collection = {"name": name(), "model": "timeseries", "options": {"points_retention_days": 1}}
+    stage.client.call("createCollection", collection, namespace="spec", expect=201)
+    return str(collection["name"])
+
+
 _APPENDS = [
+    Case("appendPoints", "unreadable_points", lambda stage: call(_with(time=[0, 1]) | {"collection": _brief(stage)})),
     Case("appendPoints", 200, lambda _: call(_of_each())),
     Case("appendPoints", 200, lambda _: call(_of_each(tags={}))),
     *[
@@ -107,6 +115,7 @@ _NOT_KEPT: list[tuple[str, dict[str, object]]] = [
 ]
 _DOWNSAMPLINGS = [
     Case("downsamplePoints", 200, lambda stage: _asked(stage, **_HOURS)),
+    Case("downsamplePoints", "unreadable_points", lambda stage: _asked(stage, **_HOURS | {"into": _brief(stage)})),
     *[
         Case("downsamplePoints", code, lambda stage, wrong=wrong: _asked(stage, **_HOURS | wrong))  # type: ignore[misc]
         for code, wrong in _NOT_KEPT

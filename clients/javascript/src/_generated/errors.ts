@@ -98,11 +98,10 @@ export const ErrorCode = {
    */
   DUPLICATE_KEY: "duplicate_key",
   /**
-   * 400: Points that an agent sent cannot be read or stored. The others in the
+   * 400: Points that were sent cannot be read or stored. The others in the
    * request are written; `detail` says which are not, and why.
    *
-   * What to do: Correct what the agent sends; sending the same again does not
-   * help.
+   * What to do: Correct what is sent; sending the same again does not help.
    */
   UNREADABLE_POINTS: "unreadable_points",
   /**

@@ -446,7 +446,7 @@ export interface DownsamplePointsOptions extends CallOptions, NamespaceOption {
    */
   readonly by?: readonly string[];
 
-  /** The time zone in which windows of days begin. Without it, UTC. */
+  /** The time zone by whose clock windows begin. Without it, UTC. */
   readonly zone?: string;
 }
 
@@ -485,8 +485,9 @@ export interface QueryPointsOptions extends CallOptions, NamespaceOption {
   readonly aggregates?: readonly string[];
 
   /**
-   * What windows without points have: `null`, `previous`, `linear` or a number.
-   * Without it, they are left out.
+   * What windows without points have: `null`, `previous`, `linear` or a number;
+   * `previous` and `linear` look beyond `from` and `to`. Without it, they are
+   * left out.
    */
   readonly fill?: unknown;
 
@@ -497,7 +498,7 @@ export interface QueryPointsOptions extends CallOptions, NamespaceOption {
   readonly by?: readonly string[];
 
   /**
-   * The time zone in which windows of days begin, such as `Europe/Berlin`.
+   * The time zone by whose clock windows begin, such as `Europe/Berlin`.
    * Without it, UTC.
    */
   readonly zone?: string;
@@ -1484,7 +1485,8 @@ export abstract class OperationMethods {
    * Appends one point for each series and window to `into`, which is made where
    * it may be. Only whole windows are taken, so repeating it changes nothing
    * but the windows that have got more points since. If it fails, some of the
-   * points may be written.
+   * points may be written. A window that begins before the retention of
+   * `collection` does not replace what `into` has of it.
    *
    * @param collection A collection of model timeseries.
    * @param into Another one, in the same namespace.

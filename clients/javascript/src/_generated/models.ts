@@ -1293,6 +1293,12 @@ export interface VectorMatches {
   readonly results: readonly VectorMatch[];
 }
 
+/** What InfluxDB answers to a verbose ping. */
+export interface InfluxdbVersion {
+  /** The release of InfluxDB whose write API is served. */
+  readonly version: string;
+}
+
 /** Points of one series, in columns. */
 export interface SeriesToAppend {
   /**
@@ -1376,8 +1382,9 @@ export interface PointsQuery {
   readonly aggregates?: readonly string[];
 
   /**
-   * What windows without points have: `null`, `previous`, `linear` or a number.
-   * Without it, they are left out.
+   * What windows without points have: `null`, `previous`, `linear` or a number;
+   * `previous` and `linear` look beyond `from` and `to`. Without it, they are
+   * left out.
    */
   readonly fill?: unknown;
 
@@ -1388,7 +1395,7 @@ export interface PointsQuery {
   readonly by?: readonly string[];
 
   /**
-   * The time zone in which windows of days begin, such as `Europe/Berlin`.
+   * The time zone by whose clock windows begin, such as `Europe/Berlin`.
    * Without it, UTC.
    */
   readonly zone?: string;
@@ -1438,7 +1445,7 @@ export interface PointsDownsampling {
    */
   readonly by?: readonly string[];
 
-  /** The time zone in which windows of days begin. Without it, UTC. */
+  /** The time zone by whose clock windows begin. Without it, UTC. */
   readonly zone?: string;
 
   /** Where the collections are. Without it, `default`. */

@@ -179,7 +179,7 @@ def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
             time=series.time if series.time_ns is None else list(map(int, series.time_ns)),
             values=series.values
             | {
-                name: [float(value) if isinstance(value, str) else value for value in series.values[name]]
+                name: [float(value) if value in _INFINITIES.values() else value for value in series.values[name]]
                 for name in series.infinite_fields or ()
             },
         )

@@ -57,6 +57,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "queryPoints": ("POST", "/timeseries/query"),
     "writeLines": ("POST", "/api/v2/write"),
     "writeLinesV1": ("POST", "/write"),
+    "pingInfluxdb": ("GET", "/ping"),
     "prometheusWrite": ("POST", "/api/v1/write"),
     "prometheusRead": ("POST", "/api/v1/read"),
     "queryAql": ("POST", "/query/aql"),

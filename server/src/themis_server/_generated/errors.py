@@ -401,9 +401,9 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         code=ErrorCode.UNREADABLE_POINTS,
         status=400,
         title="Unreadable points",
-        meaning="Points that an agent sent cannot be read or stored. The others in the request are written; `detail` says which are not, and why.",
-        cause="A line that is no line protocol, a measurement that can be the name of no collection, a field that was a number and is now a text, a body that is no message of Prometheus.",
-        remedy="Correct what the agent sends; sending the same again does not help.",
+        meaning="Points that were sent cannot be read or stored. The others in the request are written; `detail` says which are not, and why.",
+        cause="A line that is no line protocol, a measurement that can be the name of no collection, a field that was a number and is now a text, a body that is no message of Prometheus, a native histogram, a point older than the retention of its collection.",
+        remedy="Correct what is sent; sending the same again does not help.",
         retryable="no",
     ),
     ErrorCode.QUERY_SYNTAX: ErrorInfo(

@@ -81,6 +81,7 @@ __all__ = [
     "IndexOnNode",
     "IndexType",
     "IndexVerified",
+    "InfluxdbVersion",
     "ItemError",
     "JoinToken",
     "JoinTokenCreate",
@@ -1282,6 +1283,13 @@ class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
     """The nearest first."""
 
 
+class InfluxdbVersion(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """What InfluxDB answers to a verbose ping."""
+
+    version: str
+    """The release of InfluxDB whose write API is served."""
+
+
 class SeriesToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """Points of one series, in columns."""
 
@@ -1362,7 +1370,9 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """
 
     fill: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """What windows without points have: `null`, `previous`, `linear` or a number. Without it, they are left out."""
+    """What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear` look
+    beyond `from` and `to`. Without it, they are left out.
+    """
 
     by: list[str] | msgspec.UnsetType = msgspec.UNSET
     """The tags by which series are taken together; an empty one makes one series of all. Without it, each stays
@@ -1370,7 +1380,7 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """
 
     zone: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
-    """The time zone in which windows of days begin, such as `Europe/Berlin`. Without it, UTC."""
+    """The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC."""
 
     unit: TimeUnit | msgspec.UnsetType = msgspec.UNSET
     """What a number stands for that is a time, here and in the answer. Without it, ms."""
@@ -1413,7 +1423,7 @@ class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
     """The tags by which series are taken together. Without it, each stays alone."""
 
     zone: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
-    """The time zone in which windows of days begin. Without it, UTC."""
+    """The time zone by whose clock windows begin. Without it, UTC."""
 
     namespace: (
         Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]

@@ -20,9 +20,11 @@ from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large
 
+ANY_MEDIA_TYPE: Final = "*/*"
 _SMALL_BODY_BYTES_MAX: Final = 64 << 10
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
+_WIDE_CHARSET: Final = re.compile(r'charset="?utf-(?:16|32)', re.IGNORECASE)
 _ESCAPE: Final = re.compile(r"%(?![0-9A-Fa-f]{2})")
 
 QueryValue = str | int | bool
@@ -194,7 +196,7 @@ class Call:
         request, headers = self.request, self.headers
         limit = self.body_limit()
         encoding = headers.get("Content-Encoding")
-        if encoding is not None and encoding.lower() not in encodings:
+        if encoding and encoding.lower() not in encodings:
             raise ThemisServerError(
                 ErrorCode.CONTENT_ENCODING_UNSUPPORTED,
                 f"this operation takes bodies with the Content-Encoding {' or '.join(encodings)}"
@@ -259,6 +261,10 @@ class Call:
     def _check_media_type(self) -> None:
         allowed = list(self.operation.request_media_types)
         given = self.headers.get("Content-Type")
+        if ANY_MEDIA_TYPE in allowed:
+            if _WIDE_CHARSET.search(given or ""):
+                raise ThemisServerError(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body must be UTF-8", allowed=allowed)
+            return
         if given is None:
             # A browser lets any page send a POST without a type to any address, this machine's own included, unasked.
             raise ThemisServerError(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body has no Content-Type", allowed=allowed)

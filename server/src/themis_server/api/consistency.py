@@ -17,7 +17,7 @@ _LEVELS: Final = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": 
 
 
 class AnsweredError(ThemisServerError):
-    """An error that a replica stands behind: that there is no such entity is something a session has seen, too."""
+    """An error with headers of its own: that there is no such entity is something a session has seen, too."""
 
     __slots__ = ("head",)
 

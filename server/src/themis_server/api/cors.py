@@ -37,13 +37,17 @@ class Cors:
         self._origins = frozenset([_serialised(origin) for origin in origins])
         self.enabled = bool(origins)
 
-    def check_write(self, request: Request) -> None:
-        """Refuse a write of a page that may not call this server."""
+    def check_write(self, request: Request, *, takes_any_type: bool = False) -> None:
+        """Refuse a write of a page that may not call this server.
+
+        Where an operation takes any media type, the type of a request excuses no foreign origin.
+        """
         headers = request.headers
         origin, site = headers.get("Origin"), headers.get("Sec-Fetch-Site")  # no page can set either itself
         if site == "same-origin" or origin in self._origins:
             return
-        if site in ("cross-site", "same-site") or (origin is not None and _is_foreign_and_unasked(request, origin)):
+        is_foreign = origin is not None and origin.partition("://")[2].lower() != headers.get("Host", "").lower()
+        if site in ("cross-site", "same-site") or (is_foreign and (takes_any_type or _needs_no_preflight(request))):
             whose = "other origins" if origin is None else repr(origin[:64])
             raise ThemisServerError(
                 ErrorCode.INVALID_HEADER,
@@ -81,13 +85,10 @@ class Cors:
         return request.headers.get("Origin") in self._origins
 
 
-def _is_foreign_and_unasked(request: Request, origin: str) -> bool:
-    """Whether a browser that does not name the site has sent a POST of another origin without a preflight."""
-    headers = request.headers
+def _needs_no_preflight(request: Request) -> bool:
+    """Whether a browser may send a request to another origin without asking first."""
     # Only the type itself: its parameters a page may choose without being asked about them.
-    if request.method != "POST" or "json" in headers.get("Content-Type", "").partition(";")[0]:
-        return False
-    return origin.partition("://")[2].lower() != headers.get("Host", "").lower()
+    return request.method == "POST" and "json" not in request.headers.get("Content-Type", "").partition(";")[0]
 
 
 def _serialised(origin: str) -> str:

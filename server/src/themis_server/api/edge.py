@@ -13,7 +13,7 @@ from typing import Final
 
 from themis_server._generated.errors import ErrorCode
 from themis_server.api.answer import Answer
-from themis_server.api.call import BodyBudget, Call
+from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
 from themis_server.api.console import SAFETY_HEAD, Console, is_for_console
 from themis_server.api.cors import Cors
@@ -166,6 +166,8 @@ class Edge:
                 route, parameters = self._routes.find(request.method, path)
                 metrics = route.metrics
                 metrics.begin()
+                if ANY_MEDIA_TYPE in route.operation.request_media_types:
+                    self._cors.check_write(request, takes_any_type=True)
                 call = Call(
                     request,
                     headers,

@@ -61,6 +61,7 @@ from themis_server.gateway.queries.verifying import Verifying
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import Appending
 from themis_server.gateway.series.asking import Asking
+from themis_server.gateway.series.downsampling import Downsampling
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.standing import Standing
@@ -188,7 +189,10 @@ def serve(parts: Parts) -> Serving:
         parts.monitors,
         clock,
     )
-    appending = Appending(router, parts.shards, part_bytes_max=config.raft.entry_bytes_max // 2)
+    dropped = parts.instruments.points_dropped
+    appending = Appending(
+        router, parts.shards, clock, dropped.labels("retention"), part_bytes_max=config.raft.entry_bytes_max // 2
+    )
 
     def admit(sock: socket.socket) -> None:
         edge.admit(sock)  # it is made last, of all handlers
@@ -221,8 +225,10 @@ def serve(parts: Parts) -> Serving:
         ExportHandlers(exports, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorQuestions(parts.freshness, queries, questions), strict_json=limits.strict_json),
-        TimeSeriesHandlers(appending, asking, clock, strict_json=limits.strict_json),
-        AgentHandlers(appending, reading, clock),
+        TimeSeriesHandlers(
+            appending, asking, Downsampling(router, asking, appending, clock), clock, strict_json=limits.strict_json
+        ),
+        AgentHandlers(appending, reading, clock, dropped),
         ClusterHandlers(me, config.node.cluster, operations, parts.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}

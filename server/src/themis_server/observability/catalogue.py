@@ -121,6 +121,13 @@ ROCKSDB_BACKGROUND_ERRORS: Final = MetricSpec(
     "themis_rocksdb_background_errors_total", Kind.COUNTER, "Errors of flushes and compactions; not 0 is an alarm.", _DB
 )
 
+POINTS_DROPPED: Final = MetricSpec(
+    "themis_points_dropped_total",
+    Kind.COUNTER,
+    "What writers of time series sent and were told is not stored: points beyond `retention`, a native `histogram`, "
+    "an `exemplar`.",
+    ("reason",),
+)
 QUERIES: Final = MetricSpec(
     "themis_queries_total",
     Kind.COUNTER,

@@ -96,6 +96,7 @@ class Instruments:
         self.topology_epoch: Final = gauge(catalogue.TOPOLOGY_EPOCH).labels()
         self.ready: Final = gauge(catalogue.READY).labels()
         self.event_loop_lag_seconds: Final = histogram(catalogue.EVENT_LOOP_LAG).labels()
+        self.points_dropped: Final = counter(catalogue.POINTS_DROPPED)
         self.queries: Final = counter(catalogue.QUERIES)
         self.query_seconds: Final = histogram(catalogue.QUERY_SECONDS).labels()
         self.queries_now: Final = gauge(catalogue.QUERIES_NOW)

@@ -14,6 +14,7 @@ from typing import Final
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.models.timeseries.packing import Step, steps
+from themis_server.models.timeseries.retention import retained_from
 from themis_server.models.timeseries.rows import MANY, UUID_BYTES, bucket_of
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -32,7 +33,6 @@ _WAIT_MS: Final = 600_000
 """Rows are packed when there are so many, or so many bytes of them, or when the first has been there for so long."""
 _BYTES_MAX: Final = 64 << 20
 """What is read of a bucket at once; what is loose beyond it waits for the next time."""
-_DAY_MS: Final = 86_400_000
 _NS: Final = 1_000_000
 _PLACE_BYTES: Final = 28
 
@@ -59,7 +59,7 @@ class Packing:
     async def _forget(self, replica: Replica, collection: Collection, now_ms: int) -> None:
         days = collection.record.options.points_retention_days
         oldest = next(_buckets(replica.engine, replica.group, collection.id), None) if days else None
-        before = bucket_of((now_ms - days * _DAY_MS) * _NS)
+        before = bucket_of(retained_from(days, now_ms))
         if oldest is not None and oldest < before:
             await replica.propose(encode_command(ForgetPoints(collection.id, before)))
 

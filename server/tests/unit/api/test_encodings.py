@@ -17,7 +17,14 @@ def test_a_body_is_unpacked_up_to_its_limit() -> None:
     assert raised.value.code == ErrorCode.BODY_TOO_LARGE
 
 
-@pytest.mark.parametrize("body", [b"", b"plain", BODY[:-1], BODY + b"x", BODY + BODY])
+def test_all_members_are_unpacked_and_count_for_the_limit() -> None:
+    assert gunzipped(BODY + BODY, 2000) == b"x" * 2000
+    with pytest.raises(ThemisServerError) as raised:
+        gunzipped(BODY + BODY, 1999)
+    assert raised.value.code == ErrorCode.BODY_TOO_LARGE
+
+
+@pytest.mark.parametrize("body", [b"", b"plain", BODY[:-1], BODY + b"x", BODY + BODY[:-1]])
 def test_what_is_not_one_whole_file_is_refused(body: bytes) -> None:
     with pytest.raises(ThemisServerError) as raised:
         gunzipped(body, 10_000)

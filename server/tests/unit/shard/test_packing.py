@@ -5,8 +5,9 @@ from __future__ import annotations
 import msgspec
 import pytest
 
-from server.tests.unit.inprocess import SHARDS, InProcess
-from themis_server.gateway.series.appending import Appending, GivenSeries
+from server.tests.unit.inprocess import SHARDS
+from server.tests.unit.series_node import DAY_MS, SeriesNode
+from themis_server.gateway.series.appending import GivenSeries
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import CollectionOptions
 from themis_server.models.timeseries.given import given
@@ -15,11 +16,10 @@ from themis_server.shard import packing
 from themis_server.shard.packing import Packing
 from themis_server.storage import keys
 
-DAY_MS = 86_400_000
 HOSTS = [f"h{number}" for number in range(30)]
 
 
-class Measured(InProcess):
+class Measured(SeriesNode):
     """A node with series."""
 
     async def append(self, days: int, *, part_bytes_max: int = 1 << 20) -> None:
@@ -28,8 +28,7 @@ class Measured(InProcess):
             GivenSeries({"host": host}, given(times, "ms", {"n": list(range(number, number + len(times)))}))
             for number, host in enumerate(HOSTS)
         ]
-        appending = Appending(self.router, self.shards, part_bytes_max=part_bytes_max)
-        appended, _ = await appending.append_given("app", "cpu", series)
+        appended, _ = await self.appending(part_bytes_max).append_given("app", "cpu", series)
         assert appended == len(HOSTS) * len(times)
 
     async def read(self) -> dict[str, tuple[list[int], list[int]]]:

@@ -1165,7 +1165,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Appends one point for each series and window to `into`, which is made where it may be. Only whole windows are
         taken, so repeating it changes nothing but the windows that have got more points since. If it fails, some of the
-        points may be written.
+        points may be written. A window that begins before the retention of `collection` does not replace what `into`
+        has of it.
 
         Args:
             collection: A collection of model timeseries.
@@ -1177,7 +1178,7 @@ class AsyncOperationMethods(AsyncMethods):
                 from the first point on.
             end: A time in the window behind the last, likewise. Without it, up to the last point.
             by: The tags by which series are taken together. Without it, each stays alone.
-            zone: The time zone in which windows of days begin. Without it, UTC.
+            zone: The time zone by whose clock windows begin. Without it, UTC.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1242,11 +1243,11 @@ class AsyncOperationMethods(AsyncMethods):
             aggregates: What is answered of each field in each window: `avg`, `min`, `max`, `sum`, `count`, `first`,
                 `last`, `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. The answer has `usage_avg` of
                 `usage`. Without it, the points as they are.
-            fill: What windows without points have: `null`, `previous`, `linear` or a number. Without it, they are left
-                out.
+            fill: What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear`
+                look beyond `from` and `to`. Without it, they are left out.
             by: The tags by which series are taken together; an empty one makes one series of all. Without it, each
                 stays alone.
-            zone: The time zone in which windows of days begin, such as `Europe/Berlin`. Without it, UTC.
+            zone: The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC.
             unit: What a number stands for that is a time, here and in the answer. Without it, ms.
 
         Raises:

@@ -79,6 +79,7 @@ __all__ = [
     "IndexOnNode",
     "IndexType",
     "IndexVerified",
+    "InfluxdbVersion",
     "ItemError",
     "JoinToken",
     "JoinTokenCreate",
@@ -1258,6 +1259,13 @@ class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
     """The nearest first."""
 
 
+class InfluxdbVersion(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """What InfluxDB answers to a verbose ping."""
+
+    version: str
+    """The release of InfluxDB whose write API is served."""
+
+
 class SeriesToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """Points of one series, in columns."""
 
@@ -1331,7 +1339,9 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """
 
     fill: Any | None = None
-    """What windows without points have: `null`, `previous`, `linear` or a number. Without it, they are left out."""
+    """What windows without points have: `null`, `previous`, `linear` or a number; `previous` and `linear` look
+    beyond `from` and `to`. Without it, they are left out.
+    """
 
     by: list[str] | None = None
     """The tags by which series are taken together; an empty one makes one series of all. Without it, each stays
@@ -1339,7 +1349,7 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """
 
     zone: str | None = None
-    """The time zone in which windows of days begin, such as `Europe/Berlin`. Without it, UTC."""
+    """The time zone by whose clock windows begin, such as `Europe/Berlin`. Without it, UTC."""
 
     unit: TimeUnit | None = None
     """What a number stands for that is a time, here and in the answer. Without it, ms."""
@@ -1377,7 +1387,7 @@ class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
     """The tags by which series are taken together. Without it, each stays alone."""
 
     zone: str | None = None
-    """The time zone in which windows of days begin. Without it, UTC."""
+    """The time zone by whose clock windows begin. Without it, UTC."""
 
     namespace: str | None = None
     """Where the collections are. Without it, `default`."""

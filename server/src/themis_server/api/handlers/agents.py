@@ -3,32 +3,39 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from email.message import Message
 from typing import Final, cast
 
 from themis_server._generated.urn import InvalidUrn, parse_prefix
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
+from themis_server.api.consistency import AnsweredError
 from themis_server.api.encodings import gunzipped
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.series.appending import MODEL, Appending, GivenSeries
+from themis_server.gateway.series.appending import MODEL, Appending, BeyondRetention, GivenSeries
 from themis_server.gateway.series.reading import Reading
 from themis_server.models.timeseries import line_protocol, prometheus
 from themis_server.models.timeseries.arrived import Arrived
 from themis_server.models.timeseries.line_protocol import Precision
 from themis_server.models.timeseries.matching import BadMatcher, matching
 from themis_server.models.timeseries.points import Series
-from themis_server.models.timeseries.prometheus import Question
+from themis_server.models.timeseries.prometheus import Question, Written
 from themis_server.models.timeseries.protobuf import BadMessage
+from themis_server.observability.metrics import Counter, Family
 
 _NS_PER_MS: Final = 1_000_000
 _AT_ONCE_BYTES: Final = 64 << 10
 """What is larger is read in a thread, so that others get their turn."""
 _COLLECTIONS_AT_ONCE: Final = 16
 _ERRORS_TOLD: Final = 5
-_PRECISIONS: Final = {"n": "ns", "u": "us"}
+_NAME_RULE: Final = "which has 1 to 63 letters, digits, _ . and -, and begins with neither . nor -"
+_WRITE_REQUESTS: Final = {prometheus.VERSION_1: prometheus.written, prometheus.VERSION_2: prometheus.written_v2}
+_INFLUXDB_VERSION: Final = "1.8.10"
+"""The release whose write API is served: it has both /write and /api/v2/write."""
+_PRECISIONS: Final = {"": "ns", "n": "ns", "u": "us"}
 _OF_A_COLLECTION: Final = {
     ErrorCode.COLLECTION_MODEL_MISMATCH,
     ErrorCode.COLLECTION_NOT_FOUND,
@@ -40,7 +47,9 @@ _OF_A_COLLECTION: Final = {
 class AgentHandlers:
     """Serves agents."""
 
-    def __init__(self, appending: Appending, reading: Reading, clock: Clock) -> None:
+    def __init__(self, appending: Appending, reading: Reading, clock: Clock, dropped: Family[Counter]) -> None:
+        self._histograms = dropped.labels("histogram")
+        self._exemplars = dropped.labels("exemplar")
         self._appending = appending
         self._reading = reading
         self._clock = clock
@@ -51,14 +60,28 @@ class AgentHandlers:
         return {
             "writeLines": self.write_lines,
             "writeLinesV1": self.write_lines_v1,
+            "pingInfluxdb": self.ping,
             "prometheusWrite": self.prometheus_write,
             "prometheusRead": self.prometheus_read,
         }
 
+    async def ping(self, call: Call) -> Answer:
+        """Tell a client of InfluxDB that the node is there."""
+        head = f"X-Influxdb-Build: ThemisDB\r\nX-Influxdb-Version: {_INFLUXDB_VERSION}\r\n"
+        if call.query()["verbose"]:
+            return Answer(200, b'{"version":"%b"}' % _INFLUXDB_VERSION.encode(), head)
+        return Answer(204, head=head)
+
     async def write_lines(self, call: Call) -> Answer:
         """Append the points of lines, as version 2 of InfluxDB takes them."""
         query = call.query()
-        return await self._write_lines(call, str(query["bucket"]), str(query["precision"]))
+        database = str(query["bucket"]).partition("/")[0]  # InfluxDB 1.8 has buckets as database/retention-policy
+        try:
+            parse_prefix(f"urn:themis:{MODEL}:{database}:any:")
+        except InvalidUrn:
+            detail = f"bucket is {database[:64]!r}; it must be the name of a namespace, {_NAME_RULE}"
+            raise _for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="bucket")) from None
+        return await self._write_lines(call, database, str(query["precision"]))
 
     async def write_lines_v1(self, call: Call) -> Answer:
         """Append the points of lines, as version 1 takes them."""
@@ -68,7 +91,7 @@ class AgentHandlers:
     async def _write_lines(self, call: Call, namespace: str, precision: str) -> Answer:
         body = await call.body(encodings=("gzip", "identity"))
         if call.headers.get("Content-Encoding", "").lower() == "gzip":
-            body = gunzipped(body, call.body_limit())
+            body = await asyncio.to_thread(gunzipped, body, call.body_limit())
         unit = cast(Precision, _PRECISIONS.get(precision, precision))
         if len(body) > _AT_ONCE_BYTES:
             parsed = await asyncio.to_thread(line_protocol.parse, body, self._now_ns(), unit)
@@ -78,16 +101,16 @@ class AgentHandlers:
             lacking = await self._append_all(namespace, parsed.series)
         except ThemisServerError as error:
             raise _for_influxdb(error) from None
-        dropped = parsed.refused + sum([_points(parsed.series[measurement]) for measurement in lacking])
+        dropped = parsed.refused + sum([count for _, count in lacking])
         if not dropped:
             return Answer(204)
-        reasons = [f"{measurement}: {reason}" for measurement, reason in lacking.items()]
+        reasons = [reason for reason, _ in lacking]
         told = "; ".join([*reasons, *map(str, parsed.errors)][:_ERRORS_TOLD])
         raise _for_influxdb(_unreadable(f"partial write: {told} dropped={dropped}"))
 
-    async def _append_all(self, namespace: str, measurements: Mapping[str, Sequence[Arrived]]) -> dict[str, str]:
-        """Append the points of each measurement to its collection; return which take none, and why."""
-        lacking: dict[str, str] = {}
+    async def _append_all(self, namespace: str, measurements: Mapping[str, Sequence[Arrived]]) -> list[tuple[str, int]]:
+        """Append the points of each measurement to its collection; return why some were not written, and how many."""
+        lacking: list[tuple[str, int]] = []
         room = asyncio.Semaphore(_COLLECTIONS_AT_ONCE)
 
         async def append(measurement: str, series: Sequence[Arrived]) -> None:
@@ -95,12 +118,15 @@ class AgentHandlers:
                 parse_prefix(f"urn:themis:{MODEL}:{namespace}:{measurement}:")
                 async with room:
                     await self._append(namespace, measurement, series)
-            except InvalidUrn as error:
-                lacking[measurement[:64]] = f"a measurement has the name of its collection: {error.detail}"
+            except InvalidUrn:
+                reason = f"{measurement[:80]}: a measurement is the name of a collection, {_NAME_RULE}"
+                lacking.append((reason, _points(series)))
+            except BeyondRetention as error:
+                lacking.append((error.detail, error.dropped))
             except ThemisServerError as error:
                 if error.code not in _OF_A_COLLECTION:
                     raise
-                lacking[measurement] = error.detail
+                lacking.append((f"{measurement}: {error.detail}", _points(series)))
 
         ended = await asyncio.gather(*[append(*one) for one in measurements.items()], return_exceptions=True)
         for error in ended:
@@ -112,23 +138,33 @@ class AgentHandlers:
         await self._appending.append_given(namespace, collection, [GivenSeries(*one) for one in series])
 
     async def prometheus_write(self, call: Call) -> Answer:
-        """Append samples."""
+        """Append samples. Whatever of them is not stored makes the answer an error, which is not sent again."""
         query = call.query()
         body = await call.body(encodings=("snappy",))
+        read = _write_request(call.headers["Content-Type"])
         try:
             message = prometheus.decompressed(body, call.body_limit())
-            if len(message) > _AT_ONCE_BYTES:
-                sent = await asyncio.to_thread(prometheus.written, message)
-            else:
-                sent = prometheus.written(message)
+            sent = await asyncio.to_thread(read, message) if len(message) > _AT_ONCE_BYTES else read(message)
         except BadMessage as error:
-            raise _unreadable(f"the body is no WriteRequest: {error}") from None
-        if sent.series:
-            await self._append(str(query["namespace"]), str(query["collection"]), sent.series)
+            raise AnsweredError(_unreadable(f"the body is no WriteRequest: {error}"), _written_head(0)) from None
+        written, reasons = _points(sent.series), []
+        try:
+            if sent.series:
+                await self._append(str(query["namespace"]), str(query["collection"]), sent.series)
+        except BeyondRetention as error:
+            written = error.written
+            reasons.append(error.detail)
+        self._histograms.inc(sent.histograms)
+        self._exemplars.inc(sent.exemplars)
+        if sent.histograms:
+            reasons.append(f"{sent.histograms} native histograms were dropped: only classic ones are stored")
         if sent.refused:
             told = "; ".join(sent.refused[:_ERRORS_TOLD])
-            raise _unreadable(f"{len(sent.refused)} series were not written, the others were: {told}")
-        return Answer(204)
+            reasons.append(f"{len(sent.refused)} series were not written, the others were: {told}")
+        if reasons:
+            detail = f"partial write, {written} of {sent.samples} samples were written: {'; '.join(reasons)}"
+            raise AnsweredError(_unreadable(detail), _written_head(written))
+        return Answer(204, head=_written_head(written))
 
     async def prometheus_read(self, call: Call) -> Answer:
         """Answer samples."""
@@ -151,7 +187,7 @@ class AgentHandlers:
         try:
             fits = matching(question.matchers)
             found, _ = await self._reading.read(namespace, collection, tags, question.start, question.end + 1)
-            return [series for series in found if fits(series.tags)]
+            return await asyncio.to_thread(_fitting, found, fits)
         except BadMatcher as error:
             raise _unreadable(str(error)) from None
 
@@ -159,6 +195,35 @@ class AgentHandlers:
         """Return the time, each a little later than the one before: points without a time must not replace others."""
         self._last_ns = max(self._clock.unix_ms() * _NS_PER_MS, self._last_ns + 1)
         return self._last_ns
+
+
+def _write_request(content_type: str) -> Callable[[bytes], Written]:
+    """Return what reads the version of remote write that a Content-Type names; without `proto` it is 1.0."""
+    header = Message()
+    header["Content-Type"] = content_type
+    proto = str(header.get_param("proto", prometheus.VERSION_1))
+    if proto not in _WRITE_REQUESTS:
+        raise ThemisServerError(
+            ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+            f"the message is said to be {proto[:64]!r}; remote write takes {' or '.join(_WRITE_REQUESTS)}",
+            allowed=[f"application/x-protobuf;proto={name}" for name in _WRITE_REQUESTS],
+        )
+    return _WRITE_REQUESTS[proto]
+
+
+def _written_head(samples: int) -> str:
+    counts = {"Samples": samples, "Histograms": 0, "Exemplars": 0}
+    return "".join([f"X-Prometheus-Remote-Write-{what}-Written: {count}\r\n" for what, count in counts.items()])
+
+
+def _fitting(found: Sequence[Series], fits: Callable[[Mapping[str, str]], bool]) -> list[Series]:
+    """Return the series whose labels fit. The document of a series may have any values; its labels are its texts."""
+    documents: list[tuple[Mapping[str, object], Series]] = [(series.tags, series) for series in found]
+    labelled = [
+        Series({name: value for name, value in document.items() if isinstance(value, str)}, series.points)
+        for document, series in documents
+    ]
+    return [series for series in labelled if fits(series.tags)]
 
 
 def _points(series: Sequence[Arrived]) -> int:

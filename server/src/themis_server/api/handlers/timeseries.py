@@ -18,7 +18,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
-from themis_server.gateway.series.downsampling import downsample
+from themis_server.gateway.series.downsampling import Downsampling
 from themis_server.models.timeseries.answers import as_json
 from themis_server.models.timeseries.given import InvalidValues, given, samples, with_infinities
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
@@ -42,9 +42,12 @@ _downsample: Final = msgspec.json.Decoder(ToDownsample)
 class TimeSeriesHandlers:
     """Serves points."""
 
-    def __init__(self, appending: Appending, asking: Asking, clock: Clock, *, strict_json: bool) -> None:
+    def __init__(
+        self, appending: Appending, asking: Asking, downsampling: Downsampling, clock: Clock, *, strict_json: bool
+    ) -> None:
         self._appending = appending
         self._asking = asking
+        self._downsampling = downsampling
         self._clock = clock
         self._strict_json = strict_json
 
@@ -116,7 +119,7 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else body.by,
             zone=body.zone,
         )
-        return Answer(200, b'{"points":%d}' % await downsample(self._asking, self._appending, asked, body.into))
+        return Answer(200, b'{"points":%d}' % await self._downsampling.run(asked, body.into))
 
     def _time(self, value: Any, name: str, unit: Unit, otherwise: int) -> int:
         if value is msgspec.UNSET:

@@ -12,6 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
+from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
@@ -19,10 +20,13 @@ from themis_server.gateway.served import Sources
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.writing import ABSENT, rules_lacking
 from themis_server.metadata.catalog import Collection
-from themis_server.models.timeseries.columns import kind_of
+from themis_server.models.timeseries.columns import by_kind, kind_of
 from themis_server.models.timeseries.points import Series
+from themis_server.models.timeseries.retention import retained, retained_from
 from themis_server.models.timeseries.rows import Gathered, Given, Samples
 from themis_server.models.timeseries.tags import InvalidTags, named
+from themis_server.models.timeseries.times import TIME_MAX, iso_text
+from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import KeyReused, Mutate, Mutated, PointRow, Status, Write, WriteOp
 
 MODEL: Final = "timeseries"
@@ -51,6 +55,17 @@ class GivenSamples(NamedTuple):
 
     tags: Sequence[bytes]
     samples: Samples
+
+
+class BeyondRetention(ThemisServerError):
+    """Some points were not written, as the retention of their collection would remove them at once; the others were."""
+
+    __slots__ = ("dropped", "written")
+
+    def __init__(self, detail: str, *, dropped: int, written: int) -> None:
+        super().__init__(ErrorCode.UNREADABLE_POINTS, detail)
+        self.dropped = dropped
+        self.written = written
 
 
 class _Known:
@@ -98,7 +113,9 @@ class _Share(NamedTuple):
 class Appending:
     """Appends points. Belongs to the event loop."""
 
-    def __init__(self, router: Router, shards: Shards, *, part_bytes_max: int) -> None:
+    def __init__(self, router: Router, shards: Shards, clock: Clock, expired: Counter, *, part_bytes_max: int) -> None:
+        self._clock = clock
+        self._expired = expired
         self._router = router
         self._shards = shards
         self._part_bytes_max = part_bytes_max
@@ -121,11 +138,31 @@ class Appending:
         Repeating it changes nothing. Of the same series and time the last value of each field counts.
 
         Raises:
+            BeyondRetention: all were written but those that are too old.
             ThemisServerError: nothing, or not all of it, was written.
             msgspec.DecodeError: these are no tags, and nothing was written.
         """
         self._router.require(Feature.POINTS)
         found = await self._router.collection_for_write(UrnPrefix(MODEL, namespace, collection).text)
+        days = found.record.options.points_retention_days
+        earliest = retained_from(days, self._clock.unix_ms())
+        oldest = _oldest(series) if days else earliest
+        if oldest >= earliest:
+            return _count(series), await self._append(found, series)
+        kept = [GivenSeries(tags, retained(points, earliest)) for tags, points in _one_by_one(series)]
+        await self._append(found, kept)
+        written, dropped = _count(kept), _count(series) - _count(kept)
+        self._expired.inc(dropped)
+        # Telegraf recognises the first words, and does not send such points again.
+        raise BeyondRetention(
+            f"points beyond retention policy were not written, the others were: {collection!r} keeps {days} days, from "
+            f"{iso_text(earliest)} on, and the oldest point is of {iso_text(oldest)}; check the unit of the times, "
+            "or raise points_retention_days",
+            dropped=dropped,
+            written=written,
+        )
+
+    async def _append(self, found: Collection, series: Sequence[GivenSeries] | GivenSamples) -> Sources:
         sources = Sources(self._shards.routing.me)
         for _ in range(_TRIES):
             table_epoch = self._router.table_epoch
@@ -136,12 +173,12 @@ class Appending:
             ended = [await self._write(found, wave, table_epoch, sources) for wave in waves]
             worst = {status for statuses in ended for status in statuses}
             if worst <= {Status.APPENDED}:
-                return _count(series), sources
+                return sources
             if Status.RULES_LACKING in worst:
                 raise rules_lacking()
             if Status.COLLECTION_DROPPED in worst:
                 if not await self._router.renewed(found):
-                    raise collection_not_found(namespace, collection)
+                    raise collection_not_found(found.prefix.namespace, found.prefix.collection)
                 found = await self._router.collection_for_write(found.prefix.text)
             elif _MOVED in worst and not await self._router.newer_table(table_epoch):
                 break
@@ -271,6 +308,20 @@ def _count(series: Sequence[GivenSeries] | GivenSamples) -> int:
     return sum([len(one.points.times) for one in series])
 
 
+def _oldest(series: Sequence[GivenSeries] | GivenSamples) -> int:
+    if isinstance(series, GivenSamples):
+        return int(series.samples.times.min())
+    return min([min(one.points.times, default=TIME_MAX) for one in series], default=TIME_MAX)
+
+
+def _one_by_one(series: Sequence[GivenSeries] | GivenSamples) -> Sequence[GivenSeries]:
+    if not isinstance(series, GivenSamples):
+        return series
+    times, fields, values = series.samples
+    rows = zip(series.tags, times.tolist(), *[column.tolist() for column in values], strict=True)
+    return [GivenSeries(_tags(tags), Given([time], fields, [[value] for value in row])) for tags, time, *row in rows]
+
+
 def _command(collection: Collection, part: _Going, table_epoch: int) -> Mutate:
     shown = collection.record.options.change_feed
     made = [
@@ -299,7 +350,7 @@ def _cut(points: Given, bytes_max: int) -> Iterator[Given]:
 
 def _given(series: Series) -> GivenSeries:
     points = series.points
-    columns = points.fields.items()
+    columns = [(name, part) for name, column in points.fields.items() for part in by_kind(column)]
     fields = tuple([(name, kind_of(column.values)) for name, column in columns])
     values = [column.values.tolist() for _, column in columns]
     present = {at: column.present.tolist() for at, (_, column) in enumerate(columns) if column.present is not None}

@@ -5,19 +5,19 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.served import Sources
+from themis_server.models.timeseries import aggregates
+from themis_server.models.timeseries.columns import numeric
+from themis_server.models.timeseries.context import contexts
 from themis_server.models.timeseries.fills import Fill
 from themis_server.models.timeseries.points import Points, Series
-from themis_server.models.timeseries.steps import BadWindows, every_from
+from themis_server.models.timeseries.steps import BadWindows, Every, every_from, zone_from
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.models.timeseries.windows import Aggregate, Windows, windows
 from themis_server.shard.reading import STRONG, Consistency
-
-_OF_ANYTHING: Final = frozenset({"count", "first", "last"})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -46,10 +46,18 @@ class Asking:
     async def ask(self, asked: Asked, consistency: Consistency = STRONG) -> tuple[list[Series], Sources]:
         """Return the series that have points; raises `ThemisServerError`."""
         _check(asked)
-        found, sources = await self._reading.read(
-            asked.namespace, asked.collection, asked.tags, asked.start, asked.end, consistency
-        )
-        return await asyncio.to_thread(_answered, found, asked), sources
+        try:
+            for name in asked.aggregates:
+                aggregates.check(name)
+            zone_from(asked.zone)
+            every = None if asked.every is None else every_from(asked.every, asked.zone)
+            needed = contexts(asked.fields, asked.aggregates, every, asked.fill)
+            found, sources = await self._reading.read(
+                asked.namespace, asked.collection, asked.tags, asked.start, asked.end, consistency, needed
+            )
+            return await asyncio.to_thread(_answered, found, asked, every), sources
+        except BadWindows as error:
+            raise _unfit(str(error), "") from None
 
 
 def _check(asked: Asked) -> None:
@@ -62,35 +70,27 @@ def _check(asked: Asked) -> None:
                 raise _unfit(f"{name} is for aggregates: say which", f"/{name}")
 
 
-def _answered(found: Sequence[Series], asked: Asked) -> list[Series]:
+def _answered(found: Sequence[Series], asked: Asked, every: Every) -> list[Series]:
     series = [_with_fields(one, asked.fields) for one in found] if asked.fields else list(found)
     if not asked.aggregates:
         return [one for one in series if len(one.points.times)]
-    names = dict.fromkeys([name for one in series for name in one.points.fields])
-    numeric = {name for one in series for name, column in one.points.fields.items() if column.values.dtype.kind in "if"}
-    wanted = {
+    columns = [(name, column) for one in series for name, column in one.points.fields.items()]
+    if not columns:
+        return []
+    numbers = {name for name, column in columns if numeric(column) is not None}
+    every_pair = {
         f"{field}_{function}": Aggregate(function, field)
-        for field in names
+        for field in dict.fromkeys([name for name, _ in columns])
         for function in asked.aggregates
-        if field in numeric or function in _OF_ANYTHING or field in asked.fields
     }
-    try:
-        every = None if asked.every is None else every_from(asked.every, asked.zone)
-        if not wanted:
-            return []
-        return windows(
-            series,
-            Windows(
-                wanted,
-                every,
-                None if asked.start == TIME_MIN else asked.start,
-                None if asked.end == TIME_MAX else asked.end,
-                asked.fill,
-                asked.by,
-            ),
-        )
-    except BadWindows as error:
-        raise _unfit(str(error), "") from None
+    # Fields without numbers are left out of averages, unless they were named or nothing else is there: that is refused.
+    wanted = {
+        title: aggregate
+        for title, aggregate in every_pair.items()
+        if aggregate.field in numbers or not aggregates.needs_numbers(aggregate.function) or asked.fields
+    }
+    start, end = None if asked.start == TIME_MIN else asked.start, None if asked.end == TIME_MAX else asked.end
+    return windows(series, Windows(wanted or every_pair, every, start, end, asked.fill, asked.by))
 
 
 def _with_fields(series: Series, wanted: Sequence[str]) -> Series:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any, Final
 
 import msgspec
@@ -14,10 +15,12 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import MODEL
+from themis_server.gateway.series.surrounding import extended, surrounding
 from themis_server.gateway.served import Sources
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
-from themis_server.models.timeseries.points import Series
+from themis_server.models.timeseries.context import Context
+from themis_server.models.timeseries.points import Points, Series
 from themis_server.models.timeseries.reading import together
 from themis_server.models.timeseries.rows import bucket_of
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
@@ -48,6 +51,7 @@ class Reading:
         start: int = TIME_MIN,
         end: int = TIME_MAX,
         consistency: Consistency = STRONG,
+        contexts: Sequence[Context] = (),
     ) -> tuple[list[Series], Sources]:
         """Return the points with start <= time < end (nanoseconds) of all series that have some tags, in their order.
 
@@ -58,6 +62,7 @@ class Reading:
             start: the first time.
             end: the time behind the last.
             consistency: how fresh.
+            contexts: which points before and after that time are returned too.
 
         Raises:
             ThemisServerError: there is no such collection, it is too much for one answer, or shards cannot be read.
@@ -70,8 +75,12 @@ class Reading:
             series = await self._series(found, tags, consistency, sources)
         if not series or start >= end:
             return [], sources
-        answers = await self._rows(found, None if not tags else list(series), (start, end), consistency, sources)
-        points = await asyncio.to_thread(together, answers, start, end)
+        fetch = partial(self._points, found, consistency, sources)
+        inside, _ = await fetch(None if not tags else list(series), (start, end), _BYTES_MAX)
+        points = inside
+        for context in contexts:
+            outside = await surrounding(fetch, context, list(series), inside, (start, end), _BYTES_MAX)
+            points = await asyncio.to_thread(extended, points, outside)
         found_series = [Series(document, points[uuid]) for uuid, document in series.items() if uuid in points]
         try:
             return sorted(found_series, key=lambda one: list(one.tags.items())), sources
@@ -121,15 +130,16 @@ class Reading:
                     sources.session[shard_id] = max(version, sources.session.get(shard_id, 0))
                 return series
 
-    async def _rows(
+    async def _points(
         self,
         collection: Collection,
-        series: Sequence[bytes] | None,
-        times: tuple[int, int],
         consistency: Consistency,
         sources: Sources,
-    ) -> list[Pointed]:
-        """Return what shards have stored of series (None: of all) between two times."""
+        series: Sequence[bytes] | None,
+        times: tuple[int, int],
+        bytes_max: int,
+    ) -> tuple[dict[bytes, Points], int]:
+        """Return the points of series (None: of all) between two times, and how many bytes were read for them."""
         by_shard: dict[str, list[bytes]] = {}
         for uuid in series or ():
             by_shard.setdefault(self._router.shard_of(uuid_from_bytes(uuid)), []).append(uuid)
@@ -145,7 +155,7 @@ class Reading:
                     first,
                     last,
                     b"",
-                    _AT_ONCE_BYTES,
+                    min(_AT_ONCE_BYTES, bytes_max),
                 ),
             )
             for place in self._shards.routing.places()
@@ -163,14 +173,14 @@ class Reading:
                 whole[part.group] = msgspec.structs.replace(found, rows=rows)
                 if found.more:
                     more.append((place, msgspec.structs.replace(part, after=found.rows[-1][0])))
-            if size > _BYTES_MAX:
+            if size > bytes_max:
                 raise ThemisServerError(
                     ErrorCode.QUERY_LIMIT,
-                    f"the points asked for have more than {_BYTES_MAX:,} bytes: ask for fewer series, or less time",
-                    limit=_BYTES_MAX,
+                    f"the points asked for have more than {bytes_max:,} bytes: ask for fewer series, or less time",
+                    limit=bytes_max,
                 )
             left = more
-        return list(whole.values())
+        return await asyncio.to_thread(together, whole.values(), *times), size
 
 
 def _has(value: Any, wanted: set[str]) -> bool:

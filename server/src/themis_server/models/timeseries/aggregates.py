@@ -82,8 +82,8 @@ def _percentile(parts: Parts, share: float) -> NDArray[Any]:
     above = np.minimum(below + 1, parts.counts - 1)
     low = parts.ordered[parts.starts + below].astype(np.float64)
     high = parts.ordered[parts.starts + above].astype(np.float64)
-    with np.errstate(invalid="ignore"):  # between two infinities
-        return np.asarray(np.where(low == high, low, low + (high - low) * (place - below)))
+    between = np.where(np.isinf(low) | np.isinf(high), low + high, low + (high - low) * (place - below))
+    return np.asarray(np.where((low == high) | (place == below), low, between))
 
 
 Function = Callable[[Parts], NDArray[Any]]
@@ -107,29 +107,22 @@ NAMES: Final = (*_ANY, *_NUMBERS, *GROWTH)
 """The functions that there are, beside p0 to p100."""
 
 
-def known(name: str) -> bool:
-    """Tell whether there is such a function."""
-    return name in NAMES or _PERCENTILE.fullmatch(name) is not None
+def check(name: str) -> None:
+    """Raise `BadWindows` if there is no such function."""
+    if name not in NAMES and _PERCENTILE.fullmatch(name) is None:
+        raise BadWindows(f"there is no aggregate {name[:64]!r}; there are {', '.join(NAMES)}, and p0 to p100")
 
 
-def function(name: str, field: str, values: NDArray[Any]) -> Function:
-    """Return what `name` does to values of `field`.
+def needs_numbers(name: str) -> bool:
+    """Tell whether a function takes only the numbers of a field."""
+    return name not in _ANY
 
-    Raises:
-        BadWindows: they are no numbers, and it needs some.
-    """
+
+def function(name: str) -> Function:
+    """Return a function that is not one of `GROWTH`."""
     if name in _ANY:
         return _ANY[name]
-    check_numbers(name, field, values)
     if name in _NUMBERS:
         return _NUMBERS[name]
     share = float(name[1:]) / 100
     return lambda parts: _percentile(parts, share)
-
-
-def check_numbers(name: str, field: str, values: NDArray[Any]) -> None:
-    """Raise BadWindows if `values` are no numbers."""
-    if values.dtype.kind not in "if":
-        raise BadWindows(
-            f"{name} needs numbers, and {field[:64]!r} has texts or booleans; they have count, first and last"
-        )

@@ -9,6 +9,7 @@ import numpy as np
 import orjson
 from numpy.typing import NDArray
 
+from themis_server.models.timeseries.columns import numeric
 from themis_server.models.timeseries.points import Column, Series
 from themis_server.models.timeseries.times import NANOSECONDS, Unit
 
@@ -27,7 +28,7 @@ def as_json(found: Sequence[Series], unit: Unit) -> bytes:
         infinite = [name for name, column in fields.items() if _has_infinity(column)]
         values = {name: _shown(column) for name, column in fields.items()}
         for name in infinite:
-            values[name] = [_INFINITIES.get(value, value) for value in values[name].tolist()]
+            values[name] = [_INFINITIES.get(value, value) for value in np.asarray(values[name], object).tolist()]
         series.append({"tags": one.tags, **times, "values": values})
         if infinite:
             series[-1]["infinite_fields"] = infinite
@@ -42,9 +43,10 @@ def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:
 
 
 def _has_infinity(column: Column) -> bool:
-    if column.values.dtype.kind != "f":
+    numbers = numeric(column)
+    if numbers is None or numbers.values.dtype.kind != "f":
         return False
-    return bool(np.isinf(column.values if column.present is None else column.values[column.present]).any())
+    return bool(np.isinf(numbers.values if numbers.present is None else numbers.values[numbers.present]).any())
 
 
 def _shown(column: Column) -> Any:

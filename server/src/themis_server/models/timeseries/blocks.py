@@ -9,6 +9,7 @@ points may differ between its versions, so a block is made once, by the node tha
 from __future__ import annotations
 
 import zlib
+from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, Final
 
@@ -24,7 +25,11 @@ from themis_server.models.timeseries.columns import (
     blank,
     bytes_of,
     kind_of,
+    kinds_in,
+    kinds_of,
+    narrowed,
     present_of,
+    texts,
     values_of,
 )
 from themis_server.models.timeseries.points import Column, Points
@@ -32,14 +37,23 @@ from themis_server.models.timeseries.rows import StoredColumn, UnreadablePoints
 
 _FORMAT: Final = b"\x01"
 _CONFIG: Final = ChunkConfig()
+_PARSERS: Final[dict[int, Callable[[str], Any]]] = {
+    Kind.FLOAT: float,
+    Kind.INTEGER: int,
+    Kind.BOOLEAN: lambda text: text == "true",
+    Kind.TEXT: str,
+}
 
 
-class Block(msgspec.Struct, array_like=True, frozen=True, gc=False):
+class Block(msgspec.Struct, array_like=True, frozen=True, gc=False, omit_defaults=True):
     """Compressed columns. Of a field that some points lack, only the values that there are."""
 
     count: int
     times: bytes
     columns: tuple[StoredColumn, ...]
+    mixed: dict[str, bytes] = {}
+    """For each field with values of several types, the type of each value (a byte, compressed). The values themselves
+    are stored as texts, which is how release 0.3 reads them."""
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
@@ -48,16 +62,15 @@ _decode: Final = msgspec.msgpack.Decoder(Block).decode
 
 def packed(points: Points) -> bytes:
     """Return the bytes of a block of points."""
-    columns = [
-        StoredColumn(
-            name,
-            int(kind_of(column.values)),
-            _compressed(column.values if column.present is None else column.values[column.present]),
-            bits_of(column.present),
-        )
-        for name, column in points.fields.items()
-    ]
-    return _FORMAT + _encode(Block(len(points.times), _compressed(points.times), tuple(columns)))
+    columns, mixed = [], {}
+    for name, field in points.fields.items():
+        column = narrowed(field)
+        there = column.values if column.present is None else column.values[column.present]
+        if there.dtype.kind == "O" and len(kinds_in(column)) > 1:
+            mixed[name] = zlib.compress(kinds_of(there).tobytes())
+            there = texts([str(value).lower() if isinstance(value, bool) else str(value) for value in there.tolist()])
+        columns.append(StoredColumn(name, kind_of(there), _compressed(there), bits_of(column.present)))
+    return _FORMAT + _encode(Block(len(points.times), _compressed(points.times), tuple(columns), mixed))
 
 
 def count_of(raw: bytes) -> int:
@@ -70,8 +83,8 @@ def unpacked(raw: bytes) -> Points:
     block = _read(raw)
     try:
         times = _times(block.times)
-        fields = {column.name: _column(column, block.count) for column in block.columns}
-    except (msgspec.MsgspecError, zlib.error, RuntimeError, ValueError) as error:
+        fields = {column.name: _column(column, block.count, block.mixed.get(column.name)) for column in block.columns}
+    except (msgspec.MsgspecError, zlib.error, KeyError, RuntimeError, ValueError) as error:
         raise UnreadablePoints(f"a block of points does not decode: {error}") from error
     return Points(times, fields)
 
@@ -93,8 +106,10 @@ def _times(raw: bytes) -> NDArray[np.int64]:
     return times
 
 
-def _column(column: StoredColumn, count: int) -> Column:
+def _column(column: StoredColumn, count: int, kinds: bytes | None) -> Column:
     there = _expanded(column.kind, column.values)
+    if kinds is not None:
+        there = texts([_PARSERS[kind](text) for kind, text in zip(zlib.decompress(kinds), there, strict=True)])
     present = present_of(column.present, count)
     if present is None:
         return Column(there)

@@ -22,6 +22,7 @@ class Kind:
 
 
 DTYPES: Final[dict[int, str]] = {Kind.FLOAT: "<f8", Kind.INTEGER: "<i8", Kind.BOOLEAN: "?", Kind.TEXT: "O"}
+KINDS_BY_TYPE: Final[dict[type, int]] = {float: Kind.FLOAT, int: Kind.INTEGER, bool: Kind.BOOLEAN, str: Kind.TEXT}
 _KINDS: Final = {"f": Kind.FLOAT, "i": Kind.INTEGER, "b": Kind.BOOLEAN, "O": Kind.TEXT}
 
 _encode_texts: Final = msgspec.msgpack.Encoder().encode
@@ -63,7 +64,7 @@ def present_of(bits: bytes, count: int) -> NDArray[np.bool_] | None:
 
 
 def alike(kinds: set[int]) -> int:
-    """Return as what values of several types can stand in one column: numbers as floats, anything else as texts."""
+    """Return as what values of several types can stand in one column: numbers as floats, anything else as objects."""
     if len(kinds) == 1:
         return next(iter(kinds))
     return Kind.FLOAT if kinds == {Kind.FLOAT, Kind.INTEGER} else Kind.TEXT
@@ -73,10 +74,51 @@ def turned(values: NDArray[Any], kind: int) -> NDArray[Any]:
     """Return values as those of another type that `alike` has named."""
     if kind_of(values) == kind:
         return values
-    if kind == Kind.FLOAT:
-        return values.astype(np.float64)
-    is_boolean = values.dtype.kind == "b"
-    return texts([str(value).lower() if is_boolean else str(value) for value in values.tolist()])
+    return values.astype(DTYPES[kind])
+
+
+def kinds_of(values: NDArray[Any]) -> NDArray[np.uint8]:
+    """Return the type of each value of an object column."""
+    return np.array([KINDS_BY_TYPE[type(value)] for value in values.tolist()], np.uint8)
+
+
+def narrowed(column: Column) -> Column:
+    """Return an object column as numbers or booleans if that is all it has, as when a stray text was overwritten."""
+    if column.values.dtype.kind != "O":
+        return column
+    kinds = kinds_in(column)
+    return column if alike(kinds) == Kind.TEXT else selected(column, kinds)
+
+
+def numeric(column: Column) -> Column | None:
+    """Return the numbers of a column, with gaps for its texts and booleans; None if it has no numbers."""
+    if column.values.dtype.kind != "O":
+        return None if column.values.dtype.kind == "b" else column
+    kinds = kinds_in(column) & {Kind.FLOAT, Kind.INTEGER}
+    return selected(column, kinds) if kinds else None
+
+
+def by_kind(column: Column) -> list[Column]:
+    """Return a column as columns of one type each, as rows are stored."""
+    if column.values.dtype.kind != "O":
+        return [column]
+    return [selected(column, {kind}) for kind in sorted(kinds_in(column))]
+
+
+def kinds_in(column: Column) -> set[int]:
+    """Return the types of the values that an object column has."""
+    there = column.values if column.present is None else column.values[column.present]
+    return {KINDS_BY_TYPE[one] for one in set(map(type, there.tolist()))}
+
+
+def selected(column: Column, kinds: set[int]) -> Column:
+    """Return the values of an object column that are of some types, with gaps for the others."""
+    present = np.isin(kinds_of(column.values), list(kinds))
+    if column.present is not None:
+        present &= column.present
+    values = blank(alike(kinds), len(present))
+    values[present] = column.values[present]
+    return Column(values, None if present.all() else present)
 
 
 def joined(columns: Sequence[Column | None], counts: Sequence[int]) -> Column:
@@ -95,6 +137,12 @@ def joined(columns: Sequence[Column | None], counts: Sequence[int]) -> Column:
             present.append(np.ones(count, bool))
     has = np.concatenate(present)
     return Column(np.concatenate(values), None if has.all() else has)
+
+
+def rows_of(column: Column, rows: slice | NDArray[Any]) -> Column:
+    """Return some rows of a column."""
+    present = None if column.present is None else column.present[rows]
+    return Column(column.values[rows], None if present is None or present.all() else present)
 
 
 def blank(kind: int, count: int) -> NDArray[Any]:

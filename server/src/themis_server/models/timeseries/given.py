@@ -7,13 +7,12 @@ from typing import Any, Final
 
 import numpy as np
 
-from themis_server.models.timeseries.columns import DTYPES, Kind
+from themis_server.models.timeseries.columns import DTYPES, KINDS_BY_TYPE, Kind
 from themis_server.models.timeseries.rows import Given, Samples
 from themis_server.models.timeseries.times import NANOSECONDS, TIME_MAX, TIME_MIN, Unit, nanoseconds
 from themis_server.storage.attributes import read_samples
 
 _NAME_MAX: Final = 1000
-_KINDS: Final[dict[type, int]] = {float: Kind.FLOAT, int: Kind.INTEGER, bool: Kind.BOOLEAN, str: Kind.TEXT}
 _BLANKS: Final[dict[int, Any]] = {Kind.FLOAT: 0.0, Kind.INTEGER: 0, Kind.BOOLEAN: False, Kind.TEXT: ""}
 
 
@@ -36,7 +35,7 @@ def given(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) ->
             raise InvalidValues(f"the name of a field has 1 to {_NAME_MAX} characters", name[:_NAME_MAX])
         if len(column) != count:
             raise InvalidValues(f"there are {len(column)} values for {count} times", name)
-        kind = _KINDS.get(type(column[0])) if count == 1 else None
+        kind = KINDS_BY_TYPE.get(type(column[0])) if count == 1 else None
         if kind is None:
             known = _of_one_type(name, column)
             if known is None:
@@ -73,7 +72,7 @@ def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Sam
     fields, values = [], []
     for name, column in columns:
         types = set(map(type, column))
-        kind = _KINDS.get(types.pop()) if len(types) == 1 else None
+        kind = KINDS_BY_TYPE.get(types.pop()) if len(types) == 1 else None
         if kind is None or not 0 < len(name) <= _NAME_MAX:
             return None
         fields.append((name, kind))
@@ -93,7 +92,7 @@ def _of_one_type(name: str, values: list[Any]) -> tuple[int, list[Any], list[boo
     if types == {int, float}:
         kind = Kind.FLOAT
     else:
-        known = _KINDS.get(next(iter(types))) if len(types) == 1 else None
+        known = KINDS_BY_TYPE.get(next(iter(types))) if len(types) == 1 else None
         if known is None:
             raise InvalidValues(
                 "values are numbers, texts or booleans, all of one kind, and null where there is none", name

@@ -8,6 +8,7 @@ and then line by line (`line_values.py`).
 from __future__ import annotations
 
 import re
+from codecs import BOM_UTF8
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, Literal
@@ -79,7 +80,7 @@ def parse(body: bytes, now: int, precision: Precision = "ns") -> Parsed:
     """
     parsed = Parsed()
     found: dict[str, Lines] = {}
-    text = _decoded(body, parsed)
+    text = _decoded(body.removeprefix(BOM_UTF8), parsed)
     usual = _UNUSUAL.search(text) is None
     for number, line in _lines(text):
         parts = line.split(" ")

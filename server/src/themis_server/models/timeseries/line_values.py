@@ -10,7 +10,7 @@ from typing import Any, Final
 import orjson
 
 from themis_server.models.timeseries.arrived import Arrived
-from themis_server.models.timeseries.columns import Kind
+from themis_server.models.timeseries.columns import KINDS_BY_TYPE, Kind
 from themis_server.models.timeseries.rows import Given
 from themis_server.models.timeseries.tags import RESERVED, TAGS_MAX, InvalidTags, named
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
@@ -37,7 +37,6 @@ _SHORT: Final = 1000
 """Characters of a series that are few enough for its tags."""
 FIELDS_MAX: Final = 1000
 FIELD_CHARACTERS_MAX: Final = 256
-_STORED: Final = {bool: Kind.BOOLEAN, int: Kind.INTEGER, float: Kind.FLOAT, str: Kind.TEXT}
 _KINDS: Final = {bool: "a boolean", int: "a number", float: "a number", str: "a text"}
 _ALL_BUT_SEPARATORS: Final = bytes(byte for byte in range(256) if byte not in b"=,")
 
@@ -232,7 +231,7 @@ def _given(times: Sequence[int], columns: Mapping[str, Mapping[int, Any]]) -> Gi
             known, values = values, [values[0]] * len(times)
             for place, value in zip(column, known, strict=True):
                 values[place] = value
-        fields.append((name, _STORED[types.pop()]))
+        fields.append((name, KINDS_BY_TYPE[types.pop()]))
         everywhere.append(values)
     return Given(times, tuple(fields), everywhere, present)
 

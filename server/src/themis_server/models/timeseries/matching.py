@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache
 from typing import Final, Literal
 
-import regex
+import re2
 
 Operator = Literal["=", "!=", "=~", "!~"]
 
 _LENGTH_MAX: Final = 10_000
-_SECONDS_MAX: Final = 0.1
 
 
 class BadMatcher(ValueError):
@@ -31,7 +31,7 @@ class Matcher:
 def matching(matchers: Sequence[Matcher]) -> Callable[[Mapping[str, str]], bool]:
     """Return what tells whether tags fit all conditions.
 
-    It remembers what a regular expression said of a text, and raises BadMatcher when one takes too long.
+    Regular expressions are RE2's, which match in linear time.
 
     Raises:
         BadMatcher: a regular expression is none.
@@ -48,19 +48,14 @@ def _check(matcher: Matcher) -> Callable[[str], bool]:
         return lambda value: value != wanted
     if len(wanted) > _LENGTH_MAX:
         raise BadMatcher(f"the regular expression has more than {_LENGTH_MAX} characters")
+    options = re2.Options()
+    options.dot_nl = True  # as in Prometheus 3
+    options.never_capture = True
+    options.log_errors = False
     try:
-        pattern = regex.compile(wanted)
-    except regex.error as error:
-        raise BadMatcher(f"{wanted[:64]!r} is no regular expression: {error}") from None
+        pattern = re2.compile(wanted, options)
+    except re2.error as error:
+        reason = error.args[0].decode(errors="replace")[:200]
+        raise BadMatcher(f"{wanted[:64]!r} is no regular expression of RE2: {reason}") from None
     negative = matcher.operator == "!~"
-    known: dict[str, bool] = {}
-
-    def fits(value: str) -> bool:
-        if value not in known:
-            try:
-                known[value] = (pattern.fullmatch(value, timeout=_SECONDS_MAX) is None) == negative
-            except TimeoutError:
-                raise BadMatcher(f"the regular expression {wanted[:64]!r} takes too long") from None
-        return known[value]
-
-    return fits
+    return cache(lambda value: (pattern.fullmatch(value) is None) == negative)

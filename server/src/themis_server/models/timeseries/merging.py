@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import pairwise
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
-from themis_server.models.timeseries.columns import joined
+from themis_server.models.timeseries.columns import joined, rows_of
 from themis_server.models.timeseries.points import Column, Points
 
 
@@ -18,6 +20,8 @@ def merged(pieces: Sequence[Points]) -> Points:
         return pieces[0]
     if not pieces:
         return Points(np.empty(0, np.int64), {})
+    if len(pieces) == 2 and pieces[1].times[-1] < pieces[0].times[0]:
+        pieces = pieces[::-1]  # they have no time in common, and need no sorting so
     counts = [len(piece.times) for piece in pieces]
     names = dict.fromkeys([name for piece in pieces for name in piece.fields])
     fields = {name: joined([piece.fields.get(name) for piece in pieces], counts) for name in names}
@@ -47,13 +51,14 @@ def in_order(points: Points) -> Points:
     return Points(times[starts], fields)
 
 
+def some_of(points: Points, rows: slice | NDArray[Any]) -> Points:
+    """Return some of the points."""
+    return Points(points.times[rows], {name: rows_of(column, rows) for name, column in points.fields.items()})
+
+
 def within(points: Points, start: int, end: int) -> Points:
     """Return the points with start <= time < end."""
     if not len(points.times) or (start <= points.times.item(0) and points.times.item(-1) < end):
         return points
     low, high = np.searchsorted(points.times, [start, end])
-    fields = {
-        name: Column(column.values[low:high], None if column.present is None else column.present[low:high])
-        for name, column in points.fields.items()
-    }
-    return Points(points.times[low:high], fields)
+    return some_of(points, slice(low, high))

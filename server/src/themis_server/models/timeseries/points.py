@@ -14,7 +14,7 @@ class Column(msgspec.Struct, frozen=True, eq=False, gc=False):
     """The values of one field, as many as there are points."""
 
     values: NDArray[Any]
-    """float64, int64, bool, or object with str."""
+    """float64, int64, bool, or object: texts, or values of several of these types."""
     present: NDArray[np.bool_] | None = None
     """Which points have the field; None: all. What `values` says of the others means nothing."""
 

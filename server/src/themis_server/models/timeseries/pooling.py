@@ -10,7 +10,7 @@ import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
-from themis_server.models.timeseries.aggregates import Parts, check_numbers, sums
+from themis_server.models.timeseries.aggregates import Parts, sums
 from themis_server.models.timeseries.points import Column, Points
 from themis_server.models.timeseries.steps import Grid
 
@@ -45,7 +45,7 @@ def pools(members: Sequence[Member], field: str, grid: Grid) -> Iterator[Pool]:
         column = member.points.fields.get(field)
         if column is None:
             continue
-        when, what = _known(member.points.times, column, member.low, member.high)
+        when, what = known_values(member.points.times, column, member.low, member.high)
         if len(when):
             times.append(when)
             values.append(what)
@@ -110,8 +110,7 @@ def growth(members: Sequence[Member], field: str, grid: Grid, name: str) -> Grow
         column = member.points.fields.get(field)
         if column is None:
             continue
-        when, what = _known(member.points.times, column, 0, member.high)
-        check_numbers(name, field, what)
+        when, what = known_values(member.points.times, column, 0, member.high)
         earlier = int(np.searchsorted(when, member.points.times[member.low])) - 1
         when, what = when[max(earlier, 0) :], what[max(earlier, 0) :]
         if len(when) < 2:
@@ -140,13 +139,15 @@ def growth(members: Sequence[Member], field: str, grid: Grid, name: str) -> Grow
     return Growth(place[starts], sums(amount[order], starts, counts), np.add.reduceat(speed[order], starts))
 
 
-def _known(times: NDArray[np.int64], column: Column, low: int, high: int) -> tuple[NDArray[np.int64], NDArray[Any]]:
+def known_values(
+    times: NDArray[np.int64], column: Column, low: int, high: int
+) -> tuple[NDArray[np.int64], NDArray[Any]]:
     """Return the values that are there, and their times: NaN is none, and so is Prometheus' stale marker."""
     values, present = column.values, column.present
     if high - low < len(times):
         times, values, present = times[low:high], values[low:high], None if present is None else present[low:high]
-    if values.dtype.kind == "f":
-        unknown = np.isnan(values)
+    if values.dtype.kind in "fO":
+        unknown = np.not_equal(values, values)
         if np.count_nonzero(unknown):
             present = ~unknown if present is None else present & ~unknown
     return (times, values) if present is None else (times[present], values[present])

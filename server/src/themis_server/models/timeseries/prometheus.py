@@ -1,4 +1,4 @@
-"""What Prometheus sends and asks: remote write 1.0 and remote read, snappy-compressed messages.
+"""What Prometheus sends and asks: remote write 1.0 and 2.0, and remote read, snappy-compressed messages.
 
 A series of Prometheus is one with its labels as tags (the metric's name too, as `__name__`) and the field `value`.
 Stale markers are the NaN that they are; windows pass over them.
@@ -14,7 +14,7 @@ from typing import Final
 import cramjam
 
 from themis_server.models.timeseries.arrived import Arrived
-from themis_server.models.timeseries.columns import Kind
+from themis_server.models.timeseries.columns import Kind, numeric
 from themis_server.models.timeseries.matching import Matcher, Operator
 from themis_server.models.timeseries.points import Points, Series
 from themis_server.models.timeseries.protobuf import (
@@ -31,6 +31,9 @@ from themis_server.models.timeseries.protobuf import (
 from themis_server.models.timeseries.rows import Given
 from themis_server.models.timeseries.tags import InvalidTags, named
 
+VERSION_1: Final = "prometheus.WriteRequest"
+VERSION_2: Final = "io.prometheus.write.v2.Request"
+"""The messages of remote write, as the parameter `proto` of the Content-Type names them."""
 FIELD: Final = "value"
 """The field that samples are in."""
 _FIELDS: Final = ((FIELD, Kind.FLOAT),)
@@ -45,6 +48,8 @@ _double: Final = struct.Struct("<d")
 _USUAL: Final = b"\x12\x10\x09"
 _USUAL_BYTES: Final = 18
 """How a TimeSeries ends that has one sample, of a time between 1971 and 2109; most are such."""
+_LABEL_CHARACTERS_MAX: Final = 64 << 20
+"""Of all series of a request in version 2.0, where a few bytes can refer to long symbols again and again."""
 _KNOWN_MAX: Final = 32_768
 _known: Final[dict[bytes, Mapping[str, str]]] = {}
 """Tags by the labels that they were read from: the same series come every few seconds."""
@@ -53,7 +58,8 @@ _known: Final[dict[bytes, Mapping[str, str]]] = {}
 _FIRST: Final = 1 << 3 | BYTES
 _SECOND: Final = 2 << 3 | BYTES
 _THIRD: Final = 3 << 3 | BYTES
-_HISTOGRAMS: Final = 4 << 3 | BYTES
+_FOURTH: Final = 4 << 3 | BYTES
+_FIFTH: Final = 5 << 3 | BYTES
 _SAMPLE_VALUE: Final = 1 << 3 | FIXED64
 _FIRST_NUMBER: Final = 1 << 3 | VARINT
 _SECOND_NUMBER: Final = 2 << 3 | VARINT
@@ -79,6 +85,8 @@ class Written:
     samples: int
     histograms: int
     """Native histograms are not kept; so many were sent."""
+    exemplars: int
+    """Nor are exemplars."""
 
 
 def decompressed(body: bytes, bytes_max: int) -> bytes:
@@ -103,8 +111,10 @@ def written(data: bytes) -> Written:
         BadMessage: it is none.
     """
     found: dict[bytes, tuple[list[int], list[float]]] = {}
-    histograms = 0
+    histograms = exemplars = 0
     for tag, start, end, _ in fields(data):
+        if tag == _FIFTH:
+            raise BadMessage(f"it is of remote write 2.0, whose Content-Type has proto={VERSION_2}")
         if tag != _FIRST:
             continue
         labels = data[start : end - _USUAL_BYTES]
@@ -116,8 +126,9 @@ def written(data: bytes) -> Written:
         ):
             times, values = [_nanoseconds(time[0])], [_double.unpack_from(data, end - 15)[0]]
         else:
-            labels, times, values, left = _apart(data, start, end)
-            histograms += left
+            labels, times, values, others = _apart(data, start, end)
+            histograms += others.count(_FOURTH)
+            exemplars += others.count(_THIRD)
             if not times:
                 continue
         if labels in found:
@@ -134,25 +145,78 @@ def written(data: bytes) -> Written:
             refused.append(str(error))
             continue
         series.append(Arrived(tags, Given(times, _FIELDS, [values])))
-    return Written(series, refused, sum([len(times) for times, _ in found.values()]), histograms)
+    return Written(series, refused, sum([len(times) for times, _ in found.values()]), histograms, exemplars)
 
 
-def _apart(data: bytes, start: int, end: int) -> tuple[bytes, list[int], list[float], int]:
-    """Return the labels of a TimeSeries, the times and values of its samples, and how many histograms it has."""
+def written_v2(data: bytes) -> Written:
+    """Return what a Request of remote write 2.0 brings: its labels are references into a table of symbols.
+
+    Raises:
+        BadMessage: it is none.
+    """
+    symbols, places = [], []
+    for tag, start, end, _ in fields(data):
+        if tag == _FIRST:
+            raise BadMessage(f"it is of remote write 1.0, whose Content-Type has proto={VERSION_1}")
+        if tag == _FOURTH:
+            symbols.append(_text(data[start:end]))
+        elif tag == _FIFTH:
+            places.append((start, end))
+    series: list[Arrived] = []
+    refused: list[str] = []
+    samples = histograms = exemplars = characters = 0
+    for start, end in places:
+        references, times, values, others = _apart(data, start, end)
+        histograms += others.count(_THIRD)
+        exemplars += others.count(_FOURTH)
+        samples += len(times)
+        if not times:
+            continue
+        texts = _referred(references, symbols)
+        characters += sum(map(len, texts))
+        if characters > _LABEL_CHARACTERS_MAX:
+            raise BadMessage(f"its series have more than {_LABEL_CHARACTERS_MAX:,} characters of labels; send fewer")
+        try:
+            series.append(Arrived(_checked(zip(texts[::2], texts[1::2], strict=True)), Given(times, _FIELDS, [values])))
+        except InvalidTags as error:
+            refused.append(str(error))
+    return Written(series, refused, samples, histograms, exemplars)
+
+
+def _referred(references: bytes, symbols: Sequence[str]) -> list[str]:
+    """Return the names and values that the fields `labels_refs` refer to, which may be packed or not."""
+    numbers = []
+    for tag, place, end, _ in fields(references):
+        if tag == _FIRST_NUMBER:
+            numbers.append(place)
+            continue
+        position = place
+        while position < end:
+            number, position = varint(references, position)
+            numbers.append(number)
+    if len(numbers) % 2:
+        raise BadMessage("a series has a label without a value")
+    if max(numbers, default=-1) >= len(symbols):
+        raise BadMessage(f"a series refers to symbol {max(numbers)}, and there are {len(symbols)}")
+    return [symbols[number] for number in numbers]
+
+
+def _apart(data: bytes, start: int, end: int) -> tuple[bytes, list[int], list[float], list[int]]:
+    """Return the labels of a TimeSeries, the times and values of its samples, and the tags of its other fields."""
     labels: list[bytes] = []
     times: list[int] = []
     values: list[float] = []
-    histograms = 0
+    others: list[int] = []
     for tag, low, high, begin in fields(data, start, end):
-        if tag == _FIRST:
+        if tag in (_FIRST, _FIRST_NUMBER):
             labels.append(data[begin:high])
         elif tag == _SECOND:
             time, value = _sample(data, low, high)
             times.append(time)
             values.append(value)
-        elif tag == _HISTOGRAMS:
-            histograms += 1
-    return b"".join(labels), times, values, histograms
+        else:
+            others.append(tag)
+    return b"".join(labels), times, values, others
 
 
 def _sample(data: bytes, start: int, end: int) -> tuple[int, float]:
@@ -172,16 +236,9 @@ def _nanoseconds(time: int) -> int:
 
 
 def _tags(labels: bytes) -> Mapping[str, str]:
-    tags = {}
-    for _, start, end, _ in fields(labels):
-        name, value = _pair(labels, start, end, _FIRST, _SECOND)
-        if name in tags:
-            raise BadMessage(f"a series has the label {name[:64]!r} twice")
-        if value:  # an empty label is one that is not there
-            tags[name] = value
-    if not tags:
-        raise InvalidTags("a series has no labels")
-    named(tags)
+    tags = _checked(
+        [_pair(labels, low, high, _FIRST, _SECOND) for tag, low, high, _ in fields(labels) if tag == _FIRST]
+    )
     if len(labels) <= _SHORT:
         if len(_known) >= _KNOWN_MAX:
             _known.clear()
@@ -189,16 +246,29 @@ def _tags(labels: bytes) -> Mapping[str, str]:
     return tags
 
 
+def _checked(labels: Iterable[tuple[str, str]]) -> Mapping[str, str]:
+    tags = {}
+    for name, value in labels:
+        if name in tags:
+            raise BadMessage(f"a series has the label {name[:64]!r} twice")
+        if value:  # an empty label is one that is not there
+            tags[name] = value
+    if not tags:
+        raise InvalidTags("a series has no labels")
+    named(tags)
+    return tags
+
+
 def _pair(data: bytes, start: int, end: int, first: int, second: int) -> tuple[str, str]:
-    name = value = ""
-    for tag, low, high, _ in fields(data, start, end):
-        if tag in (first, second):
-            try:
-                text = data[low:high].decode()
-            except UnicodeDecodeError:
-                raise BadMessage("a label is not UTF-8") from None
-            name, value = (text, value) if tag == first else (name, text)
-    return name, value
+    texts = {tag: _text(data[low:high]) for tag, low, high, _ in fields(data, start, end) if tag in (first, second)}
+    return texts.get(first, ""), texts.get(second, "")
+
+
+def _text(raw: bytes) -> str:
+    try:
+        return raw.decode()
+    except UnicodeDecodeError:
+        raise BadMessage("a label is not UTF-8") from None
 
 
 def asked(data: bytes) -> list[Question]:
@@ -247,8 +317,8 @@ def _series(series: Series) -> bytes:
 
 
 def _samples(points: Points) -> bytes:
-    column = points.fields.get(FIELD)
-    if column is None or column.values.dtype.kind not in "if":
+    column = numeric(points.fields[FIELD]) if FIELD in points.fields else None
+    if column is None:
         return b""
     times, values = points.times, column.values
     if column.present is not None:

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Final, Protocol
 
 from themis_server.models.timeseries.blocks import unpacked
+from themis_server.models.timeseries.columns import narrowed
 from themis_server.models.timeseries.merging import merged, within
 from themis_server.models.timeseries.points import Points
 from themis_server.models.timeseries.rows import MANY, UUID_BYTES, by_series
@@ -42,7 +43,8 @@ def together(shards: Iterable[Stored], start: int, end: int) -> dict[bytes, Poin
         for series, parts in pieces.items():
             points = within(merged(parts), start, end)
             if len(points.times):
-                found[series] = points
+                fields = {name: narrowed(column) for name, column in points.fields.items()}
+                found[series] = Points(points.times, fields)
     return found
 
 

@@ -45,6 +45,11 @@ def asked_time(time: Any, unit: Unit, now_ms: int) -> int:
     return _one(time, unit, 0)
 
 
+def iso_text(time: int) -> str:
+    """Return a time in nanoseconds for a message: ISO 8601, in whole seconds."""
+    return (_EPOCH + timedelta(seconds=time // 10**9)).isoformat().replace("+00:00", "Z")
+
+
 def _one(time: Any, unit: Unit, place: int) -> int:
     if type(time) is int:
         found = time * NANOSECONDS[unit]

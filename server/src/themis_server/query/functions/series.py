@@ -81,7 +81,7 @@ def _rows(run: Run, found: Sequence[SeriesPoints]) -> list[dict[str, Any]]:
         columns = dict(series.values)
         for name in series.infinite_fields:
             run.warn(Number.NUMBER_OUT_OF_RANGE, f"POINTS: {name[:64]!r} has infinite values, which are null in AQL")
-            columns[name] = [None if isinstance(value, str) else value for value in columns[name]]
+            columns[name] = [None if value in ("Infinity", "-Infinity") else value for value in columns[name]]
         names = [*[field_names.get(name, name) for name in columns], "time"]
         times = series.time if series.time_ns is None else map(int, series.time_ns)
         rows += [labels | dict(zip(names, row, strict=True)) for row in zip(*columns.values(), times, strict=True)]

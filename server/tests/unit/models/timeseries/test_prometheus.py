@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from themis_server.models.timeseries.matching import BadMatcher, Matcher, matching
 from themis_server.models.timeseries.points import Column, Points, Series
-from themis_server.models.timeseries.prometheus import answer, asked, decompressed, written
+from themis_server.models.timeseries.prometheus import answer, asked, decompressed, written, written_v2
 from themis_server.models.timeseries.protobuf import BadMessage
 
 STALE = 0x7FF0000000000002
@@ -26,6 +26,13 @@ _FORMS: dict[str, list[tuple[str, int, str]]] = {
     "TimeSeries": [("labels", 1, "*Label"), ("samples", 2, "*Sample"), ("histograms", 4, "*Sample")],
     "Metadata": [("type", 1, "int64"), ("metric_family_name", 2, "string")],
     "WriteRequest": [("timeseries", 1, "*TimeSeries"), ("metadata", 3, "*Metadata")],
+    "Request": [("symbols", 4, "*string"), ("timeseries", 5, "*TimeSeriesV2")],
+    "TimeSeriesV2": [
+        ("labels_refs", 1, "*uint32"),
+        ("samples", 2, "*Sample"),
+        ("histograms", 3, "*Sample"),
+        ("exemplars", 4, "*Sample"),
+    ],
     "LabelMatcher": [("type", 1, "int64"), ("name", 2, "string"), ("value", 3, "string")],
     "Query": [("start_timestamp_ms", 1, "int64"), ("end_timestamp_ms", 2, "int64"), ("matchers", 3, "*LabelMatcher")],
     "ReadRequest": [("queries", 1, "*Query")],
@@ -35,12 +42,14 @@ _FORMS: dict[str, list[tuple[str, int, str]]] = {
 
 
 def _messages() -> dict[str, Any]:
-    kinds = {"string": 9, "double": 1, "int64": 3}
+    kinds = {"string": 9, "double": 1, "int64": 3, "uint32": 13}
     file = descriptor_pb2.FileDescriptorProto(name="remote.proto", package="prometheus", syntax="proto3")
     for name, parts in _FORMS.items():
         form = file.message_type.add(name=name)
         for field, number, kind in parts:
-            if kind[0] == "*":
+            if kind[1:] in kinds:
+                form.field.add(name=field, number=number, label=3, type=kinds[kind[1:]])
+            elif kind[0] == "*":
                 form.field.add(name=field, number=number, label=3, type=11, type_name=f".prometheus.{kind[1:]}")
             else:
                 form.field.add(name=field, number=number, label=1, type=kinds[kind])
@@ -173,8 +182,66 @@ def test_matchers_mean_whole_labels_and_a_missing_one_is_empty(matcher: Matcher,
 def test_regular_expressions_have_to_be_some_and_to_end() -> None:
     with pytest.raises(BadMatcher, match="no regular expression"):
         matching([Matcher("a", "=~", "(")])
-    with pytest.raises(BadMatcher, match="too long"):
-        matching([Matcher("a", "=~", "(a|aa)+")])({"a": "a" * 60 + "!"})
+    with pytest.raises(BadMatcher, match="no regular expression of RE2"):
+        matching([Matcher("a", "=~", "(?=a)a")])
+    assert not matching([Matcher("a", "=~", "(a|aa)+")])({"a": "a" * 4000 + "!"})
+
+
+@pytest.mark.parametrize(
+    ("pattern", "fitting", "other"),
+    [
+        (r"\Qa+b\E", "a+b", "aab"),
+        (r"\x{e9}\pL", "éß", "é1"),
+        ("a.b", "a\nb", "ab"),
+        (r"\w+\d", "ab1", "é\u0661"),
+        ("a$\n?", "a", "a\n"),
+        ("x{,2}", "x{,2}", "xx"),
+    ],
+)
+def test_regular_expressions_are_those_of_prometheus(pattern: str, fitting: str, other: str) -> None:
+    fits = matching([Matcher("a", "=~", pattern)])
+    assert (fits({"a": fitting}), fits({"a": other})) == (True, False)
+
+
+def sent_v2(symbols: list[str], *series: dict[str, Any]) -> bytes:
+    return bytes(MESSAGES["Request"](symbols=symbols, timeseries=series).SerializeToString())
+
+
+def test_version_2_has_its_labels_in_a_table() -> None:
+    symbols = ["", *[f"unused{number}" for number in range(200)], "job", "nöde", "zone"]
+    samples = [{"timestamp": -5, "value": 1.5}, {"timestamp": 7}]
+    data = sent_v2(
+        symbols,
+        {"labels_refs": [201, 202, 203, 0], "samples": samples, "exemplars": [{}]},
+        {"labels_refs": [201, 203], "histograms": [{}, {}]},
+        {"samples": samples},
+    )
+
+    found = written_v2(data)
+
+    ((tags, points),) = found.series
+    assert (tags, points.times, points.values) == ({"job": "nöde"}, [-5_000_000, 7_000_000], [[1.5, 0.0]])
+    assert (found.samples, found.histograms, found.exemplars, found.refused) == (4, 2, 1, ["a series has no labels"])
+
+
+@pytest.mark.parametrize(
+    ("references", "complaint"), [([1], "without a value"), ([1, 3], "symbol 3"), ([1, 2] * 2, "twice")]
+)
+def test_references_of_version_2_are_checked(references: list[int], complaint: str) -> None:
+    with pytest.raises(BadMessage, match=complaint):
+        written_v2(sent_v2(["", "a", "b"], {"labels_refs": references, "samples": [{}]}))
+
+
+def test_a_short_request_cannot_stand_for_huge_labels() -> None:
+    with pytest.raises(BadMessage, match="characters of labels"):
+        written_v2(sent_v2(["", "x" * 10**6], {"labels_refs": [1] * 100, "samples": [{}]}))
+
+
+def test_one_version_is_not_taken_for_an_empty_request_of_the_other() -> None:
+    with pytest.raises(BadMessage, match="remote write 2"):
+        written(sent_v2(["", "a"], {"labels_refs": [1, 1], "samples": [{}]}))
+    with pytest.raises(BadMessage, match="remote write 1"):
+        written_v2(sent(one({"a": "b"}, [(1, 1.0)])))
 
 
 def test_bodies_are_checked_before_they_are_unpacked() -> None:

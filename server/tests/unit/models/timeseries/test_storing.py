@@ -6,9 +6,11 @@ import json
 from random import Random
 from typing import Any
 
+import msgspec
 import numpy as np
 import pytest
 
+from themis_server.models.timeseries.blocks import unpacked
 from themis_server.models.timeseries.given import given, samples
 from themis_server.models.timeseries.packing import steps
 from themis_server.models.timeseries.points import Points
@@ -252,7 +254,22 @@ def test_a_field_of_several_types_is_one_column() -> None:
         rows.append((place(MANY, version), row))
 
     assert shown(of_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
-    assert [point["v"] for point in shown(of_bucket(rows, {})[A]).values()] == ["1", "2.5", "true", "x"]
+    assert [point["v"] for point in shown(of_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
+
+
+def test_a_block_of_several_types_is_one_of_texts_for_the_release_before() -> None:
+    rows = [
+        (place(MANY, time), gather(A, [time], {"v": [value]}).rows()[0][1])
+        for time, value in enumerate([2.5, True, "x"], 1)
+    ]
+    (step,) = steps(rows, {}, is_over=True)
+    ((_, _, block),) = step.blocks
+
+    released = msgspec.defstruct("Block", ["count", "times", "columns"], array_like=True)
+    as_released = block[:1] + msgspec.msgpack.encode(msgspec.msgpack.decode(block[1:], type=released))
+
+    assert unpacked(as_released).fields["v"].values.tolist() == ["2.5", "true", "x"]
+    assert unpacked(block).fields["v"].values.tolist() == [2.5, True, "x"]
 
 
 def test_what_is_no_row_is_refused() -> None:

@@ -14,6 +14,7 @@ from themis_server.models.timeseries.steps import BadWindows, Every, every_from
 from themis_server.models.timeseries.windows import Aggregate, Windows, windows
 
 SECOND = 10**9
+SUM = Aggregate("sum", "v")
 NUMBERS = ("count", "sum", "avg", "min", "max", "first", "last", "stddev", "p50", "p90", "p99.9")
 
 
@@ -101,7 +102,7 @@ def test_integers_stay_exact(points: dict[int, int | None], every: int) -> None:
     ("every", "rule"), [("1d", "D"), ("1w", "W-MON"), ("1mo", "MS"), ("3mo", "QS"), ("1y", "YS"), ("6h", "6h")]
 )
 def test_days_weeks_and_months_are_those_of_a_time_zone(every: str, rule: str) -> None:
-    zone = "Europe/Berlin" if every != "6h" else "UTC"
+    zone = "Europe/Berlin" if every != "6h" else "Asia/Kolkata"
     moments = pd.date_range("2023-02-11", "2025-03-01", freq="7h", tz="UTC")
     times = moments.as_unit("ns").asi8.tolist()
     sizes = pd.Series(1, moments.tz_convert(zone)).resample(rule, closed="left", label="left").sum()
@@ -237,6 +238,20 @@ def test_fields_that_only_some_series_have_leave_gaps() -> None:
     wanted = {"v": Aggregate("sum", "v"), "other": Aggregate("max", "other"), "no": Aggregate("count", "nowhere")}
     answer = windows(some, Windows(wanted, 10))
     assert [rows(one) for one in answer] == [[(0, 1, None, 0), (10, 2, None, 0)], [(0, None, 5, 0)]]
+
+
+def test_series_are_taken_together_by_any_value_of_their_documents() -> None:
+    racks: list[Any] = [["a", "b"], {"row": 1}, ["a", "b"], True, 1, None]
+    answer = windows([series([0], {"rack": rack}, v=[1]) for rack in racks], Windows({"n": SUM}, by=("rack",)))
+    assert [(one.tags.get("rack"), rows(one)[0][1]) for one in answer] == [
+        (["a", "b"], 2),
+        *[(rack, 1) for rack in ({"row": 1}, True, 1, None)],
+    ]
+
+
+def test_infinities_are_values() -> None:
+    points = series([0, 1, 2], v=[-math.inf, 1.0, math.inf])
+    assert ask(points, 10, "p0", "p25", "p50", "p75", "max") == [[(0, -math.inf, -math.inf, 1.0, math.inf, math.inf)]]
 
 
 def test_nan_is_no_value() -> None:

@@ -285,7 +285,8 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
    *
    * <p>Appends one point for each series and window to {@code into}, which is made where it may be.
    * Only whole windows are taken, so repeating it changes nothing but the windows that have got
-   * more points since. If it fails, some of the points may be written.
+   * more points since. If it fails, some of the points may be written. A window that begins before
+   * the retention of {@code collection} does not replace what {@code into} has of it.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.

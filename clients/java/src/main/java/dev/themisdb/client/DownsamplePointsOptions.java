@@ -66,7 +66,7 @@ public final class DownsamplePointsOptions {
   }
 
   /**
-   * The time zone in which windows of days begin. Without it, UTC.
+   * The time zone by whose clock windows begin. Without it, UTC.
    *
    * @return what was named, null if it was not
    */
@@ -119,7 +119,7 @@ public final class DownsamplePointsOptions {
     }
 
     /**
-     * The time zone in which windows of days begin. Without it, UTC.
+     * The time zone by whose clock windows begin. Without it, UTC.
      *
      * @param zone what to take
      * @return this

@@ -112,8 +112,9 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number.
-   * Without it, they are left out.
+   * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number;
+   * {@code previous} and {@code linear} look beyond {@code from} and {@code to}. Without it, they
+   * are left out.
    *
    * @return what was named, null if it was not
    */
@@ -132,7 +133,7 @@ public final class QueryPointsOptions {
   }
 
   /**
-   * The time zone in which windows of days begin, such as {@code Europe/Berlin}. Without it, UTC.
+   * The time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without it, UTC.
    *
    * @return what was named, null if it was not
    */
@@ -238,8 +239,9 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number.
-     * Without it, they are left out.
+     * What windows without points have: {@code null}, {@code previous}, {@code linear} or a number;
+     * {@code previous} and {@code linear} look beyond {@code from} and {@code to}. Without it, they
+     * are left out.
      *
      * @param fill what to take
      * @return this
@@ -262,7 +264,7 @@ public final class QueryPointsOptions {
     }
 
     /**
-     * The time zone in which windows of days begin, such as {@code Europe/Berlin}. Without it, UTC.
+     * The time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without it, UTC.
      *
      * @param zone what to take
      * @return this

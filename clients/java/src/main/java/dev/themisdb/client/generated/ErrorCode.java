@@ -113,10 +113,10 @@ public enum ErrorCode {
   DUPLICATE_KEY("duplicate_key", 400, "Duplicate key", Retryable.NO, false),
 
   /**
-   * 400: Points that an agent sent cannot be read or stored. The others in the request are written;
+   * 400: Points that were sent cannot be read or stored. The others in the request are written;
    * {@code detail} says which are not, and why.
    *
-   * <p>What to do: Correct what the agent sends; sending the same again does not help.
+   * <p>What to do: Correct what is sent; sending the same again does not help.
    */
   UNREADABLE_POINTS("unreadable_points", 400, "Unreadable points", Retryable.NO, false),
 

@@ -686,9 +686,9 @@ public enum Operation {
       "POST",
       "/api/v2/write",
       List.of(),
-      List.of("bucket", "org", "orgID", "precision"),
+      List.of("bucket", "org", "orgID", "consistency", "precision"),
       List.of(),
-      List.of("text/plain", "application/x-www-form-urlencoded", "application/octet-stream"),
+      List.of("text/plain", "application/x-www-form-urlencoded", "application/octet-stream", "*/*"),
       null,
       List.of(204),
       Routing.ANY,
@@ -702,11 +702,25 @@ public enum Operation {
       List.of(),
       List.of("db", "rp", "consistency", "u", "p", "precision"),
       List.of(),
-      List.of("text/plain", "application/x-www-form-urlencoded", "application/octet-stream"),
+      List.of("text/plain", "application/x-www-form-urlencoded", "application/octet-stream", "*/*"),
       null,
       List.of(204),
       Routing.ANY,
       false),
+
+  /** Tell a client of InfluxDB that the node is there. */
+  PING_INFLUXDB(
+      "pingInfluxdb",
+      "GET",
+      "/ping",
+      List.of(),
+      List.of("verbose", "wait_for_leader"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200, 204),
+      Routing.ANY,
+      true),
 
   /** Take what Prometheus writes to remote storage. */
   PROMETHEUS_WRITE(

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     if absent
  * @param by the tags by which series are taken together. Without it, each stays alone; null if
  *     absent
- * @param zone the time zone in which windows of days begin. Without it, UTC; null if absent
+ * @param zone the time zone by whose clock windows begin. Without it, UTC; null if absent
  * @param namespace where the collections are. Without it, {@code default}; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -52,7 +52,7 @@ public record PointsDownsampling(
    *     null if absent
    * @param by the tags by which series are taken together. Without it, each stays alone; null if
    *     absent
-   * @param zone the time zone in which windows of days begin. Without it, UTC; null if absent
+   * @param zone the time zone by whose clock windows begin. Without it, UTC; null if absent
    * @param namespace where the collections are. Without it, {@code default}; null if absent
    */
   public PointsDownsampling {

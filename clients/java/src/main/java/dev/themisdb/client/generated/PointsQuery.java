@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  *     {@code increase}, {@code delta}, or a percentile like {@code p99}. The answer has {@code
  *     usage_avg} of {@code usage}. Without it, the points as they are; null if absent
  * @param fill what windows without points have: {@code null}, {@code previous}, {@code linear} or a
- *     number. Without it, they are left out; null if absent
+ *     number; {@code previous} and {@code linear} look beyond {@code from} and {@code to}. Without
+ *     it, they are left out; null if absent
  * @param by the tags by which series are taken together; an empty one makes one series of all.
  *     Without it, each stays alone; null if absent
- * @param zone the time zone in which windows of days begin, such as {@code Europe/Berlin}. Without
+ * @param zone the time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without
  *     it, UTC; null if absent
  * @param unit what a number stands for that is a time, here and in the answer. Without it, ms; null
  *     if absent
@@ -66,11 +67,12 @@ public record PointsQuery(
    *     {@code rate}, {@code increase}, {@code delta}, or a percentile like {@code p99}. The answer
    *     has {@code usage_avg} of {@code usage}. Without it, the points as they are; null if absent
    * @param fill what windows without points have: {@code null}, {@code previous}, {@code linear} or
-   *     a number. Without it, they are left out; null if absent
+   *     a number; {@code previous} and {@code linear} look beyond {@code from} and {@code to}.
+   *     Without it, they are left out; null if absent
    * @param by the tags by which series are taken together; an empty one makes one series of all.
    *     Without it, each stays alone; null if absent
-   * @param zone the time zone in which windows of days begin, such as {@code Europe/Berlin}.
-   *     Without it, UTC; null if absent
+   * @param zone the time zone by whose clock windows begin, such as {@code Europe/Berlin}. Without
+   *     it, UTC; null if absent
    * @param unit what a number stands for that is a time, here and in the answer. Without it, ms;
    *     null if absent
    * @param namespace where the collection is. Without it, {@code default}; null if absent

@@ -1,0 +1,58 @@
+"""A node in the test's process, with the parts that write, read and pack points."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import msgspec
+import orjson
+
+from server.tests.unit.inprocess import InProcess
+from themis_server.gateway.series.appending import Appending, GivenSeries
+from themis_server.gateway.series.asking import Asked, Asking
+from themis_server.gateway.series.reading import Reading
+from themis_server.metadata.catalog import CollectionOptions
+from themis_server.models.timeseries.answers import as_json
+from themis_server.models.timeseries.given import given
+from themis_server.observability import catalogue
+from themis_server.observability.metrics import Counter
+from themis_server.shard.packing import Packing
+
+DAY_MS = 86_400_000
+
+
+class SeriesNode(InProcess):
+    """Its collections are in the namespace `app`; times are milliseconds."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.expired = Counter(catalogue.POINTS_DROPPED)
+
+    def appending(self, part_bytes_max: int = 1 << 20) -> Appending:
+        """Return what appends points."""
+        return Appending(self.router, self.shards, self.clock, self.expired, part_bytes_max=part_bytes_max)
+
+    def asking(self) -> Asking:
+        """Return what queries points."""
+        return Asking(Reading(self.router, self.shards, self.listing))
+
+    async def write(self, collection: str, tags: Mapping[str, str], times: Sequence[int], **values: list[Any]) -> None:
+        """Append points of one series."""
+        await self.appending().append_given("app", collection, [GivenSeries(tags, given(times, "ms", values))])
+
+    async def find(self, collection: str, **options: Any) -> list[dict[str, Any]]:
+        """Return series as the API does."""
+        options |= {name: options[name] * 10**6 for name in ("start", "end") if name in options}
+        found, _ = await self.asking().ask(Asked(namespace="app", collection=collection, tags={}, **options))
+        series: list[dict[str, Any]] = orjson.loads(as_json(found, "ms"))["series"]
+        return series
+
+    async def retain(self, collection: str, days: int) -> None:
+        """Set the retention of a collection."""
+        options = msgspec.structs.replace(CollectionOptions(), points_retention_days=days)
+        await self.catalog.alter_collection("app", collection, options)
+
+    async def pack(self) -> None:
+        """Pack all rows into blocks, and apply retention, as the node would an hour from now."""
+        await Packing(self.replicas, self.catalog, self.state.snapshot).look(self.clock.unix_ms() + 3_600_000)
