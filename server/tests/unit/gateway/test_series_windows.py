@@ -136,7 +136,8 @@ def filled(values: pd.Series[Any], windows: pd.Index[int], fill: Any) -> dict[in
         whole = whole.where(whole.notna() | whole.ffill().eq("offline") | whole.bfill().eq("offline"), line)
     elif not isinstance(fill, str):
         whole = whole.fillna(fill)
-    return {window: value for (side, window), value in whole.dropna().to_dict().items() if side == 0}
+    rows = whole.dropna().reset_index().itertuples(index=False, name=None)
+    return {window: value for side, window, value in rows if side == 0}
 
 
 def expected(points: pd.DataFrame, query: dict[str, Any], starts: pd.Index[int]) -> Cells:

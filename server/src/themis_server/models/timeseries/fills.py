@@ -93,8 +93,8 @@ def _filled(column: Column, fill: Fill, times: NDArray[np.int64], groups: NDArra
     after = np.minimum.accumulate(np.where(present, rows, len(values) - 1)[::-1])[::-1]
     between = present[before] & (groups[before] == groups) & present[after] & (groups[after] == groups)
     low, high = values[before].astype(np.float64), values[after].astype(np.float64)
-    length = np.maximum(times[after] - times[before], 1)
-    line = low + (high - low) * ((times - times[before]) / length)
+    clock = times.view(np.uint64)  # differences with a sign hold only 292 years
+    line = low + (high - low) * ((clock - clock[before]) / np.maximum(clock[after] - clock[before], 1))
     return _column(np.where(present, values, line), between)
 
 

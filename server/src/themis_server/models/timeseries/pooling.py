@@ -122,7 +122,7 @@ def growth(members: Sequence[Member], field: str, grid: Grid, name: str) -> Grow
             more = np.where(more < 0, what[1:], more)
         places.append(grid.of(when[1:]) + number * grid.count)
         amounts.append(more)
-        lengths.append(np.diff(when))
+        lengths.append(np.diff(when.view(np.uint64)))  # 64 bits with a sign hold only 292 years
     if not places:
         return None
     place, amount, length = _joined(places), _joined(_alike(amounts)), _joined(lengths)

@@ -249,6 +249,12 @@ def test_series_are_taken_together_by_any_value_of_their_documents() -> None:
     ]
 
 
+def test_points_may_be_centuries_apart() -> None:
+    points = series([-(2**62) - 2**61, 2**62 + 2**61], v=[0, 12])
+    assert ask(points, None, "rate")[0][0][1] == pytest.approx(12 / (3 * 2**62 / SECOND), abs=0, rel=1e-9)
+    assert ask(points, 1, "last", start=0, end=1, fill="linear") == [[(0, 6)]]
+
+
 def test_infinities_are_values() -> None:
     points = series([0, 1, 2], v=[-math.inf, 1.0, math.inf])
     assert ask(points, 10, "p0", "p25", "p50", "p75", "max") == [[(0, -math.inf, -math.inf, 1.0, math.inf, math.inf)]]
