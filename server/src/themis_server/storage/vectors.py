@@ -20,6 +20,7 @@ from bisect import bisect_right
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property, lru_cache
 from pathlib import Path
+from tempfile import TemporaryFile
 from typing import Any, Final
 
 import msgspec
@@ -134,8 +135,7 @@ def write(
     """Write the file from all that shards have; return how many rows it has, and its size. Raises `OSError`."""
     counts: list[tuple[int, int]] = []
     uuids, all_lengths = bytearray(), [np.empty(0, np.float32)]
-    matrix = path.with_name(f"{path.name}.matrix")
-    with matrix.open("wb") as rows:
+    with TemporaryFile(dir=path.parent) as rows:  # has no name, so no failure leaves it behind
         for number, pages in shards:
             before = len(uuids)
             for page in pages:
@@ -144,8 +144,9 @@ def write(
                 rows.write(found.tobytes())
                 all_lengths.append(measured)
             counts.append((number, (len(uuids) - before) // UUID_BYTES))
-    lengths = np.concatenate(all_lengths)
-    read: Floats = np.memmap(matrix, np.float32, "r") if len(lengths) else np.empty(0, np.float32)
+        rows.flush()
+        lengths = np.concatenate(all_lengths)
+        read: Floats = np.memmap(rows, np.float32, "r") if len(lengths) else np.empty(0, np.float32)
     vectors = read.reshape(len(lengths), dimension)
     groups = grouped(vectors, lengths)
     header = msgspec.msgpack.encode(_Header(counts, dimension, len(groups.middles), groups.looks))
@@ -162,7 +163,6 @@ def write(
         for at in range(0, len(lengths), _ROWS):
             file.write(vectors[groups.order[at : at + _ROWS]].tobytes())
         size = file.tell()
-    matrix.unlink()
     return len(lengths), size
 
 

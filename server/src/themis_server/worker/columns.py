@@ -25,7 +25,7 @@ from themis_server.storage.vectors import Vectors
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
-from themis_server.worker.messages import ColumnsFound, Complaint, FindColumns, MadeColumns, Scanned
+from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindColumns, MadeColumns, Scanned
 
 _ROWS: Final = 65_536
 """So many rows are looked at together."""
@@ -115,6 +115,9 @@ class ColumnsOf:
             size = builder.write(Path(wanted.path))
         except TooVaried:
             pass
+        except OSError:
+            size = NOT_WRITTEN
+            raise
         finally:
             channel.tell(MadeColumns(channel.next_number(), wanted.path, wanted.makes, builder.rows, size))
         return size > 0

@@ -300,6 +300,10 @@ class ColumnsFound(msgspec.Struct, array_like=True, frozen=True):
     old: str = ""
 
 
+NOT_WRITTEN: Final = -1
+"""The size of a file that could not be written now, as on a full disk."""
+
+
 class MadeColumns(msgspec.Struct, array_like=True, frozen=True, tag=22):
     """Say that a file of columns was made, or with no size that it was not: nothing."""
 

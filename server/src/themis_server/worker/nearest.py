@@ -17,7 +17,7 @@ from themis_server.worker.columns import ColumnsOf
 from themis_server.worker.files import View
 from themis_server.worker.matrix import Search
 from themis_server.worker.memory import Limit
-from themis_server.worker.messages import ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
+from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
 
 _OPEN_MAX: Final = 8
 _found = msgspec.msgpack.Decoder(ColumnsFound | None)
@@ -82,6 +82,9 @@ class Nearest:
         try:
             shards = [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)]
             rows, size = write(Path(wanted.path), shards, reader, dimension)
+        except OSError:
+            size = NOT_WRITTEN
+            raise
         finally:
             made = MadeKept(self._channel.next_number(), "vectors", wanted.path, wanted.makes, rows, size)
             self._channel.tell(made)

@@ -22,7 +22,7 @@ from themis_server.storage.words import UUID_BYTES, Field, Rows, Segment, merged
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
-from themis_server.worker.messages import ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
+from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
 
 _OPEN_MAX: Final = 8
 _PART_MAX: Final = 0.1
@@ -216,6 +216,9 @@ class WordsOf:
                     [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)],
                 )
             rows, size = len(segment.uuids), write(Path(wanted.path), segment)
+        except OSError:
+            size = NOT_WRITTEN
+            raise
         finally:
             made = MadeKept(self._channel.next_number(), "words", wanted.path, wanted.makes, rows, size)
             self._channel.tell(made)

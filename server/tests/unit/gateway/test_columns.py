@@ -11,6 +11,7 @@ from themis_server.gateway.queries.columns import ColumnsKept
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.watch import Watch
+from themis_server.worker.messages import NOT_WRITTEN
 
 HERE = ((1, 0), (2, 0))
 
@@ -147,3 +148,18 @@ def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: ColumnsKept, s
 def test_there_is_room_for_so_much(kept: ColumnsKept, state: _State) -> None:
     path = _make(kept, "a", size=1001)
     assert (Path(path).exists(), state.watches) == (False, [])
+
+
+def test_a_file_that_the_disk_did_not_take_is_removed_and_made_later(kept: ColumnsKept) -> None:
+    partial = _make(kept, "a", size=NOT_WRITTEN)
+    assert not Path(partial).exists()
+
+    whole = _make(kept, "a")
+
+    assert [str(file.path) for file in kept.files()] == [whole]
+
+
+def test_collections_are_scanned_while_the_folder_cannot_be_made(kept: ColumnsKept) -> None:
+    kept.folder.touch()
+    kept.scanned(7, ["a"], HERE)
+    assert kept.find(7, ["a"], HERE, kept.marks()) is None

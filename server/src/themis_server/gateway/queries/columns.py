@@ -18,15 +18,17 @@ from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.gateway.queries import notes
+from themis_server.observability.log import get_logger
 from themis_server.storage import keys
 from themis_server.storage.watch import Watch
-from themis_server.worker.messages import ColumnsFound
+from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound
 
 _NAMES_MAX: Final = 32
 _COLLECTIONS_MAX: Final = 64
 _CHANGED_SHARE: Final = 100
 """When one of so many rows has changed, a file is made anew."""
 _CHANGED_MIN: Final = 1000
+_log = get_logger(__name__).limited()
 
 Shards = tuple[tuple[int, int], ...]
 """Numbers of shards, with how often their states were replaced."""
@@ -145,7 +147,11 @@ class ColumnsKept:
             return ColumnsFound(str(known.path), changed=list(changed))
         if known.makes is not None or not was_wanted or mark < known.mark:  # what is before that mark is forgotten
             return None
-        self.folder.mkdir(parents=True, exist_ok=True)
+        try:
+            self.folder.mkdir(parents=True, exist_ok=True)
+        except OSError as error:  # as on a full disk: the collection is scanned
+            _log.warning("query.files.unavailable", why=str(error))
+            return None
         known.makes = self.folder / f"{collection}-{secrets.token_hex(8)}"
         makes = tuple(known.names)
         if known.path is None or not known.has.issuperset(makes):
@@ -157,6 +163,9 @@ class ColumnsKept:
         place, known = self._making(path)
         if known is None:
             Path(path).unlink(missing_ok=True)
+            return
+        if size == NOT_WRITTEN:  # frees the space of the partial file; a later query tries again
+            self._forget(place)
             return
         if not size:
             self._state.unwatch(known.watch)
