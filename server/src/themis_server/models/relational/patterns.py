@@ -131,7 +131,7 @@ def compiled(pattern: str) -> regex.Pattern[str]:
     try:
         return regex.compile(translated(pattern, backtracks=True), regex.V0, cache_pattern=False)
     except regex.error as error:
-        raise ValueError(error.msg) from None
+        raise ValueError(str(error).partition(" at position ")[0]) from None
     except RecursionError:
         raise ValueError("its groups are nested too deeply") from None
 

@@ -177,7 +177,8 @@ def _middles(start: _Vectors, end: _Vectors, cuts: _Vectors) -> _Vectors:
     angles = np.arctan2(on_circle @ ahead, on_circle @ start)
     angles = np.unique([0.0, *angles[(angles > 0) & (angles < length)], length])
     halfway = (angles[:-1] + angles[1:]) / 2
-    return np.outer(np.cos(halfway), start) + np.outer(np.sin(halfway), ahead)
+    middles: _Vectors = np.outer(np.cos(halfway), start) + np.outer(np.sin(halfway), ahead)
+    return middles
 
 
 def _point(place: Position) -> Any:
