@@ -69,10 +69,17 @@ def places_are_found(cluster: Cluster, node: NodeState) -> None:
         assert answer.json().get("results") == [number], answer.text
 
 
+def geo_index_is_rebuilt(node: NodeState) -> None:
+    """Wait until the geo index has the entries of this release, and is used."""
+    with _client(node) as db:
+        query = "FOR p IN plots FILTER GEO_INTERSECTS(p.shape, [31, 10]) RETURN p.n"
+        until(lambda: _reads_few(db, query) and _are_ready(db), "the geo index to be rebuilt")
+
+
 def is_whole(node: NodeState) -> None:
     """Check that everything is there and in force, once the shards go by the newest rules."""
+    geo_index_is_rebuilt(node)
     with _client(node) as db:
-        until(lambda: _are_ready(db), "the geo index to be rebuilt")
         indexes_are_sound(node)
         assert db.query("FOR p IN plots SORT p.n RETURN UNSET(p, '_key', '_id', '_rev')") == [
             *map(_plot, range(_PLOTS))
@@ -80,7 +87,6 @@ def is_whole(node: NodeState) -> None:
         for condition in (
             "p.n == 31",
             "'t31' IN p.tags",
-            "GEO_INTERSECTS(p.shape, [31, 10])",
             "DISTANCE(p.lat, p.lon, 10, 31) < 9",
         ):
             query = f"FOR p IN plots FILTER {condition} RETURN p.n"

@@ -24,6 +24,7 @@ import pytest
 from robustness.checkers import replicas
 from robustness.survey import when_quiet
 from robustness.workloads.callers import NAMESPACE
+from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, join_token, newcomer, until, urn
 from themis import ThemisClient
 from themis.errors import ThemisError
@@ -123,12 +124,14 @@ def nothing_lost(cluster: Cluster, told: Told) -> None:
 
 def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(tmp_path: Path, before: str) -> None:
     with Cluster.formed(tmp_path / "cluster", program=before) as cluster:
+        stored_models.fill(cluster.nodes[0])
         with clients(cluster) as told:
             for node in cluster.nodes:
                 time.sleep(_LOAD_S)
                 restart_as(cluster, node, "")
             time.sleep(_LOAD_S)
         nothing_lost(cluster, told)
+        stored_models.geo_index_is_rebuilt(cluster.nodes[0])
 
 
 def test_a_node_goes_back_while_the_upgrade_is_under_way(tmp_path: Path, before: str) -> None:
