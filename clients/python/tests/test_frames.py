@@ -182,3 +182,13 @@ def test_values_of_pandas_become_those_of_json() -> None:
         {"time": "2026-02-28T12:00:00", "vector": [1.0, 0.5], "small": 1, "price": 19.9, "kind": "x"},
         {"vector": [None], "small": 2, "price": 20},
     ]
+
+
+def test_booleans_among_fractions_stay_booleans() -> None:
+    table = to_arrow([{"a": 1.5, "b": [{"c": 1.5}]}, {"a": True, "b": [{"c": False}]}])
+    assert table.to_pydict() == {"a": ["1.5", "true"], "b": ['[{"c":1.5}]', '[{"c":false}]']}
+
+
+def test_pairs_in_a_frame_stay_pairs() -> None:
+    frame = to_pandas([{"n": 1}]).assign(way=[[(1, 2), (1, 3)]])
+    assert list(documents(frame)) == [{"n": 1, "way": [[1, 2], [1, 3]]}]

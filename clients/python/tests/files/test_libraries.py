@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import hashlib
 import io
 import json
 import re
@@ -20,6 +21,7 @@ import pytest
 from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, Habits, Rows, cells, documents
 from clients.python.tests.files.test_resaved import read, refuse
 from themis.files.arangodump import DumpedRows, collections_of
+from themis.files.formats import understood
 from themis.files.opening import Input
 from themis.files.trouble import Unclear, Unreadable
 from themis.files.wishes import Wishes
@@ -86,6 +88,115 @@ def test_a_workbook_that_does_not_tell_is_refused(tmp_path: Path) -> None:
         read(book({"t": [["a", "b"], [1, "=A2+1"]]}, tmp_path / "formula.xlsx"))
 
 
+_MAIN = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
+_RELATIONSHIPS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+_PARTS = {
+    "xl/workbook.xml": f'<workbook xmlns="{_MAIN}" xmlns:r="{_RELATIONSHIPS}"><workbookPr/>'
+    '<sheets><sheet name="T" r:id="s"/></sheets></workbook>',
+    "xl/_rels/workbook.xml.rels": "<Relationships>"
+    + "".join(
+        f'<Relationship Id="{id_}" Type="{_RELATIONSHIPS}/{part}" Target="{part}.xml"/>'
+        for id_, part in (("s", "worksheet"), ("t", "sharedStrings"), ("u", "styles"))
+    )
+    + "</Relationships>",
+    "xl/styles.xml": '<styleSheet><fills/><cellXfs><xf/><xf numFmtId="14"/></cellXfs></styleSheet>',
+    "xl/sharedStrings.xml": f'<sst xmlns="{_MAIN}"><si><t>text</t></si><si><t>day</t></si><si><t>rest</t></si>'
+    "<si><r><t>a_x000D_b </t></r><r><t>_x005F_x0041_</t></r><rPh><t>ruby</t></rPh></si></sst>",
+    "xl/worksheet.xml": f'<worksheet xmlns="{_MAIN}"><sheetData><row r="1"><c r="A1" t="s"><v>0</v></c>'
+    '<c r="B1" t="s"><v>1</v></c><c r="C1" t="s"><v>2</v></c></row><row r="2"><c r="A2" t="s"><v>3</v></c>'
+    '<c r="B2" s="1"><v>45322</v></c></row><row r="3"><c r="A3" t="str"><f>A2</f><v>c</v></c>'
+    '<c r="B3" s="1"><v>45322</v></c></row></sheetData></worksheet>',
+}
+WRITTEN_OTHERWISE = {
+    "as usual": {},
+    "strict": {
+        _MAIN: "http://purl.oclc.org/ooxml/spreadsheetml/main",
+        _RELATIONSHIPS: "http://purl.oclc.org/ooxml/officeDocument/relationships",
+        "><v>45322": ' t="d"><v>2024-01-31T00:00:00',
+    },
+    "days since 1904": {"<workbookPr/>": '<workbookPr date1904="true"/>', "45322": "43860"},
+    "without references": {' r="[A-C]?[0-9]"': ""},
+    "with a prefix": {"<worksheet ": '<worksheet xmlns:x="x" ', "<(/?)(row|c|v)([ >])": r"<\1x:\2\3"},
+    "with styles that are not valid": {
+        "<fills/>": '<fills><fill/></fills><fonts><font><color rgb="red"/></font></fonts>'
+    },
+    "with absolute targets in another case": {'Target="s': 'Target="/XL/S'},
+    "with a formula that gives an empty text": {"</row></sheetData>": '<c t="str"><f>""</f><v/></c></row></sheetData>'},
+}
+
+
+def package(changes: dict[str, str], path: Path) -> Path:
+    with zipfile.ZipFile(path, "w") as archive:
+        for name, xml in _PARTS.items():
+            changed = xml
+            for pattern, replacement in changes.items():
+                changed = re.sub(pattern, replacement, changed)
+            archive.writestr(name, changed)
+    return path
+
+
+@pytest.mark.parametrize("way", WRITTEN_OTHERWISE)
+def test_a_workbook_is_read_whichever_program_wrote_it(way: str, tmp_path: Path) -> None:
+    assert read(package(WRITTEN_OTHERWISE[way], tmp_path / "t.xlsx")) == [
+        {"text": "a\rb _x0041_", "day": "2024-01-31"},
+        {"text": "c", "day": "2024-01-31"},
+    ]
+
+
+@pytest.mark.parametrize("damage", [{"</sheetData>": ""}, {"<v>3</v>": "<v>9</v>"}, {'r="3"': 'r="9999999999"'}])
+def test_a_damaged_workbook_is_called_so(damage: dict[str, str], tmp_path: Path) -> None:
+    with pytest.raises(Unreadable, match="is a damaged workbook"):
+        read(package(damage, tmp_path / "t.xlsx"))
+
+
+def test_parquet_may_nest_any_type(tmp_path: Path) -> None:
+    moment = pyarrow.timestamp("ns", "Europe/Berlin")
+    columns = {
+        "struct": ({"at": [1, None]}, pyarrow.struct([("at", pyarrow.list_(moment))])),
+        "map": ([(1, [])], pyarrow.map_(pyarrow.int8(), pyarrow.map_(pyarrow.string(), pyarrow.bool_()))),
+        "time": (1, pyarrow.time64("ns")),
+        "span": (1, pyarrow.duration("ns")),
+        "far": (2**31 - 1, pyarrow.date32()),
+        "pair": ([1.5, 2], pyarrow.list_(pyarrow.float32(), 2)),
+        "id": (bytes(range(16)), pyarrow.uuid()),
+        "json": ('{"a": 1}', pyarrow.json_()),
+    }
+    table = pyarrow.table({name: pyarrow.array([None, value], type_) for name, (value, type_) in columns.items()})
+    packed = io.BytesIO()
+    parquet.write_table(table, packed)
+    (tmp_path / "t.parquet.gz").write_bytes(gzip.compress(packed.getvalue()))
+    assert read(tmp_path / "t.parquet.gz") == [
+        {},
+        {"struct": {"at": ["1970-01-01T00:00:00.000000001Z", None]}, "map": {"1": {}}, "time": "00:00:00.000000001"}
+        | {"span": 1e-9, "far": "+5881580-07-11", "pair": [1.5, 2], "id": "00010203-0405-0607-0809-0a0b0c0d0e0f"}
+        | {"json": {"a": 1}},
+    ]
+
+
+def test_parquet_of_duckdb(tmp_path: Path) -> None:
+    row = "select interval '1 month 3 days 5 seconds' span, time '24:00:00' as until, map{'a': {'b': [1]}} nested"
+    import_module("duckdb").sql(row).write_parquet(str(tmp_path / "t.parquet"))
+    assert read(tmp_path / "t.parquet") == [{"span": "P1M3DT5.000S", "until": "24:00:00", "nested": {"a": {"b": [1]}}}]
+
+
+def test_int96_keeps_its_nanoseconds_and_its_distant_years(tmp_path: Path) -> None:
+    near = pyarrow.array([1_000_000_001, -1], pyarrow.timestamp("ns"))
+    table = pyarrow.table({"near": near, "far": [[datetime(9999, 12, 31)], [datetime(1, 1, 1)]]})
+    parquet.write_table(table, tmp_path / "t.parquet", use_deprecated_int96_timestamps=True, store_schema=False)
+    assert read(tmp_path / "t.parquet") == [
+        {"near": "1970-01-01T00:00:01.000000001", "far": ["9999-12-31T00:00:00"]},
+        {"near": "1969-12-31T23:59:59.999999999", "far": ["0001-01-01T00:00:00"]},
+    ]
+
+
+def test_parquet_decimals_that_are_rounded_are_told_and_can_be_kept(tmp_path: Path) -> None:
+    long, path = "12345678901234567890.12", tmp_path / "t.parquet"
+    parquet.write_table(pyarrow.table({"exact": [Decimal("0.10")], "long": [Decimal(long)]}), path)
+    (note,) = understood(Input(path), Wishes(), refuse).notes
+    assert note.startswith(f"long: {long} is rounded")
+    assert read(path, wishes=Wishes(types={"long": "text"})) == [{"exact": 0.1, "long": long}]
+
+
 def test_parquet_has_types(tmp_path: Path) -> None:
     rows = [
         {"n": 1, "at": datetime(2024, 1, 31, 10, tzinfo=UTC), "day": date(2024, 1, 31), "price": Decimal("12.50")}
@@ -126,6 +237,21 @@ def test_the_collections_of_arangodump(wrapped: bool, tmp_path: Path) -> None:
         assert piece.documents == expected
     (tmp_path / "ENCRYPTION").write_text("aes-256-ctr")
     with pytest.raises(Unreadable, match="encrypted"):
+        list(collections_of(tmp_path))
+
+
+def test_every_data_file_of_a_dump_belongs_to_one_collection(tmp_path: Path) -> None:
+    files = {
+        name: [f"{name}_{hashlib.md5(name.encode()).hexdigest()}.{part}.data.json" for part in (0, 1)]
+        for name in ("ships", "ships_old")
+    }
+    for name, parts in files.items():
+        (tmp_path / f"{name}.structure.json").write_text(json.dumps({"parameters": {"name": name}}))
+        for part in parts:
+            (tmp_path / part).touch()
+    assert {one.name: [path.name for path in one.files] for one in collections_of(tmp_path)} == files
+    (tmp_path / "ports.data.json").touch()
+    with pytest.raises(Unreadable, match=r"ports\.data\.json belongs to no"):
         list(collections_of(tmp_path))
 
 

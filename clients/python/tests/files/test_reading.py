@@ -265,6 +265,59 @@ def test_extended_json_of_mongodb_becomes_plain(csv: Any) -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    "value",
+    [
+        {"$ref": "users", "$id": 7, "$db": "crm"},
+        {"$ref": "#/$defs/a", "$id": "a"},
+        {"$regex": "^a", "$ne": "ab"},
+        {"$code": "f()", "$scope": {"x": 1}},
+        {"$oid": {"a": 1}},
+        {"$numberInt": 1.5},
+        {"$date": "2024-01-31T10:00:00Z", "zone": "CET"},
+    ],
+)
+def test_an_object_that_says_more_than_a_type_of_mongodb_stays_whole(value: Any, csv: Any) -> None:
+    assert read(csv(json.dumps({"_id": 1, "v": value}))) == [{"_id": 1, "v": value}]
+
+
+def test_types_of_mongodb_are_found_in_any_order_and_keep_their_parts(csv: Any) -> None:
+    record = {"r": {"$id": 7, "$ref": "users"}, "t": {"$timestamp": {"t": 60, "i": 2}}}
+    assert read(csv(json.dumps(record))) == [{"r": "users/7", "t": "1970-01-01T00:01:00.000000002Z"}]
+
+
+def test_nothing_behind_a_json_array_is_dropped(csv: Any) -> None:
+    assert read(csv('[{"a": 1}]\n[]\n[{"a": 2}]\n{"a": 3}', "a.json")) == [{"a": 1}, {"a": 2}, {"a": 3}]
+
+
+def test_a_type_that_json_does_not_have_is_refused(csv: Any) -> None:
+    path = csv('{"zip": 1067, "name": "Ann"}')
+    assert read(path, wishes=Wishes(types={"name": "text"})) == [{"zip": 1067, "name": "Ann"}]
+    with pytest.raises(Unreadable, match="zip has 1067, which is no text"):
+        read(path, wishes=Wishes(types={"zip": "text"}))
+
+
+@pytest.mark.parametrize("mark", [";", ",", "|", "\t"])
+@pytest.mark.parametrize("values", ["a?b", "a?b c", "a b?c", "a b?c d", "a?b c d?e f", "a b c d e f g?h i?j"])
+def test_a_single_column_may_have_separators_in_its_values(mark: str, values: str, csv: Any) -> None:
+    texts = [value.replace("?", f"{mark} ") for value in values.split()]
+    assert read(csv("\n".join(["remark", *texts]))) == [{"remark": text} for text in texts]
+
+
+def test_a_single_column_is_told_from_a_table_below_titles(csv: Any) -> None:
+    assert read(csv("price\n1,5\n2,25\n")) == [{"price": 1.5}, {"price": 2.25}]
+    assert read(csv("Report\nby Ann\na;b\n1;2\n")) == [{"a": 1, "b": 2}]
+    both = csv("tags\na;b\nc\nd;e\nf;g\n")
+    with pytest.raises(Unclear, match="--separator none"):
+        read(both)
+    assert read(both, wishes=Wishes(separator="none")) == [{"tags": tags} for tags in ("a;b", "c", "d;e", "f;g")]
+
+
+def test_a_key_is_not_renamed_as_a_number(csv: Any) -> None:
+    path = csv("item,n\n1.1,1\n1.10,2\n")
+    assert read(path, wishes=Wishes(key=("item",))) == [{"item": "1.1", "n": 1}, {"item": "1.10", "n": 2}]
+
+
 def test_packed_files_are_unpacked(tmp_path: Path) -> None:
     text = b"a,b\n1,x\n"
     (tmp_path / "t.csv.gz").write_bytes(gzip.compress(text))

@@ -107,7 +107,8 @@ class _Converter:
             return f"{whole}.{fraction}" if fraction.strip("0") else whole
 
         if types.is_time(type_):
-            return lambda count: moment(count).partition("T")[2]
+            # Some writers store durations, and 24:00:00, as times of day.
+            return lambda count: f"{count * step // (3600 * _NANOSECONDS['s']):02}{moment(count).partition('T')[2][2:]}"
         return lambda count: moment(count) + ("Z" if type_.tz else "")
 
 
@@ -127,6 +128,8 @@ def plain(value: Any, report: Report = _unreported) -> Any:
             report("infinite", f"{value} is left out, as JSON has no infinities")
         return value if math.isfinite(value) else None
     if isinstance(value, datetime):
+        if value != value:  # NaT of pandas
+            return None
         return (
             value.isoformat() if value.tzinfo is None else f"{value.astimezone(UTC).replace(tzinfo=None).isoformat()}Z"
         )

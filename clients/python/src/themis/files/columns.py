@@ -40,6 +40,8 @@ _DATE_NAME: Final = re.compile(
 )
 _VERSION_NAME: Final = re.compile(r"version|release|chapter|section|kapitel|abschnitt", re.IGNORECASE)
 """In these, 1.10 comes behind 1.9."""
+_PADDED_FRACTION: Final = re.compile(r"\s*[0-9]+(?:,[0-9]{1,2}|\.[0-9]*[1-9]0+)\s*")
+"""As a number, such a key would be renamed: 1.10 to 1.1, and 2025,7 to 2025.7."""
 _IDENTIFIERS: Final = frozenset(("_key", "_id", "_from", "_to"))
 _DAY_DIGITS: Final = re.compile(r"(?:19|20)[0-9]{6}")
 _DIGITS_KEPT: Final = 17
@@ -277,6 +279,9 @@ def _numbers(tally: Tally, evidence: Evidence, wishes: Wishes, *, misfits: bool)
         return _texts(tally, evidence, wishes)
     forms = {found.form for found in looks}
     if forms == {"e"} or (wished is None and "." in forms and _VERSION_NAME.search(tally.name)):
+        return _texts(tally, evidence, wishes)
+    is_key = [name.casefold() for name in wishes.key] == [tally.name.casefold()]
+    if is_key and wished is None and any(map(_PADDED_FRACTION.fullmatch, tally.seen)):
         return _texts(tally, evidence, wishes)
     unit = next(iter(units), "")
     if unit == "%" and wished is None:

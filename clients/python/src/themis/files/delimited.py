@@ -155,10 +155,11 @@ def _or_none(sample: list[str], separator: str, ask: Ask) -> str:
     values = [separator.join(row) for row in rows if any(row)][1:]
     if separator == "," and all(map(_DECIMAL_COMMA.fullmatch, values)):
         return _NONE
-    is_regular = "sm" not in block and len(above) <= _TITLES_MAX and block.count("m") >= max(block.count("s"), 2)
+    may_be_table = len(above) <= _TITLES_MAX and block.startswith("mm")
+    is_regular = may_be_table and "sm" not in block and block.count("m") >= block.count("s")
     if is_regular and len({len(row) for row in rows if len(row) > 1}) == 1:
         return separator
-    if shape.count("m") <= shape.count("s"):
+    if shape.count("m") <= shape.count("s") and not may_be_table:
         return _NONE
     if is_regular or block.count("m") > _TITLES_MAX * block.count("s"):
         return separator

@@ -216,6 +216,7 @@ def _wishes(options: argparse.Namespace) -> Wishes:
         sheet=None if options.sheet is None else _decoded(options.sheet),
         records=None if options.records is None else _decoded(options.records),
         types=dict(options.type),
+        key=tuple(map(_decoded, options.key)),
         rejecting=options.rejects is not None,
     )
 

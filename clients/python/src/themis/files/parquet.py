@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shutil
+import struct
 from collections import Counter
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
@@ -38,11 +39,13 @@ class Parquet:
             self.count: int | None = file.metadata.num_rows
             fields = list(file.schema_arrow)
             self._has_int96 = any(column.physical_type == "INT96" for column in file.schema)
+            self._intervals = [column.path for column in file.schema if column.converted_type == "INTERVAL"]
         names = [field.name for field in fields]
         if twice := [name for name, count in Counter(names).items() if count > 1]:
             raise Unreadable(f"{source.name} has two columns called {twice[0]}: rename one")
         as_text = {column_called(name, names) for name, type_ in wishes.types.items() if type_ == "text"}
         self._as_text = [field.name for field in fields if field.name in as_text and self._is_number(field.type)]
+        self.notes += [note for field in fields if (note := _opaque(field))]
         first = next(self.pieces(), Piece([], [], [])).documents
         self.members = [
             Member(field.name, self._type(field), list(islice(_examples(first, field.name), _EXAMPLES)))
@@ -72,6 +75,11 @@ class Parquet:
                 for name in self._as_text:
                     place = batch.schema.get_field_index(name)
                     converted = converted.set_column(place, name, batch.column(place).cast(self._pyarrow.string()))
+                for name in set(self._intervals).intersection(batch.schema.names):
+                    durations = self._pyarrow.array(
+                        map(_duration, batch.column(name).to_pylist()), self._pyarrow.string()
+                    )
+                    converted = converted.set_column(batch.schema.get_field_index(name), name, durations)
                 yield documents_of(self._pyarrow, converted, self._report)
 
     @contextmanager
@@ -110,6 +118,23 @@ class Parquet:
         if kind not in self._reported:
             self._reported.add(kind)
             self.notes.append(sentence)
+
+
+def _opaque(field: Any) -> str:
+    """A note on a column whose type means something to the library that wrote it alone; else empty."""
+    stated = (field.metadata or {}).get(b"ARROW:extension:name", b"").decode(errors="replace")
+    name = getattr(field.type, "extension_name", stated)
+    if not name or name in ("arrow.uuid", "arrow.json", "arrow.bool8"):
+        return ""
+    return f"{field.name}: values of type {name} are stored as the file encodes them"
+
+
+def _duration(interval: bytes | None) -> str | None:
+    """An INTERVAL in ISO 8601."""
+    if interval is None:
+        return None
+    months, days, milliseconds = struct.unpack("<3I", interval)
+    return f"P{months}M{days}DT{milliseconds // 1000}.{milliseconds % 1000:03}S"
 
 
 def _finest(wide: Any, exact: Any) -> Any:

@@ -143,9 +143,12 @@ def _ranges(
 def _counts(client: ThemisClient, collection: str, start: int, end: int, every: str) -> list[tuple[int, int]]:
     """The windows that have points, each with about how many."""
     counts: dict[int, int] = {}
-    spans = [(start, end)]
+    # The days at both ends of time are no whole windows; they are read without being counted.
+    spans = [(max(start, _ALL_TIME[0] + _WINDOWS["1d"]), min(end, _ALL_TIME[1] - _WINDOWS["1d"]))]
     while spans:
         first, behind = spans.pop()
+        if first >= behind:
+            continue
         try:
             found = client.query_points(
                 collection, start=first, end=behind, every=every, aggregates=["count"], unit="ns"

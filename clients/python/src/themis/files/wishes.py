@@ -30,6 +30,7 @@ class Wishes:
     records: str | None = None
     types: Mapping[str, str] = field(default_factory=dict[str, str])
     rejecting: bool = False
+    key: tuple[str, ...] = ()
 
     @property
     def overrides_types(self) -> bool:

@@ -42,6 +42,7 @@ def wishes_of(options: models.ImportSettings) -> Wishes:
         sheet=given(options.sheet, None),
         records=given(options.records, None),
         types=dict(typed(f"{column}={type_}") for column, type_ in types.items()),
+        key=tuple(given(options.key, [])),
         rejecting=given(options.reject_faulty, False),
     )
 
