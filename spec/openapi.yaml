@@ -2354,11 +2354,46 @@ paths:
               examples:
                 people:
                   value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: people.csv, query_id: node-1-7f3a9c01, expires_at: '2026-11-23T08:16:31.004Z'}
+  /namespaces/{namespace}/collections/{collection}/exports:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    post:
+      operationId: exportCollection
+      tags: [Files]
+      summary: Get an address at which all of a collection is a file.
+      description: |
+        The file has the rows that `themis export --collection` writes: each document with its `_key`, and each point of a time
+        series. They are read during the download. The address is good for one download from the node that answered, which has
+        to begin within a minute.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found]
+      requestBody:
+        description: The format of the file.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CollectionExportRequest'}
+            examples:
+              people:
+                value: {format: csv}
+      responses:
+        '201':
+          description: Where the file is, and what it does not keep.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CollectionExport'}
+              examples:
+                people:
+                  value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: people.csv, expires_at: '2026-11-23T08:16:31.004Z', notes: []}
   /query/exports/{ticket}:
     get:
       operationId: downloadExport
       tags: [Files]
-      summary: Download the rows of a query, once.
+      summary: Download the rows of a query or a collection, once.
       description: |
         Rows are computed as fast as they are taken, and sent in chunks, which needs HTTP/1.1. If the query fails on the way, the
         connection is broken off before the last chunk, and the node logs `export.failed`. The bytes of CSV begin when the last
@@ -4467,6 +4502,25 @@ components:
         file_name: {type: string, description: What a browser calls the file.}
         query_id: {description: 'The id of the query, by which it is listed and stopped.', $ref: '#/components/schemas/QueryIdText'}
         expires_at: {type: string, format: date-time, description: Until when the download has to begin.}
+    CollectionExportRequest:
+      type: object
+      description: How a collection is wanted as a file.
+      additionalProperties: false
+      properties:
+        format: {description: 'The format of the file. Without it, ndjson.', $ref: '#/components/schemas/ExportFormat'}
+        file_name: {type: string, minLength: 1, maxLength: 255, description: 'What a browser calls the file. Without it, the collection and the format.'}
+        separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma.'}
+        decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Without it, a point.'}
+    CollectionExport:
+      type: object
+      description: Where a collection can be downloaded, once.
+      required: [path, url, file_name, expires_at, notes]
+      properties:
+        path: {type: string, description: The address on the node that answered., x-themis-secret: true}
+        url: {type: string, description: The same with the endpoint of that node before it., x-themis-secret: true}
+        file_name: {type: string, description: What a browser calls the file.}
+        expires_at: {type: string, format: date-time, description: Until when the download has to begin.}
+        notes: {type: array, items: {type: string, description: A sentence.}, description: What an import of the file does not bring back.}
     ImportToCreate:
       type: object
       description: A file that is to be imported.
@@ -4504,7 +4558,7 @@ components:
         edge_to: {type: string, minLength: 1, description: 'The column with the ends of edges, likewise. The two go together.'}
         on_duplicate: {description: 'What happens if another document has the key. Without it, the row is rejected.', $ref: '#/components/schemas/ImportDuplicates'}
         table: {type: boolean, description: 'Whether a new collection takes only rows with these columns, and of their types.'}
-        model: {description: 'The model of a new collection. Without it, graph for edges, relational for a table, else document.', $ref: '#/components/schemas/Model'}
+        model: {description: 'The model of a new collection. Without it, graph for edges, timeseries for points, relational for a table, else document.', $ref: '#/components/schemas/Model'}
         reject_faulty: {type: boolean, description: 'Whether rows that do not fit the table are rejected without a question.'}
         format: {description: 'What the file is, if neither name nor content tell.', $ref: '#/components/schemas/ImportFormat'}
         encoding: {type: string, minLength: 1, maxLength: 64, description: 'How its text is written, such as cp1250 or shift_jis.'}

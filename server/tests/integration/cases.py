@@ -327,6 +327,7 @@ _CATALOGUE = [
             ("alterCollection", {"options": {}}),
             ("dropCollection", None),
             ("countCollection", None),
+            ("exportCollection", {}),
             ("listEntities", None),
             ("sampleFields", None),
         )
@@ -424,6 +425,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "queryAql": ({"query": "RETURN 1"}, {}),
     "queryExplain": ({"query": "RETURN 1"}, {}),
     "createExport": ({"query": "RETURN 1"}, {}),
+    "exportCollection": ({"format": "csv"}, {"namespace": "spec", "collection": "docs"}),
     "createImport": ({"file_name": "a.csv", "size": 1}, {}),
     "sendImportPart": ({"part": 0, "data": "AA=="}, {"import_id": "node-1-nothing"}),
     "previewImport": ({"options": {}}, {"import_id": "node-1-nothing"}),

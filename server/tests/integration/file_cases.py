@@ -33,6 +33,7 @@ FILE_CASES = [
     Case("createExport", "query_failed", lambda _: ask("RETURN FAIL('x')")),
     Case("createExport", "query_limit", lambda _: ask(f"RETURN {'1' * 65_536}")),
     Case("createExport", "integer_out_of_range", lambda _: ask("RETURN @n", params={"n": 1 << 70})),
+    Case("exportCollection", 201, lambda _: call({}, namespace="spec", collection="docs")),
     Case("downloadExport", 200, lambda stage: call(ticket=_ticket(stage))),
     Case("downloadExport", "export_not_found", lambda _: call(ticket="0" * 32)),
     Case("createImport", 201, lambda _: call(_FILE)),

@@ -10,8 +10,10 @@ from typing import Any
 import httpx
 import pytest
 
+from server.tests.conformance import SpecClient
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.rawhttp import RawConnection, exchange, request
+from server.tests.uploads import ended, sent
 from themis import NotFound, QueryError, ThemisClient, TooManyRequests
 from themis._generated.models import ExportFormat
 from themis.files.writers import WRITERS, Manner
@@ -45,6 +47,37 @@ def test_a_file_is_what_themis_export_writes(db: ThemisClient, form: ExportForma
     export = db.create_export("FOR r IN @rows RETURN r", params={"rows": rows}, format=form, separator=";", decimal=",")
 
     assert httpx.get(export.url, timeout=60).content == expected.getvalue()
+
+
+@pytest.mark.parametrize("form", ["csv", "json"])
+def test_a_collection_comes_back_with_its_points(node: Node, db: ThemisClient, form: str) -> None:
+    name, times = f"ticks-{form}", range(1_772_323_200_000_000_001, 1_772_323_200_000_005_001)
+    db.append_points(name, {"time": times, "price": [1.25] * len(times)}, tags={"pair": "007"}, unit="ns")
+
+    export = (
+        SpecClient(node.port).call("exportCollection", {"format": form}, namespace="default", collection=name).json()
+    )
+    file = sent(db, httpx.get(export["url"], timeout=60).content, export["file_name"])
+
+    assert (export["notes"], ended(db, db.start_import(file, f"{name}-copy")).state) == ([], "done")
+    (series,) = db.query_points(f"{name}-copy", unit="ns")
+    assert (series.tags, series.time, set(series.values["price"])) == ({"pair": "007"}, list(times), {1.25})
+
+
+def test_the_export_of_a_collection_says_what_it_lacks_and_breaks_off_if_that_is_gone(
+    node: Node, db: ThemisClient
+) -> None:
+    db.create_collection("invoices", "relational")
+    db.set_schema("invoices", {}, primary_key=["number"])
+
+    export = SpecClient(node.port).call("exportCollection", {}, namespace="default", collection="invoices").json()
+    db.drop_collection("invoices")
+
+    model, schema = export["notes"]
+    assert "relational" in model
+    assert "schema" in schema
+    with pytest.raises(httpx.RemoteProtocolError, match="incomplete chunked read"):
+        httpx.get(export["url"], timeout=60)
 
 
 def test_a_document_that_was_sent_in_several_lines_is_one_line(node: Node, db: ThemisClient) -> None:

@@ -106,6 +106,13 @@ def test_files_that_need_a_library_become_edges(db: ThemisClient, form: str) -> 
     assert db.query(f"FOR e IN {form} RETURN [e._from, e._to, e.miles]") == [["airports/JFK", "airports/LAX", 2475]]
 
 
+def test_an_import_that_stores_nothing_fails(db: ThemisClient) -> None:
+    failed = ended(db, db.start_import(sent(db, b'{"_key": "a/b"}', "a.json"), "nothing"))
+
+    assert (failed.state, failed.error) == ("failed", "Nothing was stored: all rows were rejected.")
+    assert [row.row for row in db.list_import_rejects(failed.import_id)] == [1]
+
+
 def test_rejected_rows_of_a_file_in_several_parts_are_listed_and_can_be_stored_after_all(db: ThemisClient) -> None:
     file = sent(db, ("id,n,text\n" + "".join(f"{n % 1500},{n},{'x' * 400}\n" for n in range(3000))).encode())
 

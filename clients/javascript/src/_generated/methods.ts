@@ -596,8 +596,8 @@ export interface PreviewImportOptions extends CallOptions {
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, relational for
-   * a table, else document.
+   * The model of a new collection. Without it, graph for edges, timeseries for
+   * points, relational for a table, else document.
    */
   readonly model?: Model;
 
@@ -674,8 +674,8 @@ export interface StartImportOptions extends CallOptions, NamespaceOption {
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, relational for
-   * a table, else document.
+   * The model of a new collection. Without it, graph for edges, timeseries for
+   * points, relational for a table, else document.
    */
   readonly model?: Model;
 

@@ -882,6 +882,44 @@ export interface FileExport {
   readonly expires_at: string;
 }
 
+/** How a collection is wanted as a file. */
+export interface CollectionExportRequest {
+  /** The format of the file. Without it, ndjson. */
+  readonly format?: ExportFormat;
+
+  /**
+   * What a browser calls the file. Without it, the collection and the format.
+   */
+  readonly file_name?: string;
+
+  /**
+   * What stands between the cells of CSV: a comma, a semicolon, a bar or a tab.
+   * Without it, a comma.
+   */
+  readonly separator?: string;
+
+  /** The decimal mark in CSV. Without it, a point. */
+  readonly decimal?: string;
+}
+
+/** Where a collection can be downloaded, once. */
+export interface CollectionExport {
+  /** The address on the node that answered. */
+  readonly path: string;
+
+  /** The same with the endpoint of that node before it. */
+  readonly url: string;
+
+  /** What a browser calls the file. */
+  readonly file_name: string;
+
+  /** Until when the download has to begin. */
+  readonly expires_at: string;
+
+  /** What an import of the file does not bring back. */
+  readonly notes: readonly string[];
+}
+
 /** A file that is to be imported. */
 export interface ImportToCreate {
   /** What the file is called. */
@@ -935,8 +973,8 @@ export interface ImportSettings {
   readonly table?: boolean;
 
   /**
-   * The model of a new collection. Without it, graph for edges, relational for
-   * a table, else document.
+   * The model of a new collection. Without it, graph for edges, timeseries for
+   * points, relational for a table, else document.
    */
   readonly model?: Model;
 

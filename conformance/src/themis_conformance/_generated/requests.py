@@ -69,6 +69,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "querySlow": ("GET", "/query/slow"),
     "queryLanguage": ("GET", "/query/language"),
     "createExport": ("POST", "/query/exports"),
+    "exportCollection": ("POST", "/namespaces/{namespace}/collections/{collection}/exports"),
     "downloadExport": ("GET", "/query/exports/{ticket}"),
     "createImport": ("POST", "/imports"),
     "getImport": ("GET", "/imports/{import_id}"),

@@ -32,6 +32,8 @@ __all__ = [
     "CollectionAlter",
     "CollectionCount",
     "CollectionCreate",
+    "CollectionExport",
+    "CollectionExportRequest",
     "CollectionList",
     "CollectionOptions",
     "CollectionOptionsChange",
@@ -870,6 +872,51 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
         return f"FileExport(path=..., url=..., file_name={self.file_name!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
 
 
+class CollectionExportRequest(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """How a collection is wanted as a file."""
+
+    format: ExportFormat | msgspec.UnsetType = msgspec.UNSET
+    """The format of the file. Without it, ndjson."""
+
+    file_name: Annotated[str, msgspec.Meta(min_length=1, max_length=255)] | msgspec.UnsetType = msgspec.UNSET
+    """What a browser calls the file. Without it, the collection and the format."""
+
+    separator: Annotated[str, msgspec.Meta(min_length=1, max_length=1, pattern=r"^[,;|\t]\Z")] | msgspec.UnsetType = (
+        msgspec.UNSET
+    )
+    """What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma."""
+
+    decimal: Annotated[str, msgspec.Meta(min_length=1, max_length=1, pattern=r"^[.,]\Z")] | msgspec.UnsetType = (
+        msgspec.UNSET
+    )
+    """The decimal mark in CSV. Without it, a point."""
+
+
+class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
+    """Where a collection can be downloaded, once."""
+
+    path: str
+    """The address on the node that answered."""
+
+    url: str
+    """The same with the endpoint of that node before it."""
+
+    file_name: str
+    """What a browser calls the file."""
+
+    expires_at: datetime.datetime
+    """Until when the download has to begin."""
+
+    notes: list[str]
+    """What an import of the file does not bring back."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"CollectionExport(path=..., url=..., file_name={self.file_name!r}, expires_at={self.expires_at!r}, notes={self.notes!r})"
+
+
 class ImportToCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
     """A file that is to be imported."""
 
@@ -909,7 +956,9 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     """Whether a new collection takes only rows with these columns, and of their types."""
 
     model: Model | msgspec.UnsetType = msgspec.UNSET
-    """The model of a new collection. Without it, graph for edges, relational for a table, else document."""
+    """The model of a new collection. Without it, graph for edges, timeseries for points, relational for a table,
+    else document.
+    """
 
     reject_faulty: bool | msgspec.UnsetType = msgspec.UNSET
     """Whether rows that do not fit the table are rejected without a question."""

@@ -1,4 +1,4 @@
-"""Queries that wait for their download, and their rows as the bytes of a file: a page at a time, as they are taken."""
+"""Queries and collections that wait for their download, and their rows as the bytes of a file, as they are taken."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ from themis_server._generated import models
 from themis_server.config import Files
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import Children
-from themis_server.files.messages import WriteCsv
+from themis_server.files.messages import Listed, ListRows, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.queries.queries import Queries, parse_cursor
+from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
@@ -52,12 +53,32 @@ class Wanted(NamedTuple):
 
 @dataclass
 class Export:
-    """A query that has begun, with its latest rows."""
+    """A query that has begun, with its latest rows, or a collection that is read when the download begins."""
 
     ticket: str
     wanted: Wanted
-    page: _Page
+    source: _Page | ListRows
     expiry: asyncio.TimerHandle
+
+    @property
+    def query_id(self) -> str:
+        """The id of its query; empty for a collection."""
+        return self.source.query_id if isinstance(self.source, _Page) else ""
+
+
+def losses_of(collection: Collection, wanted: Wanted) -> list[str]:
+    """Return what an import of the exported collection will not bring back."""
+    model = collection.record.model
+    notes = []
+    if model in ("relational", "vector"):
+        notes.append(f"The file does not say that the collection is of model {model}: choose that when importing it.")
+    if collection.indexes or (collection.schema is not None and collection.schema.asks):
+        notes.append("The file has neither the schema nor the indexes of the collection; themis export keeps them.")
+    if wanted.format == "csv" and model != "timeseries":
+        notes.append("CSV writes null like a missing attribute; JSON keeps the difference.")
+    if wanted.format == "csv" and wanted.csv.separator == wanted.csv.decimal:
+        notes.append("With the decimal mark as its separator, CSV does not keep the types of values.")
+    return notes
 
 
 class Exports:
@@ -74,18 +95,29 @@ class Exports:
 
     async def create(self, asked: Asked, wanted: Wanted) -> Export:
         """Begin a query, and keep it for its download; raises `ThemisServerError`."""
-        if self._count >= self._settings.exports_max:
-            raise too_many_requests("as many exports wait or are downloaded as may be (files.exports_max)")
-        self._count += 1
+        self._reserve()
         try:
             page = await self._begin(asked)
         except BaseException:
             self._count -= 1
             raise
+        return self._offer(wanted, page)
+
+    def create_of_collection(self, collection: Collection, wanted: Wanted) -> Export:
+        """Keep a collection for its download; raises `ThemisServerError`."""
+        self._reserve()
+        return self._offer(wanted, ListRows(collection.namespace, collection.name))
+
+    def _reserve(self) -> None:
+        if self._count >= self._settings.exports_max:
+            raise too_many_requests("as many exports wait or are downloaded as may be (files.exports_max)")
+        self._count += 1
+
+    def _offer(self, wanted: Wanted, source: _Page | ListRows) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
         loop = asyncio.get_running_loop()
         expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self.take(ticket)))
-        export = self._waiting[ticket] = Export(ticket, wanted, page, expiry)
+        export = self._waiting[ticket] = Export(ticket, wanted, source, expiry)
         return export
 
     async def _begin(self, asked: Asked) -> _Page:
@@ -124,8 +156,8 @@ class Exports:
                 await self._as_array(export, send)
             else:
                 await self._as_lines(export, send)
-        except (ThemisServerError, OSError) as error:
-            _log.warning("export.failed", query_id=export.page.query_id, why=str(error))
+        except (ThemisServerError, OSError, EOFError) as error:
+            _log.warning("export.failed", query_id=export.query_id, why=str(error))
             return False
         finally:
             self._end(export)
@@ -133,20 +165,34 @@ class Exports:
 
     def _end(self, export: Export) -> None:
         self._count -= 1
-        if export.page.cursor is not None:
-            self._queries.close_cursor(parse_cursor(export.page.cursor))
+        if isinstance(export.source, _Page) and export.source.cursor is not None:
+            self._queries.close_cursor(parse_cursor(export.source.cursor))
 
     async def _as_lines(self, export: Export, send: Send) -> None:
-        while True:
-            if rows := export.page.results:
+        while isinstance(page := export.source, _Page):
+            if rows := page.results:
                 lines = b"\n".join(rows)
                 if lines.count(b"\n") >= len(rows):  # documents are kept as they were sent, maybe in several lines
                     lines = b"\n".join([msgspec.json.format(row, indent=-1) for row in rows])
                 await send(lines + b"\n")
-            if export.page.cursor is None:
+            if page.cursor is None:
                 return
-            answered = await self._queries.next(parse_cursor(export.page.cursor), None, None)
-            export.page = msgspec.json.decode(answered.body, type=_Page)
+            answered = await self._queries.next(parse_cursor(page.cursor), None, None)
+            export.source = msgspec.json.decode(answered.body, type=_Page)
+        await self._list(page, send)
+
+    async def _list(self, order: ListRows, send: Send) -> None:
+        async with self._children.running(order) as child:
+            while True:
+                async with asyncio.timeout(_PAGE_WAIT_S):
+                    listed = msgspec.json.decode(await child.reader.readuntil(), type=Listed)
+                    if not listed.size:
+                        break
+                    await send(await child.reader.readexactly(listed.size))
+        if listed.error is not None:
+            raise ChildProcessError(listed.error)
+        for loss in listed.losses:
+            _log.warning("export.inexact", collection=order.collection, why=loss)
 
     async def _as_array(self, export: Export, send: Send) -> None:
         has_begun = False

@@ -30,7 +30,22 @@ class Read(msgspec.Struct, frozen=True, tag=True):
     collection: str | None = None
 
 
-Order: TypeAlias = WriteCsv | Read
+class ListRows(msgspec.Struct, frozen=True, tag=True):
+    """Read all of a collection. The answers are `Listed`."""
+
+    namespace: str
+    collection: str
+
+
+Order: TypeAlias = WriteCsv | Read | ListRows
+
+
+class Listed(msgspec.Struct, frozen=True):
+    """So many bytes of rows follow, one a line. The last has none, and says how the listing has ended."""
+
+    size: int = 0
+    error: str | None = None
+    losses: list[str] = []
 
 
 class Told(msgspec.Struct, frozen=True):

@@ -222,7 +222,7 @@ def serve(parts: Parts) -> Serving:
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
-        ExportHandlers(exports, lambda: _endpoint(parts), clock, config),
+        ExportHandlers(exports, router, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorQuestions(parts.freshness, queries, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(

@@ -1500,7 +1500,8 @@ class AsyncOperationMethods(AsyncMethods):
             edge_to: The column with the ends of edges, likewise. The two go together.
             on_duplicate: What happens if another document has the key. Without it, the row is rejected.
             table: Whether a new collection takes only rows with these columns, and of their types.
-            model: The model of a new collection. Without it, graph for edges, relational for a table, else document.
+            model: The model of a new collection. Without it, graph for edges, timeseries for points, relational for a
+                table, else document.
             reject_faulty: Whether rows that do not fit the table are rejected without a question.
             format: What the file is, if neither name nor content tell.
             encoding: How its text is written, such as cp1250 or shift_jis.
@@ -1595,7 +1596,8 @@ class AsyncOperationMethods(AsyncMethods):
             edge_to: The column with the ends of edges, likewise. The two go together.
             on_duplicate: What happens if another document has the key. Without it, the row is rejected.
             table: Whether a new collection takes only rows with these columns, and of their types.
-            model: The model of a new collection. Without it, graph for edges, relational for a table, else document.
+            model: The model of a new collection. Without it, graph for edges, timeseries for points, relational for a
+                table, else document.
             reject_faulty: Whether rows that do not fit the table are rejected without a question.
             format: What the file is, if neither name nor content tell.
             encoding: How its text is written, such as cp1250 or shift_jis.

@@ -30,6 +30,8 @@ __all__ = [
     "CollectionAlter",
     "CollectionCount",
     "CollectionCreate",
+    "CollectionExport",
+    "CollectionExportRequest",
     "CollectionList",
     "CollectionOptions",
     "CollectionOptionsChange",
@@ -858,6 +860,47 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
         return f"FileExport(path=..., url=..., file_name={self.file_name!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
 
 
+class CollectionExportRequest(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """How a collection is wanted as a file."""
+
+    format: ExportFormat | None = None
+    """The format of the file. Without it, ndjson."""
+
+    file_name: str | None = None
+    """What a browser calls the file. Without it, the collection and the format."""
+
+    separator: str | None = None
+    """What stands between the cells of CSV: a comma, a semicolon, a bar or a tab. Without it, a comma."""
+
+    decimal: str | None = None
+    """The decimal mark in CSV. Without it, a point."""
+
+
+class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
+    """Where a collection can be downloaded, once."""
+
+    path: str
+    """The address on the node that answered."""
+
+    url: str
+    """The same with the endpoint of that node before it."""
+
+    file_name: str
+    """What a browser calls the file."""
+
+    expires_at: datetime.datetime
+    """Until when the download has to begin."""
+
+    notes: list[str]
+    """What an import of the file does not bring back."""
+
+    def __repr__(self) -> str:
+        """Describe it without its secret."""
+        return f"CollectionExport(path=..., url=..., file_name={self.file_name!r}, expires_at={self.expires_at!r}, notes={self.notes!r})"
+
+
 class ImportToCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
     """A file that is to be imported."""
 
@@ -897,7 +940,9 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     """Whether a new collection takes only rows with these columns, and of their types."""
 
     model: Model | None = None
-    """The model of a new collection. Without it, graph for edges, relational for a table, else document."""
+    """The model of a new collection. Without it, graph for edges, timeseries for points, relational for a table,
+    else document.
+    """
 
     reject_faulty: bool | None = None
     """Whether rows that do not fit the table are rejected without a question."""

@@ -1,4 +1,4 @@
-"""POST /query/exports, and the download that follows."""
+"""Exports of queries and collections, and the download that follows."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from functools import partial
-from typing import Final
+from typing import Any, Final
 from urllib.parse import quote
 
 import msgspec
@@ -21,19 +21,24 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.files.exports import Exports, Wanted
+from themis_server.files.exports import Export, Exports, Wanted, losses_of
 from themis_server.files.messages import WriteCsv, given
+from themis_server.gateway.router import Router
 
 _NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
 _NOT_PLAIN: Final = re.compile(r"[^A-Za-z0-9 ._-]")
 _request = msgspec.json.Decoder(models.ExportRequest)
+_of_collection = msgspec.json.Decoder(models.CollectionExportRequest)
 
 
 class ExportHandlers:
     """Serves exports. `endpoint` tells under which URL clients reach this node."""
 
-    def __init__(self, exports: Exports, endpoint: Callable[[], str], clock: Clock, config: Config) -> None:
+    def __init__(
+        self, exports: Exports, router: Router, endpoint: Callable[[], str], clock: Clock, config: Config
+    ) -> None:
         self._exports = exports
+        self._router = router
         self._endpoint = endpoint
         self._clock = clock
         self._wait_s = config.files.export_wait_s
@@ -42,7 +47,7 @@ class ExportHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"createExport": self.create, "downloadExport": self.download}
+        return {"createExport": self.create, "exportCollection": self.of_collection, "downloadExport": self.download}
 
     async def create(self, call: Call) -> Answer:
         """Begin a query, and answer where its rows are."""
@@ -53,19 +58,25 @@ class ExportHandlers:
         query = models.QueryRequest(
             query=request.query, params=request.params, namespace=request.namespace, options=options
         )
-        form: models.ExportFormat = given(request.format, "ndjson")
-        name = _NOT_IN_NAMES.sub("_", given(request.file_name, f"export.{form}"))
-        wanted = Wanted(name, form, WriteCsv(given(request.separator, ","), given(request.decimal, ".")))
+        wanted = _wanted(request, "export")
         export = await call.while_wanted(self._exports.create(self._asking.of(query, raw, None), wanted))
-        path = f"/query/exports/{export.ticket}"
-        where = models.FileExport(
-            path=path,
-            url=self._endpoint() + path,
-            file_name=name,
-            query_id=export.page.query_id,
-            expires_at=datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC),
-        )
+        where = models.FileExport(query_id=export.query_id, **self._address(export))
         return Answer(201, msgspec.json.encode(where))
+
+    async def of_collection(self, call: Call) -> Answer:
+        """Answer where all rows of a collection are."""
+        call.query()
+        namespace, name = call.path_values()
+        wanted = _wanted(decode_body(_of_collection, await call.body(), strict=self._strict_json), name)
+        collection = await self._router.named(namespace, name)
+        export = self._exports.create_of_collection(collection, wanted)
+        where = models.CollectionExport(notes=losses_of(collection, wanted), **self._address(export))
+        return Answer(201, msgspec.json.encode(where))
+
+    def _address(self, export: Export) -> dict[str, Any]:
+        path = f"/query/exports/{export.ticket}"
+        expires_at = datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC)
+        return {"path": path, "url": self._endpoint() + path, "file_name": export.wanted.name, "expires_at": expires_at}
 
     async def download(self, call: Call) -> Answer:
         """Answer the file."""
@@ -81,3 +92,9 @@ class ExportHandlers:
         answer = Answer(200, head=head, media_type="application/octet-stream")
         answer.stream = partial(self._exports.write, export)
         return answer
+
+
+def _wanted(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> Wanted:
+    form: models.ExportFormat = given(request.format, "ndjson")
+    name = _NOT_IN_NAMES.sub("_", given(request.file_name, f"{stem}.{form}"))
+    return Wanted(name, form, WriteCsv(given(request.separator, ","), given(request.decimal, ".")))

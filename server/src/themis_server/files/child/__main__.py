@@ -8,8 +8,9 @@ import sys
 import msgspec
 
 from themis.files.writers import WRITERS, Manner
+from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
-from themis_server.files.messages import Order, Told, WriteCsv
+from themis_server.files.messages import ListRows, Order, Told, WriteCsv
 from themis_server.worker.memory import Limit, Own
 from themis_server.worker.nursery import die_with, give_way, offer_memory
 
@@ -31,6 +32,8 @@ def main() -> None:
         if isinstance(order, WriteCsv):
             rows = map(msgspec.json.decode, sys.stdin.buffer)
             WRITERS["csv"](rows, out, Manner(order.separator, order.decimal, "utf-8-sig"))
+        elif isinstance(order, ListRows):
+            list_rows(order, socket.socket(fileno=door), out)
         else:
             tell(read(order, socket.socket(fileno=door), tell))
 

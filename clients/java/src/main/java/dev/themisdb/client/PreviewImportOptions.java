@@ -116,8 +116,8 @@ public final class PreviewImportOptions {
   }
 
   /**
-   * The model of a new collection. Without it, graph for edges, relational for a table, else
-   * document.
+   * The model of a new collection. Without it, graph for edges, timeseries for points, relational
+   * for a table, else document.
    *
    * @return what was named, null if it was not
    */
@@ -315,8 +315,8 @@ public final class PreviewImportOptions {
     }
 
     /**
-     * The model of a new collection. Without it, graph for edges, relational for a table, else
-     * document.
+     * The model of a new collection. Without it, graph for edges, timeseries for points, relational
+     * for a table, else document.
      *
      * @param model what to take
      * @return this

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param table whether a new collection takes only rows with these columns, and of their types;
  *     null if absent
- * @param model the model of a new collection. Without it, graph for edges, relational for a table,
- *     else document; null if absent
+ * @param model the model of a new collection. Without it, graph for edges, timeseries for points,
+ *     relational for a table, else document; null if absent
  * @param rejectFaulty whether rows that do not fit the table are rejected without a question; null
  *     if absent
  * @param format what the file is, if neither name nor content tell; null if absent
@@ -71,8 +71,8 @@ public record ImportSettings(
    *     rejected; null if absent
    * @param table whether a new collection takes only rows with these columns, and of their types;
    *     null if absent
-   * @param model the model of a new collection. Without it, graph for edges, relational for a
-   *     table, else document; null if absent
+   * @param model the model of a new collection. Without it, graph for edges, timeseries for points,
+   *     relational for a table, else document; null if absent
    * @param rejectFaulty whether rows that do not fit the table are rejected without a question;
    *     null if absent
    * @param format what the file is, if neither name nor content tell; null if absent

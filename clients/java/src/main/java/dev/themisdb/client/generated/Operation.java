@@ -876,7 +876,21 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Download the rows of a query, once. */
+  /** Get an address at which all of a collection is a file. */
+  EXPORT_COLLECTION(
+      "exportCollection",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/exports",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.ANY,
+      true),
+
+  /** Download the rows of a query or a collection, once. */
   DOWNLOAD_EXPORT(
       "downloadExport",
       "GET",
