@@ -135,6 +135,16 @@ def test_only_what_had_a_conflict_is_read_again_and_rows_keep_their_order() -> N
     assert store.asked.count("scan c") == 1
 
 
+@pytest.mark.parametrize(("size", "tries", "written"), [(12, 20, 0), (12, 40, 11), (1200, 2, 1199)])
+def test_a_busy_document_holds_back_its_batch_only_for_a_while(size: int, tries: int, written: int) -> None:
+    store = counters(*[f"k{number}" for number in range(size)], shards=1)
+    store.tries_left = tries
+    before_write(store, 0, "UPDATE 'k3' WITH {} IN c", times=1000)
+    with pytest.raises(QueryError, match="time"):
+        ask("FOR d IN c UPDATE d WITH {n: d.n + 1} IN c", store)
+    assert sum(numbers(store)) == written
+
+
 def test_a_limit_is_filled_and_never_exceeded() -> None:
     store = counters(*KEYS)
     before_write(store, 1, "FOR d IN c FILTER !d.owner SORT d.name LIMIT 3 UPDATE d WITH {owner: 'other'} IN c")

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, Fed, delete, put
 from themis_server.statemachine import idempotency
-from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Result, Status, Write
+from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Result, Status, Swap, Write, WriteOp
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
@@ -237,3 +237,28 @@ def test_there_are_never_more_records_than_allowed(history: list[tuple[int, int]
         send(fed, digest=number.to_bytes(16), expires_ms=NOW_MS + 1 + kept_ms, records_max=records_max)
 
         assert len(records(fed)) <= records_max
+
+
+def swap(fed: Fed, expected: bytes, value: bytes, fingerprint: bytes = b"same") -> tuple[int, bytes] | KeyReused:
+    check, change = Write(WriteOp.CHECK, 0, DIGEST, b""), Swap(idempotency.checksum(expected), value)
+    (result,) = fed.entry(Mutate((check,), DOCUMENT_BYTES_MAX, DIGEST, fingerprint, NOW_MS + HOUR_MS, swap=change))
+    assert isinstance(result, Mutated | KeyReused)
+    return result if isinstance(result, KeyReused) else (result.outcomes[0].status, result.value)
+
+
+def test_a_record_is_swapped_only_from_the_value_that_it_has() -> None:
+    fed = Fed()
+    assert swap(fed, b"other", b"one") == (Status.PRECONDITION_FAILED, b"")
+    assert records(fed) == set()
+    assert swap(fed, b"", b"one") == (Status.CHECKED, b"")
+    assert swap(fed, b"", b"two") == (Status.PRECONDITION_FAILED, b"one")
+    assert swap(fed, b"one", b"two", b"another request") == KeyReused()
+    assert swap(fed, b"one", b"two") == (Status.CHECKED, b"")
+    assert swap(Fed(fed.engine), b"one", b"three") == (Status.PRECONDITION_FAILED, b"two")
+    assert records(fed) == {DIGEST}
+
+
+def test_no_record_is_swapped_while_replicas_may_be_of_the_release_before() -> None:
+    fed = Fed(by_rules=2)
+    assert swap(fed, b"", b"one") == (Status.RULES_LACKING, b"")
+    assert records(fed) == set()

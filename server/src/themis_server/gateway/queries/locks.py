@@ -49,14 +49,15 @@ class _Lease:
             self._renewed_s = began_s
         return found
 
-    async def acquire(self) -> None:
-        seen, since_s = b"", self._now_s()
+    async def acquire(self, observed: dict[str, tuple[bytes, float]]) -> None:
         while True:
+            seen, since_s = observed.get(self._name, (b"", self._now_s()))
             found = await self._replace(seen if self._now_s() - since_s > self._lease_s else b"")
             if self._value:
+                observed.pop(self._name, None)
                 return
             if found != seen:
-                seen, since_s = found, self._now_s()
+                observed[self._name] = found, self._now_s()
             await asyncio.sleep(_POLL_S)
 
     async def renew(self) -> None:
@@ -85,6 +86,8 @@ class Locks:
         self.swap = swap
         self.lease_s = lease_s
         self.holders: set[asyncio.Task[None]] = set()
+        self.observed: dict[str, tuple[bytes, float]] = {}
+        """The values of locks that others hold, and since when: queries with little time wait out a lease together."""
         self._queues: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
     def queue(self, name: str) -> asyncio.Lock:
@@ -132,7 +135,7 @@ class Held:
                     await stack.enter_async_context(locks.queue(name))
                     lease = _Lease(name, locks.swap, locks.lease_s)
                     stack.push_async_callback(lease.release)
-                    await lease.acquire()
+                    await lease.acquire(locks.observed)
                     self._leases.append(lease)
                     stack.callback(asyncio.create_task(self._renew(lease), name="query-lock-renewal").cancel)
             except ThemisServerError as error:

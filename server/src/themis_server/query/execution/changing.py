@@ -31,6 +31,9 @@ from themis_server.storage import values
 
 Document = dict[str, Any]
 
+_ATOMIC_TRIES: Final = 32
+"""After so many conflicts a batch is written document by document: one that others write all the time would keep back
+the rest for ever. What is left of several batches is at once; nobody could tell which documents belong together."""
 _encode: Final = msgspec.json.Encoder().encode
 _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _ABSENT: Final = object()
@@ -262,6 +265,7 @@ class Writer:
             Conflict: without one, if the query has read another version of a document.
         """
         left, tries = batch, 0
+        earlier = 0 if remainder is None else _ATOMIC_TRIES if remainder.rows > BATCH_MAX else remainder.conflicts
         while left:
             if tries > 1:
                 self.store.back_off()
@@ -272,7 +276,8 @@ class Writer:
             outdated = self.store.outdated(self.collection, [one.uuid for one in read], [one.version for one in read])
             if outdated and remainder is None:
                 raise Conflict
-            left = self._send(left, changes, outdated)
+            atomic = not self.options.ignore_errors and earlier + tries < _ATOMIC_TRIES
+            left = self._send(left, changes, outdated, atomic=atomic)
             tries += 1
             if remainder is not None:
                 for pending in left:
@@ -330,7 +335,7 @@ class Writer:
         pending.new = {"_key": name, "_id": f"{self.collection.name}/{name}", "_rev": old and old["_rev"], **made}
 
     def _send(
-        self, batch: list[Pending], changes: list[Change | QueryError | None], outdated: set[bytes]
+        self, batch: list[Pending], changes: list[Change | QueryError | None], outdated: set[bytes], *, atomic: bool
     ) -> list[Pending]:
         """Write; return what has met a conflict."""
         wanted: list[tuple[Pending, Change]] = []
@@ -345,7 +350,6 @@ class Writer:
         if len(wanted) == len(outdated):
             return [pending for pending, _ in wanted]
         before = [pending.stored for pending, _ in wanted]
-        atomic = not self.options.ignore_errors
         ends = self.store.write(self.collection, [change for _, change in wanted], before, atomic=atomic)
         self.run.forget()
         self._find_collection()
@@ -355,7 +359,7 @@ class Writer:
                 self._written(pending, ended)
             elif ended.end is not End.TOO_LARGE:
                 again.append(pending)
-            elif atomic:
+            elif not self.options.ignore_errors:
                 detail = f'"{pending.key.name or pending.key.uuid}" would be too large'
                 raise QueryError(Number.DOCUMENT_TOO_LARGE, detail)
             else:

@@ -25,7 +25,14 @@ class Remainder:
         self.done: set[bytes] = set()
         self.is_open = False
         """Whether documents were put off."""
+        self.conflicts = 0
+        """In how many evaluations they were."""
         self._rows: list[Row | None] = []
+
+    @property
+    def rows(self) -> int:
+        """How many rows the evaluations so far have had."""
+        return len(self._rows)
 
     def shows(self, uuid: bytes) -> bool:
         """Whether the query sees a document."""
@@ -42,6 +49,7 @@ class Remainder:
         new = iter(rows)
         self._rows = [*[next(new, ()) if row is None else row for row in self._rows], *new]
         self.is_open = bool(postponed)
+        self.conflicts += self.is_open
         if not postponed:
             self.only, self.done = None, set()
         elif self.rows_max is None:

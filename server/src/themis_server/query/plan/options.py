@@ -14,17 +14,18 @@ from themis_server.query.tree import Array, Bind, Literal, Member, Node, Object,
 
 _HINTS: Final = frozenset(
     {
-        "aggregateIntoExpressionOnDBServers", "conditionOptimization", "countApproximate", "disableIndex", "indexHint",
-        "lookahead", "maxProjections", "method", "parallelism", "readOwnWrites", "refillIndexCaches", "useCache",
-        "waitForSync",
+        "aggregateIntoExpressionOnDBServers", "conditionOptimization", "countApproximate", "disableIndex",
+        "forceIndexHint", "indexHint", "lookahead", "maxProjections", "method", "parallelism", "readOwnWrites",
+        "refillIndexCaches", "useCache", "waitForSync",
     }
 )  # fmt: skip
-"""They cannot change a result, so every operation accepts them."""
-_READING: Final = frozenset({"forceIndexHint"})
-_CHANGING: Final = _READING | {
-    "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
-    "versionAttribute",
-}  # fmt: skip
+"""They cannot change a result, so every operation accepts them; `forceIndexHint` only if it is false."""
+_CHANGING: Final = frozenset(
+    {
+        "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
+        "versionAttribute",
+    }
+)  # fmt: skip
 _WEIGHING: Final = frozenset({"weightAttribute", "defaultWeight"})
 _WALKING: Final = _WEIGHING | {"order", "bfs", "uniqueVertices", "uniqueEdges", "edgeCollections", "vertexCollections"}
 _WEIGHED: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
@@ -48,7 +49,7 @@ class Options:
 
     def of_reading(self, node: Node | None) -> None:
         """Check the options of a FOR over a collection."""
-        self._read(node, _READING, "FOR")
+        self._read(node, frozenset(), "FOR")
 
     def of_collect(self, node: Node | None) -> None:
         """Check the options of a COLLECT; there is one method."""
