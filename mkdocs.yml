@@ -94,6 +94,7 @@ nav:
       - Python in ten minutes: develop/python.md
       - JavaScript in ten minutes: develop/javascript.md
       - Java in ten minutes: develop/java.md
+      - Datetimes, decimals and arrays: develop/values.md
       - AQL in ten minutes: develop/aql.md
       - Writing in AQL: develop/aql-writes.md
       - From SQL to AQL: develop/sql.md

@@ -21,7 +21,10 @@ _FOLDER: Final = "clients/java/src/main/java/dev/themisdb/client"
 # Of a request for a query: what is given beside the options, or holds them.
 _NO_OPTIONS: Final = frozenset({"query", "params", "options", "optimizer"})
 # Written by hand, once: for ThemisClient.
-_BY_HAND: Final = ("ClusterCalls", "PointsCalls", "BatchCalls", "ReadCalls", "WriteCalls", "QueryCalls", "HandleCalls")
+_BY_HAND: Final = (
+    *("ClusterCalls", "PointsCalls", "BatchCalls", "ReadCalls", "WriteCalls", "QueryCalls"),
+    *("HandleCalls", "HandleBatchCalls"),
+)
 
 
 def emit_java_client(api: Api, root: Path) -> dict[str, str]:

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import product
 from typing import Final
 
 from themis.patterns import rule_of
@@ -36,6 +37,7 @@ class _Group:
 
 # Each class extends the one before it, and the first one what is written by hand.
 _ROOT: Final = "ClusterCalls"
+_HANDLE_ROOT: Final = "HandleBatchCalls"
 _GROUPS: Final = (
     _Group("NodeCalls", "/api/admin/nodes", "What a client can do with the nodes of a cluster."),
     _Group("AdminCalls", "/api/admin/", "What a client can do with shards, replicas and join tokens."),
@@ -47,6 +49,7 @@ _GROUPS: Final = (
     _Group("GraphCalls", "/namespaces/.*/graphs", "What a client can do with named graphs."),
     _Group("CollectionCalls", "/namespaces", "What a client can do with namespaces and collections."),
     _Group("FileCalls", "/imports|/query/exports", "What a client can do with files: exports and imports."),
+    _Group("SeriesCalls", "/timeseries", "What a client can do with time series by one operation."),
     _Group("OperationCalls", "/", "What else a client can do by one operation."),
 )
 
@@ -68,6 +71,7 @@ _OPTIONS: Final = {
 
 # Everywhere in this SDK the model is a text or a constant.
 _MODEL: Final = Named("Model")
+_NUMBERS: Final = "List<Double>"
 # Of a type that says more to a caller than what is sent.
 _KINDS: Final = {
     ("downsamplePoints", "from"): "Object",
@@ -92,16 +96,27 @@ def emit_java_methods(api: Api) -> dict[str, str]:
     files: dict[str, str] = {}
     below = _ROOT
     for group in _GROUPS:
-        mine = (each for each in methods if _group(each.operation) is group)
-        overloads = "\n\n".join(overload for each in mine for overload in each.overloads())
-        head = f"{javadoc(group.about)}\nabstract class {group.name} extends {below} {{\n\n  {group.name}() {{}}"
-        files[f"{group.name}.java"] = client_source(api, f"{head}\n\n{overloads}\n}}")
+        mine = [each for each in methods if _group(each.operation) is group]
+        files[f"{group.name}.java"] = _calls(api, group.name, below, group.about, mine)
         below = group.name
+    handles = [_Method(api, each.method, of_handle=True) for each in methods if each.method.collection is not None]
+    below = _HANDLE_ROOT
+    for group in _GROUPS:
+        if of_group := [each for each in handles if _group(each.operation) is group]:
+            name = f"Handle{group.name}"
+            files[f"{name}.java"] = _calls(api, name, below, group.about.replace("client", "handle"), of_group)
+            below = name
     for name in {each.options_name: None for each in methods if each.options}:
         users = [each for each in methods if each.options and each.options_name == name]
         text = emit_options(name, users[0].options, [each.name for each in users])
         files[f"{name}.java"] = client_source(api, text)
     return files
+
+
+def _calls(api: Api, name: str, below: str, about: str, methods: Sequence[_Method]) -> str:
+    overloads = "\n\n".join(overload for each in methods for overload in each.overloads())
+    head = f"{javadoc(about)}\nabstract class {name} extends {below} {{\n\n  {name}() {{}}"
+    return client_source(api, f"{head}\n\n{overloads}\n}}")
 
 
 def _group(operation: Operation) -> _Group:
@@ -112,6 +127,8 @@ def _group(operation: Operation) -> _Group:
 class _Method:
     api: Api
     method: Method
+    of_handle: bool = False
+    """Whether it is a handle's, which gives the collection and the namespace itself."""
 
     @property
     def operation(self) -> Operation:
@@ -119,14 +136,19 @@ class _Method:
 
     @cached_property
     def name(self) -> str:
-        return component_name(self.method.name, self.operation.operation_id)
+        return component_name(
+            self.method.handle_name if self.of_handle else self.method.name, self.operation.operation_id
+        )
 
     # What it takes
 
     @cached_property
     def _given(self) -> dict[str, Option]:
         """What the API takes, by its names."""
-        return {each.name: self._option(each) for each in self.method.arguments}
+        return {each.name: self._option(each) for each in self.method.arguments if not self._is_own(each)}
+
+    def _is_own(self, argument: Argument) -> bool:
+        return self.of_handle and argument is self.method.collection
 
     def _option(self, argument: Argument) -> Option:
         if argument.type == _MODEL:
@@ -171,6 +193,16 @@ class _Method:
         yield self._asking(forms[-1])
         if any(argument.type == _MODEL and argument.required for argument in self.method.arguments):
             yield from self._with_constants(forms)
+        if any(each.kind == _NUMBERS for each in forms[0]):
+            yield from self._with_arrays(forms)
+
+    def _with_arrays(self, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:
+        """The same for callers who have numbers in an array, not in a list."""
+        for kind, form in product(("float[]", "double[]"), forms):
+            given = [replace(each, kind=kind) if each.kind == _NUMBERS else each for each in form]
+            passed = [f"Ask.numbers({each.name})" if each.kind == _NUMBERS else each.name for each in form]
+            yield self._calling(given, [*passed, f"{self._call_options}.DEFAULT"], last=False)
+            yield self._calling(given, [*passed, "options"], last=True)
 
     def _with_constants(self, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:
         """The same for callers who have the model as a constant, not as text."""
@@ -203,21 +235,30 @@ class _Method:
 
     def _asking(self, form: Sequence[Option]) -> str:
         constant = constant_name(self.operation.operation_id, "operationId")
-        lines = [f"    Ask ask = new Ask(Operation.{constant}, options);"]
+        options = "options.within(namespace())" if self.of_handle else "options"
+        lines = [f"    Ask ask = new Ask(Operation.{constant}, {options});"]
+        switches = []
         for argument in self.method.arguments:
-            option = self._given[argument.name]
-            value = option.sent(None if option in form else self._holder)
-            check, declaration = _check(argument, option.name)
-            lines += declaration
-            parts = [quoted(argument.name), value, check]
-            lines.append(listed(f"ask.{_PLACES[argument.place]}(", parts, ");", "    "))
+            option = self._option(argument)
+            value = "name()" if self._is_own(argument) else option.sent(None if option in form else self._holder)
+            if argument.place == "client" or argument is self.method.collection:
+                switches.append(value)
+            if argument.place != "client":
+                check, declaration = _check(argument, option.name)
+                lines += declaration
+                lines.append(
+                    listed(f"ask.{_PLACES[argument.place]}(", [quoted(argument.name), value, check], ");", "    ")
+                )
         if self.method.namespace_in_body:
             lines.append("    ask.namespace();")
         about = self._about(form, last=True, whole=True)
-        body = "\n".join([*lines, self._answering()])
+        body = "\n".join([*lines, self._answering(switches)])
         return f"{about}\n{self._head(form, last=True)}\n{body}\n  }}"
 
-    def _answering(self) -> str:
+    def _answering(self, switches: Sequence[str]) -> str:
+        if self.method.wrapper is not None:
+            wrapper = component_name(self.method.wrapper, self.name)
+            return running(f"Provisioning.{wrapper}(core(), ask, {', '.join(switches)})", "    ")
         model = str(self.operation.success.model)
         parts = ["core()", f"{model}.class"]
         if self.method.result is not None:
@@ -262,7 +303,8 @@ class _Method:
         }
 
         def link(word: re.Match[str]) -> str:
-            return f"`#{component_name(names[word[0]], word[0])}`" if word[0] in names else word[0]
+            owner = "ThemisClient" if self.of_handle else ""
+            return f"`{owner}#{component_name(names[word[0]], word[0])}`" if word[0] in names else word[0]
 
         return re.sub(r"\b[a-z]+(?:[A-Z][a-z]+)+\b", link, text.strip())
 
@@ -288,7 +330,11 @@ def _check(argument: Argument, name: str) -> tuple[str, list[str]]:
     if pattern == _NAME_PATTERN:
         return "Ask.NAME", []
     parts = [quoted(pattern.removeprefix("^").removesuffix("$")), quoted(rule_of(pattern))]
-    return f"{name}Form", [listed(f"var {name}Form = Ask.form(", parts, ");", "    ")]
+    statement = listed(f"var {name}Form = Ask.form(", parts, ");", "    ")
+    if "\n" in statement:
+        # As the formatter has it: a line that is too long is first broken after the equals sign.
+        statement = f"    var {name}Form =\n" + listed("Ask.form(", parts, ");", "        ")
+    return f"{name}Form", [statement]
 
 
 def _third_person(summary: str) -> str:
@@ -302,6 +348,7 @@ def client_source(api: Api, text: str) -> str:
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
         "Ask": f"{_CLIENT}.core.Ask",
+        "Provisioning": f"{_CLIENT}.core.Provisioning",
         "Duration": "java.time.Duration",
         "List": "java.util.List",
         "Map": "java.util.Map",

@@ -16,6 +16,8 @@ __all__ = ["Option", "emit_options"]
 _BOXED: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
 # As 0.1 had it, and programs rely on it: a number, and no Duration.
 _NUMBERS: Final = {"cache_max_age_s": "cacheMaxAgeSeconds"}
+# Every object has a method of that name.
+_RENAMED: Final = {"wait": "waitUntilReady"}
 _UNITS: Final = {"_ms": "millis", "_s": "seconds"}
 
 
@@ -37,7 +39,8 @@ class Option:
     @property
     def name(self) -> str:
         """Its name in Java."""
-        return _NUMBERS.get(self.wire) or component_name(self.wire.removesuffix(self._unit), "an argument")
+        known = _NUMBERS.get(self.wire) or _RENAMED.get(self.wire)
+        return known or component_name(self.wire.removesuffix(self._unit), "an argument")
 
     @property
     def type(self) -> str:

@@ -15,14 +15,38 @@ from tools.codegen.source import SpecError
 
 __all__ = ["Argument", "Method", "Place", "read_methods"]
 
-Place: TypeAlias = Literal["path", "query", "body", "options"]
-"""Where an argument goes. `options` is a member of the body's member of that name: callers give its members."""
+Place: TypeAlias = Literal["path", "query", "body", "options", "client"]
+"""Where an argument goes. `options` is a member of the body's member of that name: callers give its members.
+`client` goes nowhere: it is a switch for the method's `wrapper`.
+"""
 
 # What every SDK does by itself, for all methods alike.
 _FRESHNESS: Final = frozenset({"consistency", "max_lag_ms"})
 _NAMESPACE: Final = "namespace"
 _PAGING: Final = frozenset({"limit", "cursor"})
 _HEADERS: Final = frozenset({"X-Request-Id", "Themis-Session", "Idempotency-Key"})
+# What SDKs do around an operation: the function that does it, its switch, and what that means.
+_WRAPPERS: Final = {
+    "createCollection": (
+        "or_existing",
+        "exist_ok",
+        "Whether creating a collection that exists with this model returns it as it is, instead of failing.",
+    ),
+    "createIndex": (
+        "until_ready",
+        "wait",
+        "Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.",
+    ),
+}
+# What a handle calls the operations on its collection itself.
+_OF_HANDLE: Final = {
+    "createCollection": "create",
+    "getCollection": "describe",
+    "alterCollection": "alter",
+    "dropCollection": "drop",
+}
+_BY_HAND_IN_HANDLES: Final = frozenset({"countCollection"})
+_COLLECTION_ARGUMENT: Final = {"createCollection": "name", "graphTraverse": "edge_type", "graphPaths": "edge_type"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +83,25 @@ class Method:
     result: Field | None
 
     @property
+    def wrapper(self) -> str | None:
+        """The function of the SDK that takes the request, the collection's name and the `client` switch."""
+        return _WRAPPERS.get(self.operation.operation_id, (None,))[0]
+
+    @property
+    def collection(self) -> Argument | None:
+        """The argument that names its one collection, if handles have the method: they give that themselves."""
+        operation_id = self.operation.operation_id
+        if not self.in_namespace or operation_id in _BY_HAND_IN_HANDLES:
+            return None
+        name = _COLLECTION_ARGUMENT.get(operation_id, "collection")
+        return next((argument for argument in self.arguments if argument.name == name), None)
+
+    @property
+    def handle_name(self) -> str:
+        """What a handle calls it."""
+        return _OF_HANDLE.get(self.operation.operation_id, self.name)
+
+    @property
     def result_type(self) -> Type:
         """The type of what it returns."""
         return Named(str(self.operation.success.model)) if self.result is None else self.result.type
@@ -79,6 +122,9 @@ def _method(operation: Operation, structs: dict[str, Struct]) -> Method:
     if answer is None:
         raise SpecError(f"{operation.operation_id}: a generated method needs a JSON answer with members")
     arguments = [*_from_path(operation), *_from_body(operation, structs), *_from_query(operation)]
+    if operation.operation_id in _WRAPPERS:
+        _, switch, meaning = _WRAPPERS[operation.operation_id]
+        arguments.append(Argument(switch, Scalar("boolean"), False, "client", meaning, default=False))
     names = [argument.name for argument in arguments]
     if twice := sorted({name for name in names if names.count(name) > 1}):
         raise SpecError(f"{operation.operation_id}: two arguments of {operation.sdk_method} are called {twice[0]}")

@@ -7,17 +7,17 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from typing import Final
 
 from themis.errors import api_error
-from tools.codegen.ir import Api, ErrorCodeInfo, Named, Operation, Scalar
+from tools.codegen.ir import Api, Array, ErrorCodeInfo, Named, Operation, Scalar
 from tools.codegen.methods import Argument, Method, read_methods
 from tools.codegen.python_models import attribute_name, type_text
 from tools.codegen.python_text import LINE_LENGTH, docstring, format_python, literal, python_pattern
 
-__all__ = ["emit_methods"]
+__all__ = ["emit_handle_methods", "emit_methods"]
 
 # By position though they may be left out: programs rely on it, or they are what nearly every call says.
 _POSITIONAL: Final = frozenset(
@@ -36,6 +36,8 @@ _NAMESPACE_FIRST: Final = frozenset({"queryPoints"})
 _CONVERTERS: Final = {"queryPoints": "decode_series"}
 # Classes of a program say it as well.
 _SHAPES: Final = frozenset({("setSchema", "schema")})
+# Their values are compared with those of documents, so they are written like them.
+_LIKE_DOCUMENTS: Final = frozenset({"filter", "params"})
 # As 0.1 had it: false instead of None.
 _FALSE: Final = frozenset({("adminReplaceReplica", "force")})
 # What a path leads to is given by its `name`; this one leads a step further.
@@ -60,30 +62,54 @@ _INDENT: Final = 8
 
 def emit_methods(api: Api) -> str:
     """Return the text of `methods.py`."""
-    return _Emitter(api).emit()
+    emitter = _Emitter(api)
+    about = "What `ThemisClient` does that is one operation each."
+    return emitter.module(about, "OperationMethods", "Methods", map(emitter.method, read_methods(api)))
+
+
+def emit_handle_methods(api: Api) -> str:
+    """Return the text of `handle_operations.py`: the methods that are about one collection, for its handle."""
+    emitter = _Emitter(api)
+    methods = [emitter.handle_method(method) for method in read_methods(api) if method.collection is not None]
+    about = "What a handle of `ThemisClient` does that is one operation each."
+    return emitter.module(about, "HandleOperations", "OfCollection", methods)
 
 
 @dataclass(frozen=True, slots=True)
 class _Emitter:
     api: Api
 
-    def emit(self) -> str:
-        methods = "\n\n".join(textwrap.indent(self._method(method), "    ") for method in read_methods(self.api))
+    def module(self, about: str, group: str, base: str, texts: Iterable[str]) -> str:
+        methods = "\n\n".join(textwrap.indent(text, "    ") for text in texts)
+        body = f'class {group}({base}):\n    """What takes one operation."""\n\n{methods}'
+        code = re.sub(r'""".*?"""', "", body, flags=re.DOTALL)
         names = [*(alias.name for alias in self.api.aliases), *(struct.name for struct in self.api.structs)]
-        models = sorted(name for name in names if re.search(rf"\b{name}\b", methods))
+        models = sorted(name for name in names if re.search(rf"\b{name}\b", code))
         parts = [
             docstring(
-                "What `ThemisClient` does that is one operation each.",
+                about,
                 "Generated from spec/ by `python -m tools.codegen`: do not edit.",
             ),
             "from __future__ import annotations",
-            f"from themis._generated.models import {', '.join(models)}\n{_imports(methods)}",
-            "__all__ = ['OperationMethods']",
-            f'class OperationMethods(Methods):\n    """What takes one operation."""\n\n{methods}',
+            f"from themis._generated.models import {', '.join(models)}\n{_imports(code)}",
+            f"__all__ = [{group!r}]",
+            body,
         ]
         return format_python("\n\n".join(parts), "methods.py")
 
-    def _method(self, method: Method) -> str:
+    def handle_method(self, method: Method) -> str:
+        own = replace(method, arguments=tuple(each for each in method.arguments if each is not method.collection))
+        passed = {_name(method, each): _name(method, each) for each in own.arguments}
+        passed |= {_name(method, each): "self.name" for each in method.arguments if each is method.collection}
+        common = [parameter.partition(":")[0] for parameter in _common(method)]
+        passed |= {"namespace": "self.namespace"} | {name: name for name in common}
+        returned = type_text(self.api, method.result_type, is_request=False)
+        about = textwrap.indent(self._about(own, of_handle=True), "    ")
+        call = f"self._client.{method.name}({', '.join(f'{name}={value}' for name, value in passed.items())})"
+        signature = self._signature(own, of_handle=True)
+        return f"def {method.handle_name}({signature}) -> {returned}:\n{about}\n    return {call}"
+
+    def method(self, method: Method) -> str:
         returned = type_text(self.api, method.result_type, is_request=False)
         about = textwrap.indent(self._about(method), "    ")
         body = self._body(method)
@@ -93,13 +119,15 @@ class _Emitter:
 
     # The signature
 
-    def _signature(self, method: Method) -> str:
+    def _signature(self, method: Method, *, of_handle: bool = False) -> str:
         operation_id = method.operation.operation_id
         by_position, by_name = [], []
         for argument in method.arguments:
             kind = "Urn | str" if _is_urn(argument) else type_text(self.api, argument.type, is_request=True)
             if (operation_id, argument.name) in _SHAPES:
                 kind = "Shape"
+            elif isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
+                kind += " | Array"
             text = f"{_name(method, argument)}: {kind}"
             if argument.required:
                 by_position.append(text)
@@ -109,16 +137,12 @@ class _Emitter:
                 by_name.append(f"{text} = {literal(False if argument.default is None else argument.default)}")
             else:
                 by_name.append(f"{text} | None = None")
-        if method.in_namespace:
+        if method.in_namespace and not of_handle:
             by_name.append("namespace: str | None = None")
-        if method.is_read:
-            by_name += ["consistency: Consistency | None = None", "max_lag_ms: int | None = None"]
-        if method.is_keyed:
-            by_name.append("idempotency_key: IdempotencyKey = None")
         first = [*by_position, "*"]
-        if operation_id in _NAMESPACE_FIRST:
+        if operation_id in _NAMESPACE_FIRST and not of_handle:
             first = ["*names: str", "collection: str | None = None", *by_position[1:]]
-        return ", ".join(["self", *first, *by_name, "timeout: float | None = None"])
+        return ", ".join(["self", *first, *by_name, *_common(method)])
 
     # What it does
 
@@ -137,7 +161,13 @@ class _Emitter:
             arguments.append("read=read_options(self._core, consistency, max_lag_ms)")
         if method.is_keyed:
             arguments.append("key=idempotency_key")
-        flow = f"self._run({'ask_all' if method.is_paged else 'ask'}({', '.join(arguments)}))"
+        flow = f"{'ask_all' if method.is_paged else 'ask'}({', '.join(arguments)})"
+        if method.wrapper is not None:
+            given = [
+                _name(method, each) for each in method.arguments if each is method.collection or each.place == "client"
+            ]
+            flow = f"{method.wrapper}(self._core, {flow}, {', '.join(given)}, namespace, timeout)"
+        flow = f"self._run({flow})"
         if method.result is None or method.is_paged:
             return f"    return {flow}"
         result = f"answer.{method.result.name}"
@@ -181,6 +211,10 @@ class _Emitter:
     def _check(self, name: str, argument: Argument) -> str:
         if _is_urn(argument):
             return f"as_urn({name})"
+        if argument.name in _LIKE_DOCUMENTS:
+            return f"encoded(self._core, {name}, {name!r})"
+        if isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
+            return f"as_builtin({name})"
         kind = argument.type
         if isinstance(kind, Named):
             aliases = (alias.type for alias in self.api.aliases if alias.name == kind.name)
@@ -198,13 +232,13 @@ class _Emitter:
 
     # What it says
 
-    def _about(self, method: Method) -> str:
+    def _about(self, method: Method, *, of_handle: bool = False) -> str:
         operation = method.operation
         parts = _filled(operation.summary)
         for paragraph in self._in_python(operation.description).split("\n\n"):
             parts += ["", *_filled(paragraph)]
         arguments = [(_name(method, each), each.description) for each in method.arguments]
-        if operation.operation_id in _NAMESPACE_FIRST:
+        if operation.operation_id in _NAMESPACE_FIRST and not of_handle:
             arguments.insert(0, ("*names", "The collection, or its namespace and the collection."))
         if arguments:
             parts += ["", "Args:", *_listed(arguments)]
@@ -236,22 +270,31 @@ class _Emitter:
 
 _IMPORTS: Final = {
     "typing": ("Any",),
+    "themis.arrays": ("Array", "as_builtin"),
     "themis.calls": ("ask", "ask_all"),
     "themis.keys": ("as_urn",),
-    "themis.methods": ("Methods",),
+    "themis.methods": ("Methods", "OfCollection"),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("collection_named", "decode_series"),
+    "themis.provisioning": ("or_existing", "until_ready"),
     "themis.shapes": ("Shape", "shape_of"),
-    "themis.surface": ("namespace_of", "read_options"),
+    "themis.surface": ("encoded", "namespace_of", "read_options"),
     "themis.urn": ("Urn",),
 }
+
+
+def _common(method: Method) -> list[str]:
+    """The parameters that many methods have alike, and that stand last."""
+    reads = ["consistency: Consistency | None = None", "max_lag_ms: int | None = None"] if method.is_read else []
+    keyed = ["idempotency_key: IdempotencyKey = None"] if method.is_keyed else []
+    return [*reads, *keyed, "timeout: float | None = None"]
 
 
 def _imports(text: str) -> str:
     """Imports of what the methods need, which depends on the operations there are."""
     lines = []
     for module, names in _IMPORTS.items():
-        if used := [name for name in names if name == "Methods" or re.search(rf"\b{name}\b", text)]:
+        if used := [name for name in names if re.search(rf"\b{name}\b", text)]:
             lines.append(f"from {module} import {', '.join(used)}")
     return "\n".join(lines)
 

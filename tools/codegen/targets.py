@@ -19,7 +19,7 @@ from tools.codegen.java_models import emit_java_models
 from tools.codegen.java_operations import emit_java_operations
 from tools.codegen.operations import read_api
 from tools.codegen.python_errors import emit_errors
-from tools.codegen.python_methods import emit_methods
+from tools.codegen.python_methods import emit_handle_methods, emit_methods
 from tools.codegen.python_models import Side, emit_models
 from tools.codegen.python_operations import emit_operations, emit_requests
 from tools.codegen.python_shared import SHARED, copy_for_server
@@ -116,6 +116,8 @@ def _python_methods(api: Api) -> dict[str, str]:
     folder = f"{_PYTHON_SDK}/_generated"
     methods = emit_methods(api)
     files = {f"{folder}/methods.py": methods, f"{folder}/async_methods.py": emit_twin(methods, "async_methods.py")}
+    handles = files[f"{folder}/handle_operations.py"] = emit_handle_methods(api)
+    files[f"{folder}/async_handle_operations.py"] = emit_twin(handles, "async_handle_operations.py")
     for group in _PYTHON_GROUPS:
         text = (ROOT / _PYTHON_SDK / f"{group}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{group}.py"] = emit_twin(text, f"async_{group}.py")

@@ -69,6 +69,15 @@ export abstract class OperationMethods {
     this.#core = core;
   }
 """
+_HANDLE: Final = """/** What a handle does that takes one operation. */
+export abstract class HandleOperations {
+  /** Whose it is. */
+  abstract readonly client: OperationMethods;
+  /** The collection's name. */
+  abstract readonly name: string;
+  /** The namespace it is in. */
+  abstract readonly namespace: string;
+"""
 
 
 def emit_typescript_methods(api: Api) -> str:
@@ -78,6 +87,9 @@ def emit_typescript_methods(api: Api) -> str:
     options = [method.options() for method in methods if method.members]
     text = "\n\n".join([*options, *(request.text() for request in requests), _CLASS])
     text += "\n" + "\n\n".join(method.text() for method in methods) + "\n}"
+    if of_handles := [method.handle_text() for method in methods if method.method.collection is not None]:
+        text += f"\n\n{_HANDLE}\n" + "\n\n".join(of_handles) + "\n}"
+    wrappers = [camel(method.method.wrapper) for method in methods if method.method.wrapper is not None]
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     # Enumerations are values, too.
     models = [alias.name if isinstance(alias.type, Scalar) else f"type {alias.name}" for alias in api.aliases]
@@ -90,6 +102,7 @@ def emit_typescript_methods(api: Api) -> str:
                 imports("../calls.js", _CALLS, used_in=code),
                 imports("../core.js", ["type Core"]),
                 imports("../options.js", _OPTIONS, used_in=code),
+                *([imports("../provisioning.js", wrappers)] if wrappers else []),
                 imports("./models.js", models, used_in=code),
                 imports("./shapes.js", [f"is{struct.name}" for struct in api.structs], used_in=code),
             ]
@@ -140,16 +153,33 @@ class _Method:
     def text(self) -> str:
         """The method."""
         options = self.options_name() if self.members else " & ".join(self._common())
+        return f"{self._about()}\n{self._head(self.method.name, options)}\n{self._body()}\n  }}"
+
+    def handle_text(self) -> str:
+        """The method of a handle, which gives the client's the collection and the namespace."""
+        collection = self.method.collection
+        others = tuple(each for each in self.method.arguments if each is not collection)
+        own = _Method(self.api, replace(self.method, arguments=others))
+        given = {"namespace": "this.namespace"}
+        given |= {camel(each.name): "this.name" for each in self.members if each is collection}
+        omitted = " | ".join(map(text_literal, given))
+        options = f"Omit<{self.options_name()}, {omitted}>" if self.members else self._common()[0]
+        passed = ["this.name" if each is collection else camel(each.name) for each in self.arguments]
+        passed.append(f"{{ ...options, {', '.join(f'{name}: {value}' for name, value in given.items())} }}")
+        call = f"    return this.client.{camel(self.method.name)}({', '.join(passed)});"
+        return f"{own._about()}\n{own._head(self.method.handle_name, options)}\n{call}\n  }}"
+
+    def _head(self, name: str, options: str) -> str:
         default = "" if any(each.required for each in self.members) else " = {}"
         parameters = [
             f"{camel(each.name)}{'' if each.required else '?'}: {self._type(each)}" for each in self.arguments
         ]
         parameters.append(f"options: {options}{default}")
-        start, end = f"  async {camel(self.method.name)}(", f"): Promise<{self._returned()}> {{"
+        start, end = f"  async {camel(name)}(", f"): Promise<{self._returned()}> {{"
         head = f"{start}{', '.join(parameters)}{end}"
         if len(head) > _LINE_LENGTH:
-            head = "\n".join([start, *(f"    {parameter}," for parameter in parameters), f"  {end}"])
-        return f"{self._about()}\n{head}\n{self._body()}\n  }}"
+            return "\n".join([start, *(f"    {parameter}," for parameter in parameters), f"  {end}"])
+        return head
 
     def options_name(self) -> str:
         """What the type of the options is called."""
@@ -162,7 +192,9 @@ class _Method:
         return [kind, "NamespaceOption"] if self.method.in_namespace else [kind]
 
     def _type(self, argument: Argument) -> str:
-        return type_text(self.api, argument.type, is_request=True)
+        text = type_text(self.api, argument.type, is_request=True)
+        # Typed arrays are accepted, too.
+        return "ArrayLike<number>" if text == "readonly number[]" else text
 
     def _returned(self) -> str:
         # The list is the caller's own.
@@ -180,6 +212,8 @@ class _Method:
         call = _asked(
             name, operation.operation_id, self.model, {place: part for place, part in request.items() if part}
         )
+        if method.wrapper is not None and method.collection is not None:
+            call = f"{camel(method.wrapper)}(this.#core, {camel(method.collection.name)}, options, () => {call})"
         secrets = [field.name for field in self._answer().fields if field.secret]
         if method.is_paged or (method.result is None and not secrets):
             return f"    return {call};"

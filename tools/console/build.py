@@ -26,7 +26,8 @@ def sources() -> tuple[Path, ...]:
         for path in (tree.CONSOLE / "src").rglob("*")
         if path.suffix in _SUFFIXES and not path.name.endswith((".test.ts", ".d.ts"))
     )
-    return (*sorted(own), *(tree.CONSOLE / name for name in _SETTINGS), tree.JAVASCRIPT / "src" / "json.ts")
+    borrowed = (tree.JAVASCRIPT / "src" / name for name in ("formats.ts", "json.ts"))
+    return (*sorted(own), *(tree.CONSOLE / name for name in _SETTINGS), *borrowed)
 
 
 def digest() -> str:

@@ -126,7 +126,7 @@ def test_a_record_may_consist_of_its_own_kind() -> None:
 
 def test_what_a_hand_written_query_takes_is_generated_and_becomes_its_body() -> None:
     text = emit_typescript_methods(load_spec().api)
-    options = text.split("export interface QueryOptions extends CallOptions {", 1)[1].split("\n}", 1)[0]
+    options = text.split("export interface QueryOptions extends WriteOptions {", 1)[1].split("\n}", 1)[0]
     assert "  readonly batchSize?: number;" in options
     assert "  readonly optimizer?: QueryOptimizer;" in options
     assert "readonly query" not in options.replace("readonly queryId", "")

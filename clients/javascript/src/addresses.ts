@@ -132,7 +132,8 @@ function collectionIn(address: string | Urn): string | null {
   }
 }
 
-function isUrn(key: unknown): boolean {
+/** Whether a key is meant to be a URN, right or wrong. */
+export function isUrn(key: unknown): boolean {
   // Not `instanceof`: another copy of this package may have made it (ESM and CommonJS in one program).
   return typeof key === "string" ? URN_START.test(key) : typeof (key as Partial<Urn> | null)?.quoted === "function";
 }

@@ -126,20 +126,22 @@ export async function batchGet(
   };
   const board = new Board(entries.length);
   const items = collect(locate, entries, ({ urn }) => `"${String(urn)}"`, board);
-  const urns = urnsByIndex(items, entries.length);
+  const sent = byIndex(items, entries.length);
   await run(core, job, items, board);
+  const absent = items.filter((item) => meansAbsent(board.code(item)));
   return new BatchGetResult(
     board.outcomes.map((outcome, index): BatchPlace => {
       const found = itemOf(outcome);
-      const urn = urns[index];
+      const urn = sent[index]?.urn;
       if (urn !== undefined && found?.version !== undefined && found.doc !== undefined) {
         const { version, doc, name = null } = found;
         return { urn, version, doc, name, role: null, lagMs: null, node: null };
       }
       // A read from where nothing was ever written finds nothing; that is how get() sees it, too.
-      const absent = urn !== undefined && meansAbsent(codeOf(outcome));
-      return absent ? urn : board.failure(index, (entries[index] as Entry).name, urn?.toString());
+      const isAbsent = urn !== undefined && meansAbsent(codeOf(outcome));
+      return isAbsent ? urn : board.failure(index, (entries[index] as Entry).name, urn?.toString());
     }),
+    absent.map(({ name, urn }) => name ?? urn.uuid),
   );
 }
 
@@ -152,7 +154,7 @@ export async function batchPut(
 ): Promise<BatchResult<WriteResult>> {
   const encode = ({ urn, name }: Address, { document, ifMatch }: Entry): string => {
     const called = name === null ? "" : `,"name":${JSON.stringify(name)}`;
-    return `{"urn":"${String(urn)}"${called},"doc":${encodeDocument(document)}${condition(ifMatch)}}`;
+    return `{"urn":"${String(urn)}"${called},"doc":${encodeDocument(document, core.options.formats)}${condition(ifMatch)}}`;
   };
   return write(core, OPERATIONS.batchPut, places, putEntries(items), options, encode);
 }
@@ -200,23 +202,26 @@ async function write(
     // An item sent again could overtake another one with the same URN.
     independent: new Set(items.map((item) => item.text)).size === items.length,
   };
-  const urns = urnsByIndex(items, entries.length);
+  const sent = byIndex(items, entries.length);
   await run(core, job, items, board);
   const ok: WriteResult[] = [];
   const missing: Urn[] = [];
+  const missingKeys: string[] = [];
   const failed: BatchFailure[] = [];
   for (const [index, outcome] of board.outcomes.entries()) {
     const found = itemOf(outcome);
-    const urn = urns[index];
+    const urn = sent[index]?.urn;
+    const name = sent[index]?.name ?? null;
     if (urn !== undefined && found?.version !== undefined && found.error === undefined) {
-      ok.push({ urn, version: found.version, created: null, replayed: false });
+      ok.push({ urn, version: found.version, created: null, replayed: false, ...(name !== null && { name }) });
     } else if (urn !== undefined && operation === OPERATIONS.batchDelete && meansAbsent(codeOf(outcome))) {
       missing.push(urn);
+      missingKeys.push(name ?? urn.uuid);
     } else {
       failed.push(board.failure(index, (entries[index] as Entry).name, urn?.toString()));
     }
   }
-  return new BatchResult(ok, missing, failed, entries.length);
+  return new BatchResult(ok, missing, failed, entries.length, missingKeys);
 }
 
 /** Name and encode each item; one that cannot be is its own failure. */
@@ -231,10 +236,10 @@ function collect(
     let text = String(entry.name);
     try {
       const address = locate(entry.name);
-      const { urn } = address;
+      const { urn, name } = address;
       text = urn.toString();
       const encoded = encode(address, entry);
-      items.push({ index, urn, text, hash: keyHalves(urn.uuid), encoded, bytes: utf8Length(encoded) });
+      items.push({ index, urn, name, text, hash: keyHalves(urn.uuid), encoded, bytes: utf8Length(encoded) });
     } catch (error) {
       const isItems =
         error instanceof InvalidUrnError || error instanceof EncodingError || error instanceof ConfigurationError;
@@ -347,12 +352,12 @@ function codeOf(outcome: Outcome | undefined): string {
   return itemOf(outcome)?.error?.code ?? "";
 }
 
-function urnsByIndex(items: readonly Item[], asked: number): (Urn | undefined)[] {
-  const urns = new Array<Urn | undefined>(asked);
+function byIndex(items: readonly Item[], asked: number): (Item | undefined)[] {
+  const found = new Array<Item | undefined>(asked);
   for (const item of items) {
-    urns[item.index] = item.urn;
+    found[item.index] = item;
   }
-  return urns;
+  return found;
 }
 
 function condition(ifMatch: number | undefined): string {

@@ -22,6 +22,7 @@ const KEY_CHARS_MAX = 255;
 export interface Item {
   readonly index: number;
   readonly urn: Urn;
+  readonly name: string | null;
   readonly text: string;
   readonly hash: Hash64;
   readonly encoded: string;

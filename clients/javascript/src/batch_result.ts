@@ -49,14 +49,23 @@ export class BatchResult<T> {
   readonly ok: readonly T[];
   /** The URNs of the items that do not exist (reads and deletions), in the order asked. */
   readonly missing: readonly Urn[];
+  /** The same by the names that were given, or by uuid. */
+  readonly missingKeys: readonly string[];
   /** The items that failed, in the order asked. */
   readonly failed: readonly BatchFailure[];
   /** How many items there were. */
   readonly asked: number;
 
   /** @internal */
-  constructor(ok: readonly T[], missing: readonly Urn[], failed: readonly BatchFailure[], asked: number) {
+  constructor(
+    ok: readonly T[],
+    missing: readonly Urn[],
+    failed: readonly BatchFailure[],
+    asked: number,
+    missingKeys: readonly string[] = missing.map(({ uuid }) => uuid),
+  ) {
     this.ok = ok;
+    this.missingKeys = missingKeys;
     this.missing = missing;
     this.failed = failed;
     this.asked = asked;
@@ -96,7 +105,7 @@ export class BatchGetResult<T = Document> extends BatchResult<Entity<T>> impleme
   readonly #places: readonly BatchPlace<T>[];
 
   /** @internal */
-  constructor(places: readonly BatchPlace<T>[]) {
+  constructor(places: readonly BatchPlace<T>[], missingKeys?: readonly string[]) {
     const ok: Entity<T>[] = [];
     const missing: Urn[] = [];
     const failed: BatchFailure[] = [];
@@ -109,7 +118,7 @@ export class BatchGetResult<T = Document> extends BatchResult<Entity<T>> impleme
         ok.push(place);
       }
     }
-    super(ok, missing, failed, places.length);
+    super(ok, missing, failed, places.length, missingKeys);
     this.#places = places;
   }
 
@@ -152,6 +161,11 @@ export class BatchGetResult<T = Document> extends BatchResult<Entity<T>> impleme
   /** `toArray`, for `for ... of` and `[...result]`. */
   [Symbol.iterator](): Iterator<T | null> {
     return this.toArray()[Symbol.iterator]();
+  }
+
+  /** What was found, by name; by uuid what has none. */
+  byKey(): Map<string, Entity<T>> {
+    return new Map(this.ok.map((entity) => [entity.name ?? entity.urn.uuid, entity]));
   }
 
   /** What was found, by uuid. (In a batch over several collections, by uuid of the last one.) */

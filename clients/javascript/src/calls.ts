@@ -68,7 +68,7 @@ export async function answered(
     target: targetOf(core, operation, asked, options, read),
     ...limitsOf(core, options),
     headers: body === undefined ? key : { ...key, "Content-Type": "application/json" },
-    body: body === undefined ? "" : encodeDocument(given(body)),
+    body: body === undefined ? "" : encodeDocument(given(body), core.options.formats),
     repeatable: operation.idempotent || "Idempotency-Key" in key,
     read,
     ...more,

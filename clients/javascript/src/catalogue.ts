@@ -5,6 +5,7 @@ import type { Topology } from "./_generated/models.js";
 import * as cluster from "./cluster.js";
 import type { Core } from "./core.js";
 import type { Document } from "./entities.js";
+import type { ValueFormats } from "./formats.js";
 import { EntityIterator, type ListOptions, pageFetcher } from "./listing.js";
 import type { CallOptions, NamespaceOption, WriteOptions } from "./options.js";
 
@@ -37,6 +38,15 @@ export abstract class CatalogueMethods extends OperationMethods {
   /** How many requests of one batch it sends at once. */
   get parallel(): number {
     return this.#core.options.parallel;
+  }
+
+  /**
+   * How it writes datetimes and decimals.
+   *
+   * @internal
+   */
+  get formats(): ValueFormats {
+    return this.#core.options.formats;
   }
 
   /**

@@ -94,7 +94,7 @@ export class ThemisClient extends QueryMethods {
    * @throws InvalidUrnError for what cannot be the name of a collection.
    */
   collection<T extends object = Document>(name: string, options: CollectionPlace = {}): CollectionHandle<T> {
-    const { model = "document", namespace = this.namespace } = options;
+    const { model, namespace = this.namespace } = options;
     return new CollectionHandle<T>(this, name, model, namespace);
   }
 
@@ -211,12 +211,12 @@ export class ThemisClient extends QueryMethods {
     changes: object,
     options: ChangeOptions & NamespaceOption = {},
   ): Promise<WriteResult> {
-    return entities.patch(this.#core, this.#in(model, collection, options)(key).urn, changes, options);
+    return entities.patch(this.#core, this.#in(model, collection, options)(key), changes, options);
   }
 
   /** `patch`, by address. */
   async patchByUrn(urn: Urn | string, changes: object, options: ChangeOptions = {}): Promise<WriteResult> {
-    return at(this.#core, urn, options, (found, left) => entities.patch(this.#core, found.urn, changes, left));
+    return at(this.#core, urn, options, (found, left) => entities.patch(this.#core, found, changes, left));
   }
 
   /** Delete an entity; null when there was none. */
@@ -226,12 +226,12 @@ export class ThemisClient extends QueryMethods {
     key: string | Urn,
     options: ChangeOptions & NamespaceOption = {},
   ): Promise<WriteResult | null> {
-    return entities.remove(this.#core, this.#in(model, collection, options)(key).urn, options);
+    return entities.remove(this.#core, this.#in(model, collection, options)(key), options);
   }
 
   /** `delete`, by address. */
   async deleteByUrn(urn: Urn | string, options: ChangeOptions = {}): Promise<WriteResult | null> {
-    return at(this.#core, urn, options, (found, left) => entities.remove(this.#core, found.urn, left));
+    return at(this.#core, urn, options, (found, left) => entities.remove(this.#core, found, left));
   }
 
   /**

@@ -1,20 +1,33 @@
 /** Handles: a collection as an object, for programs that name it once. They hold no data and need not be closed. */
 
+import { HandleOperations } from "./_generated/methods.js";
 import type { Model } from "./_generated/models.js";
-import { keysOf } from "./addresses.js";
-import type { PutManyResult } from "./batch_result.js";
+import { isUrn, keysOf, type Locate } from "./addresses.js";
+import type { DeleteItem, PutItems } from "./batch.js";
+import { type BatchGetResult, BatchResult, type PutManyResult } from "./batch_result.js";
 import type { ThemisClient } from "./client.js";
 import { type Keys, unnamed, withoutNames } from "./documents.js";
-import type { ChangeOptions, Document, PutOptions, WriteResult } from "./entities.js";
-import { CollectionNotFoundError, NamespaceNotFoundError } from "./errors.js";
+import type {
+  ChangeOptions,
+  Document,
+  Entity,
+  GetEntityOptions,
+  NotModified,
+  PutOptions,
+  WriteResult,
+} from "./entities.js";
+import { CollectionNotFoundError, ModelMismatchError, NamespaceNotFoundError } from "./errors.js";
+import type { EntityIterator, ListOptions } from "./listing.js";
+import { asDuplicateKey } from "./named_errors.js";
 import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
+import type { AppendPointsOptions, PointColumns, SeriesPoint } from "./points.js";
 import { type Documents, putMany } from "./put_many.js";
 import type { TypeOption } from "./schema.js";
-import type { Urn } from "./urn.js";
+import { MODELS, type Urn } from "./urn.js";
 
 /** Options of `collection`. */
 export interface CollectionPlace extends NamespaceOption {
-  /** Its model; "document" by default. */
+  /** The model that it must have. Without it the handle finds out; a new collection is of documents. */
   readonly model?: Model;
 }
 
@@ -34,48 +47,59 @@ export type Named<T> = T & {
  * A collection of a client, which makes it: `client.collection<User>("users")`. Iterating (`for await`) gives all
  * documents, each with its `_key`, in the order of their uuids.
  */
-export class CollectionHandle<T extends object = Document> implements AsyncIterable<Named<T>> {
+export class CollectionHandle<T extends object = Document> extends HandleOperations implements AsyncIterable<Named<T>> {
   /** Whose it is. */
   readonly client: ThemisClient;
   /** The collection's name. */
   readonly name: string;
-  /** Its model. */
-  readonly model: Model;
   /** The namespace it is in. */
   readonly namespace: string;
+  readonly #findsModel: boolean;
+  #model: Model;
+  #locate: Locate;
 
   /** @internal */
-  constructor(client: ThemisClient, name: string, model: Model, namespace: string) {
+  constructor(client: ThemisClient, name: string, model: Model | undefined, namespace: string) {
+    super();
     this.client = client;
     this.name = name;
-    this.model = model;
     this.namespace = namespace;
+    this.#findsModel = model === undefined;
+    this.#model = model ?? "document";
     // Refuses what can be no collection.
-    keysOf(model, namespace, name);
+    this.#locate = keysOf(this.#model, namespace, name);
+  }
+
+  /** Its model, as far as the handle knows: the first call finds out. */
+  get model(): Model {
+    return this.#model;
   }
 
   /** Read a document by its key; null when there is none. With a `type`, as that schema has it. */
   async get<U = T>(key: string | Urn, options: ReadOptions & TypeOption<U> = {}): Promise<U | null> {
-    return this.client.get<U>(this.model, this.name, key, this.#here(options));
+    return this.#run(options, key, (model) => this.client.get<U>(model, this.name, key, this.#here(options)));
   }
 
   /** Create or replace a document. What says its own key (`_key`, `_id`, `_rev`, as it was read) is not stored. */
   async put(key: string | Urn, document: T, options: PutOptions = {}): Promise<WriteResult> {
-    return this.client.put(this.model, this.name, key, withoutNames(document, key, this.#keys), this.#here(options));
+    const own = withoutNames(document, key, this.#keys);
+    return this.#run(options, key, (model) => this.client.put(model, this.name, key, own, this.#here(options)));
   }
 
   /**
-   * Create a document; returns its key: the `_key` that it has, else a new uuid.
+   * Create a document; returns its key: the `_key` that it has, its primary key, else a new uuid.
    *
-   * @throws PreconditionFailedError when there is one of that key.
+   * @throws DuplicateKeyError when there is one of that key.
    */
   async insert(document: T, options: WriteOptions = {}): Promise<string> {
     const { key, document: own } = unnamed(document, this.#keys);
     const here = this.#here(options);
     if (key === null) {
-      return this.client.insert(this.model, this.name, own, here);
+      return this.#run(options, null, (model) => this.client.insert(model, this.name, own, here));
     }
-    await this.client.put(this.model, this.name, key, own, { ...here, ifNoneMatch: "*" });
+    await this.put(key, own as T, { ...options, ifNoneMatch: "*" }).catch((error: unknown) => {
+      throw asDuplicateKey(error, this.name, key);
+    });
     return key;
   }
 
@@ -89,20 +113,70 @@ export class CollectionHandle<T extends object = Document> implements AsyncItera
     changes: { readonly [K in keyof T]?: unknown },
     options: ChangeOptions = {},
   ): Promise<WriteResult> {
-    return this.client.patch(this.model, this.name, key, withoutNames(changes, key, this.#keys), this.#here(options));
+    const own = withoutNames(changes, key, this.#keys);
+    return this.#run(options, key, (model) => this.client.patch(model, this.name, key, own, this.#here(options)));
   }
 
   /** Delete a document; null when there was none. */
   async delete(key: string | Urn, options: ChangeOptions = {}): Promise<WriteResult | null> {
-    return this.client.delete(this.model, this.name, key, this.#here(options));
+    return this.#run(options, key, (model) => this.client.delete(model, this.name, key, this.#here(options)));
+  }
+
+  /** Read a document with its version; null when there is none. */
+  async getEntity(
+    key: string | Urn,
+    options?: ReadOptions & { readonly ifNoneMatch?: never },
+  ): Promise<Entity<T> | null>;
+  /** The same, unless its version is (one of) `ifNoneMatch`: NOT_MODIFIED then. */
+  async getEntity(key: string | Urn, options: GetEntityOptions): Promise<Entity<T> | NotModified | null>;
+  async getEntity(key: string | Urn, options: GetEntityOptions = {}): Promise<Entity<T> | NotModified | null> {
+    return this.#run(options, key, (model) => this.client.getEntity<T>(model, this.name, key, this.#here(options)));
+  }
+
+  /** Whether there is a document of this key. */
+  async exists(key: string | Urn, options: ReadOptions = {}): Promise<boolean> {
+    return this.#run(options, key, (model) => this.client.exists(model, this.name, key, this.#here(options)));
+  }
+
+  /** Read many documents: in the order asked, null where there is none. */
+  async batchGet(keys: Iterable<string>, options: ReadOptions = {}): Promise<BatchGetResult<T>> {
+    const [asked, first] = repeatable(keys);
+    return this.#run(options, first, (model) => this.client.batchGet<T>(model, this.name, asked, this.#here(options)));
+  }
+
+  /** Create or replace many documents, given as to the client's `batchPut`. No item's failure is thrown. */
+  async batchPut(items: PutItems, options: WriteOptions = {}): Promise<BatchResult<WriteResult>> {
+    const [asked, first] = repeatable(items);
+    return this.#run(options, first, (model) => this.client.batchPut(model, this.name, asked, this.#here(options)));
+  }
+
+  /** Delete many documents: keys, or `[key, ifMatch]` tuples. */
+  async batchDelete(keys: Iterable<DeleteItem>, options: WriteOptions = {}): Promise<BatchResult<WriteResult>> {
+    const [asked, first] = repeatable(keys);
+    return this.#run(options, first, (model) => this.client.batchDelete(model, this.name, asked, this.#here(options)));
+  }
+
+  /** Append points to time series, as the client's `appendPoints` does; returns how many. */
+  async appendPoints(
+    points: Iterable<SeriesPoint> | PointColumns,
+    options: Omit<AppendPointsOptions, "namespace"> = {},
+  ): Promise<number> {
+    return this.client.appendPoints(this.name, points, this.#here(options));
+  }
+
+  /** All entities with their versions, as the client's `iterate` gives them. */
+  iterate(options: ListOptions = {}): EntityIterator<T> {
+    return this.client.iterate<T>(this.name, this.#here(options));
   }
 
   /**
    * Create or replace any number of documents; returns how many were written, and their keys.
    *
    * They are taken as they are written, a few batches at once, so that a generator or a stream may be larger than memory.
-   * What a document has as `_key` (or as `_id`) is its key; one without gets a uuid. Of two with the same key, the later
-   * one stays. What the source itself throws is thrown when nothing is on its way any more.
+   * What a document has as `_key` (or as `_id`) is its key; one without gets its primary key, if the collection has one,
+   * or else a uuid. Of two with the same key, the later one stays.
+   *
+   * What the source itself throws is thrown when nothing is on its way any more.
    *
    * @param documents Documents, `[key, document]` pairs, or an object of documents by key.
    * @param options `timeout` is that of each batch.
@@ -114,12 +188,13 @@ export class CollectionHandle<T extends object = Document> implements AsyncItera
       keys: this.#keys,
       parallel: this.client.parallel,
       maxFailures,
-      write: (items) => this.client.batchPut(this.model, this.name, items, this.#here(limits)),
+      write: (items) => this.batchPut(items, limits),
+      schema: () => this.getSchema(limits),
     });
   }
 
   /** How many documents there are; 0 where nothing was ever written. */
-  async count(options: CallOptions = {}): Promise<number> {
+  async count(options: ReadOptions = {}): Promise<number> {
     try {
       return (await this.client.countCollection(this.name, this.#here(options))).count;
     } catch (error) {
@@ -134,7 +209,7 @@ export class CollectionHandle<T extends object = Document> implements AsyncItera
   async *[Symbol.asyncIterator](): AsyncGenerator<Named<T>, undefined> {
     let hasBegun = false;
     try {
-      for await (const { urn, name, doc } of this.client.iterate<T>(this.name, this.#here({}))) {
+      for await (const { urn, name, doc } of this.iterate()) {
         hasBegun = true;
         yield { _key: name ?? urn.uuid, ...(doc as T) };
       }
@@ -152,7 +227,55 @@ export class CollectionHandle<T extends object = Document> implements AsyncItera
   }
 
   get #keys(): Keys {
-    return { collection: this.name, locate: keysOf(this.model, this.namespace, this.name) };
+    const locate: Locate = (key) => {
+      this.#learnFrom(key);
+      return this.#locate(key);
+    };
+    return { collection: this.name, locate, formats: this.client.formats };
+  }
+
+  /** Make a call that needs the model. A wrong one is refused before anything is done, so it can be made again. */
+  async #run<R>({ signal, timeout }: CallOptions, key: unknown, call: (model: Model) => Promise<R>): Promise<R> {
+    if (!this.#findsModel) {
+      return call(this.#model);
+    }
+    this.#learnFrom(key);
+    let mismatch: unknown;
+    try {
+      const result = await call(this.#model);
+      mismatch =
+        result instanceof BatchResult && result.ok.length === 0
+          ? result.failed.find(({ error }) => error instanceof ModelMismatchError)?.error
+          : undefined;
+      if (mismatch === undefined) {
+        return result;
+      }
+    } catch (error) {
+      mismatch = error;
+    }
+    if (!(mismatch instanceof ModelMismatchError)) {
+      throw mismatch;
+    }
+    // The answer to a HEAD has no body that would say it.
+    const limits = { ...(signal && { signal }), ...(timeout !== undefined && { timeout }) };
+    this.#learn((mismatch.problem["expected"] ?? (await this.describe(limits)).model) as Model);
+    return call(this.#model);
+  }
+
+  /** A key that is a URN of the collection tells the model. */
+  #learnFrom(key: unknown): void {
+    if (this.#findsModel && isUrn(key)) {
+      const [, , model, namespace, collection] = String(key).split(":");
+      const known = MODELS.find((one) => one === model);
+      if (known !== undefined && namespace === this.namespace && collection === this.name) {
+        this.#learn(known);
+      }
+    }
+  }
+
+  #learn(model: Model): void {
+    this.#locate = keysOf(model, this.namespace, this.name);
+    this.#model = model;
   }
 
   #here<O extends object>(options: O): O & Required<NamespaceOption> {
@@ -162,4 +285,14 @@ export class CollectionHandle<T extends object = Document> implements AsyncItera
 
 function isAbsence(error: unknown): boolean {
   return error instanceof CollectionNotFoundError || error instanceof NamespaceNotFoundError;
+}
+
+/** The items of a batch so that they can be read twice, and the first key. What is no batch is left to be refused. */
+function repeatable<I>(items: I): [items: I, key: unknown] {
+  if (typeof items !== "object" || items === null || !(Symbol.iterator in items)) {
+    return [items, null];
+  }
+  const all = [...(items as Iterable<unknown>)];
+  const [first] = all;
+  return [all as I, Array.isArray(first) ? first[0] : first];
 }

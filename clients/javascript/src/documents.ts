@@ -5,9 +5,11 @@
  * document says is its name, and the rest is stored. A key that contradicts another one is an error, never a choice.
  */
 
+import type { CollectionSchema } from "./_generated/models.js";
 import type { Locate } from "./addresses.js";
 import { ConfigurationError } from "./errors.js";
-import { decodeJson, encodeDocument, hasToJson } from "./json.js";
+import type { ValueFormats } from "./formats.js";
+import { decodeJson, type EncodedDocument, encodeDocument, hasToJson } from "./json.js";
 import { isObject } from "./shapes.js";
 import type { Urn } from "./urn.js";
 
@@ -18,6 +20,8 @@ export interface Keys {
   /** The collection's name, which ids begin with. */
   readonly collection: string;
   readonly locate: Locate;
+  /** How its client writes values. */
+  readonly formats: ValueFormats;
 }
 
 /** A document without what it says of its name. */
@@ -35,7 +39,7 @@ export interface Unnamed {
 export function unnamed(document: object, keys: Keys): Unnamed {
   // What a toJSON makes of itself, only its JSON tells.
   const members: unknown =
-    isObject(document) && hasToJson(document) ? decodeJson(encodeDocument(document), "bigint") : document;
+    isObject(document) && hasToJson(document) ? decodeJson(encodeDocument(document, keys.formats), "bigint") : document;
   if (!isObject(members) || ![...NAMES].some((name) => name in members)) {
     return { key: null, document };
   }
@@ -65,6 +69,21 @@ export function withoutNames(document: object, key: string | Urn, keys: Keys): o
 export function keyText(key: string | Urn, { locate }: Keys): string {
   const { urn, name } = locate(key);
   return name ?? urn.uuid;
+}
+
+/** The key that a schema makes of a document, as the server does; null where the server has to say what is wrong. */
+export function primaryKeyOf(
+  encoded: EncodedDocument,
+  { schema, primary_key: columns }: CollectionSchema,
+): string | null {
+  const document = decodeJson(encoded.text, "bigint") as Record<string, unknown>;
+  const properties = schema["properties"] as Record<string, { default?: unknown } | undefined> | undefined;
+  const values = columns.map((name) => (Object.hasOwn(document, name) ? document[name] : properties?.[name]?.default));
+  if (!values.every((value) => typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value))) {
+    return null;
+  }
+  const parts = values.map(String);
+  return (parts.length > 1 ? parts.map((part) => part.replaceAll("%", "%25").replaceAll(",", "%2C")) : parts).join(",");
 }
 
 function checkedKey(value: unknown, member: string, keys: Keys): string {

@@ -7,6 +7,7 @@ import { type Answer, type Call, type Core, perform } from "./core.js";
 import { ConfigurationError, SchemaViolationError } from "./errors.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeDocument } from "./json.js";
+import { asDuplicateKey, withName } from "./named_errors.js";
 import { uuidOfKey } from "./names.js";
 import type { ReadOptions, WriteOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
@@ -53,6 +54,8 @@ export interface WriteResult {
   readonly created: boolean | null;
   /** Whether this answers an earlier request with the same idempotency key. */
   readonly replayed: boolean;
+  /** The name that the call gave it; absent if it was called by its uuid. */
+  readonly name?: string;
 }
 
 /** Options of `getEntity`. */
@@ -149,10 +152,10 @@ export async function put(core: Core, { urn, name }: Address, data: object, opti
     }
     headers["If-None-Match"] = "*";
   }
-  const call = writeCall(core, "putEntity", urn, headers, encodeDocument(data), options);
+  const call = writeCall(core, "putEntity", urn, headers, encodeDocument(data, core.options.formats), options);
   const query = name === null ? [] : [`name=${encodeURIComponent(name)}`];
   const answer = await perform(core, { ...call, target: withQuery(call.target, query) });
-  return writtenBy(answer, urn, answer.response.status === 201);
+  return writtenBy(answer, { urn, name }, answer.response.status === 201);
 }
 
 /**
@@ -164,7 +167,10 @@ export async function insert(core: Core, locate: Locate, data: object, options: 
   const headers = { "Content-Type": JSON_TYPE, "If-None-Match": "*" };
   const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
   // Nobody else has this uuid: without a key, too, it is created once.
-  const call = { ...writeCall(core, "putEntity", urn, headers, encodeDocument(data), options), repeatable: true };
+  const call = {
+    ...writeCall(core, "putEntity", urn, headers, encodeDocument(data, core.options.formats), options),
+    repeatable: true,
+  };
   let answer: Answer;
   try {
     answer = await perform(core, { ...call, expected: INSERT_EXPECTED });
@@ -173,7 +179,9 @@ export async function insert(core: Core, locate: Locate, data: object, options: 
     if (typeof own !== "string") {
       throw error;
     }
-    await put(core, locate(own), data, { ...options, ifNoneMatch: "*" });
+    await put(core, locate(own), data, { ...options, ifNoneMatch: "*" }).catch((taken: unknown) => {
+      throw asDuplicateKey(taken, urn.collection, own);
+    });
     return own;
   }
   if (answer.response.status === 412 && answer.attempts === 1) {
@@ -183,20 +191,35 @@ export async function insert(core: Core, locate: Locate, data: object, options: 
 }
 
 /** Merge changes into an existing entity (RFC 7396). */
-export async function patch(core: Core, urn: Urn, changes: object, options: ChangeOptions): Promise<WriteResult> {
+export async function patch(
+  core: Core,
+  address: Address,
+  changes: object,
+  options: ChangeOptions,
+): Promise<WriteResult> {
   const headers: Record<string, string> = { "Content-Type": MERGE_PATCH_TYPE };
   addIfMatch(headers, options.ifMatch);
-  const call = writeCall(core, "patchEntity", urn, headers, encodeDocument(changes), options);
-  return writtenBy(await perform(core, call), urn, false);
+  const call = writeCall(
+    core,
+    "patchEntity",
+    address.urn,
+    headers,
+    encodeDocument(changes, core.options.formats),
+    options,
+  );
+  const answer = await perform(core, call).catch((error: unknown) => {
+    throw withName(error, address);
+  });
+  return writtenBy(answer, address, false);
 }
 
 /** Delete; null when there was nothing to delete. */
-export async function remove(core: Core, urn: Urn, options: ChangeOptions): Promise<WriteResult | null> {
+export async function remove(core: Core, address: Address, options: ChangeOptions): Promise<WriteResult | null> {
   const headers: Record<string, string> = {};
   addIfMatch(headers, options.ifMatch);
-  const call = { ...writeCall(core, "deleteEntity", urn, headers, "", options), expected: DELETE_EXPECTED };
+  const call = { ...writeCall(core, "deleteEntity", address.urn, headers, "", options), expected: DELETE_EXPECTED };
   const answer = await perform(core, call);
-  return isAbsent(answer) ? null : writtenBy(answer, urn, false);
+  return isAbsent(answer) ? null : writtenBy(answer, address, false);
 }
 
 /** Whether a code of the server means that there is no such entity. */
@@ -318,7 +341,7 @@ function documentOf(core: Core, answer: Answer): Document {
   return decoded(core, answer, isObject, "JSON object");
 }
 
-function writtenBy(answer: Answer, urn: Urn, created: boolean): WriteResult {
+function writtenBy(answer: Answer, { urn, name }: Address, created: boolean): WriteResult {
   let version: unknown;
   try {
     const body = decodeJson(decodeUtf8(answer.response.body));
@@ -330,5 +353,5 @@ function writtenBy(answer: Answer, urn: Urn, created: boolean): WriteResult {
     throw answer.malformed("its body is no write result");
   }
   const replayed = answer.response.headers["idempotency-replayed"] === "true";
-  return { urn, version, created, replayed };
+  return { urn, version, created, replayed, ...(name !== null && { name }) };
 }

@@ -29,6 +29,7 @@
  *     │   ├── ModelMismatchError       collection_model_mismatch
  *     │   └── NamespaceNotEmptyError
  *     ├── PreconditionFailedError      412; `version` is the current one, null if there is no entity
+ *     │   └── DuplicateKeyError        `insert` of a `key` that is taken
  *     ├── IdempotencyKeyReusedError    422
  *     ├── WrongShardError        421; normally followed, never seen
  *     ├── TooManyRequestsError   429; `retryAfterMs`
@@ -299,6 +300,14 @@ export class PreconditionFailedError extends ApiError {
   /** The version the entity has now; null if it does not exist. */
   get version(): number | null {
     return integer(this.problem["version"]);
+  }
+}
+
+/** `insert` found that an entity with the document's key already exists. */
+export class DuplicateKeyError extends PreconditionFailedError {
+  /** The key. */
+  get key(): string {
+    return text(this.problem["key"]);
   }
 }
 

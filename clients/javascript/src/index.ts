@@ -93,6 +93,7 @@ export {
   NotFoundError,
   OutcomeUnknownError,
   PreconditionFailedError,
+  DuplicateKeyError,
   PutManyError,
   type ProblemDocument,
   QueryConflictError,
@@ -124,6 +125,7 @@ export type {
   Token,
   WriteOptions,
 } from "./options.js";
+export type { DatetimeFormat, DecimalFormat } from "./formats.js";
 export { HASH_MAX, keyHash, ringTokens, type TokenEntry, TokenTable, VIRTUAL_NODES } from "./placement.js";
 export { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
 export { FetchTransport, type FetchTransportOptions } from "./transport/fetch.js";

@@ -3,13 +3,15 @@
  *
  * `JSON.stringify` and `JSON.parse` do the work where they can be trusted. What they let pass silently is refused here:
  * NaN and infinities (written as null), undefined and functions (left out, or null in arrays), a Map (written as `{}`),
- * lone surrogates. BigInts, which they refuse, are written as the integers they are; and where the client was asked to,
- * integers beyond 2^53-1 are read as BigInts instead of being rounded. -0 is written as 0, as JSON.stringify does.
+ * lone surrogates. Typed arrays are written as arrays. BigInts, which they refuse, are written as the integers they are; and where the
+ * client was asked to, integers beyond 2^53-1 are read as BigInts instead of being rounded. -0 is written as 0, as
+ * JSON.stringify does.
  *
  * No message repeats what is in a document.
  */
 
 import { EncodingError } from "./errors.js";
+import { ValueFormats } from "./formats.js";
 
 /** How integers beyond ±(2^53-1) in documents are read: rounded to a `number`, or exactly, as `bigint`. */
 export type Integers = "number" | "bigint";
@@ -28,19 +30,20 @@ export class EncodedDocument {
 
 // Deeper than any server takes, and shallow enough for the stack; a cycle ends here, too.
 const DEPTH_MAX = 1000;
+const ORIGINAL = new ValueFormats("original");
 
 /**
  * The JSON of a document.
  *
  * @throws EncodingError
  */
-export function encodeDocument(document: unknown): string {
+export function encodeDocument(document: unknown, formats: ValueFormats = ORIGINAL): string {
   if (document instanceof EncodedDocument) {
     return document.text;
   }
   let text: string;
   try {
-    text = isPlain(document, 0) ? JSON.stringify(document) : written(document, "", 0);
+    text = isPlain(document, 0) ? JSON.stringify(document) : written(document, "", 0, formats);
   } catch (error) {
     if (error instanceof EncodingError) {
       throw new EncodingError(`${error.message}${placeOf(document)}`);
@@ -82,7 +85,7 @@ function placeOf(document: unknown): string {
 
 function isEncodable(value: unknown): boolean {
   try {
-    return written(value, "", 0) !== "";
+    return written(value, "", 0, ORIGINAL) !== "";
   } catch {
     return false;
   }
@@ -109,7 +112,7 @@ function isPlain(value: unknown, depth: number): boolean {
   if (value === null) {
     return true;
   }
-  if (hasToJson(value)) {
+  if (hasToJson(value) || isTypedArray(value)) {
     return false;
   }
   checkContainer(value, depth);
@@ -128,8 +131,8 @@ function isPlain(value: unknown, depth: number): boolean {
   return plain;
 }
 
-/** Our own JSON.stringify, for values with a BigInt or a toJSON in them. */
-function written(value: unknown, key: string, depth: number): string {
+/** Our own JSON.stringify, for values with a BigInt, a typed array or a toJSON in them. */
+function written(value: unknown, key: string, depth: number, formats: ValueFormats): string {
   switch (typeof value) {
     case "string":
       checkText(value);
@@ -157,25 +160,38 @@ function written(value: unknown, key: string, depth: number): string {
       refuseDepth();
     }
     const replacement = value.toJSON(key);
+    if (typeof replacement === "string") {
+      const number = formats.number(value, replacement);
+      if (number !== null) {
+        checkNumber(Number(number));
+      }
+      return number ?? written(formats.text(replacement), key, depth + 1, formats);
+    }
     // An object that answers itself is done with its toJSON.
-    return replacement === value ? writtenContainer(value, depth) : written(replacement, key, depth + 1);
+    return replacement === value
+      ? writtenContainer(value, depth, formats)
+      : written(replacement, key, depth + 1, formats);
   }
-  return writtenContainer(value, depth);
+  return writtenContainer(isTypedArray(value) ? Array.from(value) : value, depth, formats);
 }
 
-function writtenContainer(value: object, depth: number): string {
+function isTypedArray(value: object): value is ArrayLike<number | bigint> {
+  return ArrayBuffer.isView(value) && "length" in value;
+}
+
+function writtenContainer(value: object, depth: number, formats: ValueFormats): string {
   checkContainer(value, depth);
   const parts: string[] = [];
   if (Array.isArray(value)) {
     let index = 0;
     for (const member of value) {
-      parts.push(written(member, String(index++), depth + 1));
+      parts.push(written(member, String(index++), depth + 1, formats));
     }
     return `[${parts.join(",")}]`;
   }
   for (const key of Object.keys(value)) {
     checkText(key);
-    const member = written((value as Record<string, unknown>)[key], key, depth + 1);
+    const member = written((value as Record<string, unknown>)[key], key, depth + 1, formats);
     parts.push(`${JSON.stringify(key)}:${member}`);
   }
   return `{${parts.join(",")}}`;
@@ -210,7 +226,7 @@ function checkContainer(value: object, depth: number): void {
   if (Array.isArray(value)) {
     return;
   }
-  // Maps, sets, typed arrays, regular expressions, errors, promises, ...: JSON.stringify makes `{}` of them.
+  // Maps, sets, regular expressions, errors, promises, ...: JSON.stringify makes `{}` of them.
   const tag = Object.prototype.toString.call(value).slice(8, -1);
   if (tag !== "Object") {
     throw new EncodingError(`a ${tag} has no JSON form`);

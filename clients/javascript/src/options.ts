@@ -2,6 +2,7 @@
 
 import { ConfigurationError } from "./errors.js";
 import { type Consistency, Freshness } from "./freshness.js";
+import { type DatetimeFormat, type DecimalFormat, ValueFormats } from "./formats.js";
 import type { Hooks } from "./hooks.js";
 import type { Integers } from "./json.js";
 import { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
@@ -84,6 +85,13 @@ export interface ClientOptions {
    * exactly, as BigInts (`"bigint"`; then only those integers are BigInts). BigInts are always written exactly.
    */
   readonly integers?: Integers;
+  /**
+   * `"sortable"` writes datetimes in UTC and at a fixed width, the same in every SDK, so that queries order them by time.
+   * `"original"` writes what their `toJSON` gives. Without it they are written so, with a warning if that does not sort.
+   */
+  readonly datetimes?: DatetimeFormat;
+  /** `"number"` writes the decimals of decimal.js, big.js and bignumber.js as JSON numbers; `"text"` is the default. */
+  readonly decimals?: DecimalFormat;
   /** How fresh reads must be that do not say it themselves; strong by default. */
   readonly consistency?: Consistency;
   /** With `consistency: "bounded"`: how far behind the leader the replica that answers may be. */
@@ -141,6 +149,7 @@ export interface Options {
   readonly userAgent: string;
   readonly parallel: number;
   readonly integers: Integers;
+  readonly formats: ValueFormats;
   readonly read: Freshness;
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
@@ -230,6 +239,7 @@ export function checkOptions(options: Partial<ClientOptions>): Options {
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,
     integers,
+    formats: new ValueFormats(options.datetimes, options.decimals),
     read: new Freshness(options),
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),

@@ -43,6 +43,7 @@ interface Series {
   readonly tags: Readonly<Record<string, unknown>>;
   readonly time: readonly unknown[];
   readonly values: Readonly<Record<string, readonly unknown[]>>;
+  readonly infinite_fields?: readonly string[];
 }
 
 type Rows = readonly Readonly<Record<string, unknown>>[];
@@ -136,7 +137,7 @@ function* portions(all: readonly Series[], unit: TimeUnit): Generator<Series[]> 
         points = size = 0;
       }
       const cut = Object.entries(values).map(([name, column]) => [name, column.slice(start, start + step)] as const);
-      portion.push({ tags, time: some, values: Object.fromEntries(cut) });
+      portion.push({ tags, time: some, ...encoded(cut) });
       points += some.length;
       size += some.length * width;
     }
@@ -144,6 +145,17 @@ function* portions(all: readonly Series[], unit: TimeUnit): Generator<Series[]> 
   if (portion.length > 0) {
     yield portion;
   }
+}
+
+/** Columns as they are sent. JSON has no infinities, so they are texts; NaN, the gap in a typed array, is no value. */
+function encoded(columns: readonly (readonly [string, unknown[]])[]): Pick<Series, "values" | "infinite_fields"> {
+  const isInfinite = (value: unknown): boolean => value === Infinity || value === -Infinity;
+  const finite = (value: unknown): unknown => (isInfinite(value) ? String(value) : Number.isNaN(value) ? null : value);
+  const infinite = columns.filter(([, column]) => column.some(isInfinite)).map(([name]) => name);
+  return {
+    values: Object.fromEntries(columns.map(([name, column]) => [name, column.map(finite)])),
+    ...(infinite.length > 0 && { infinite_fields: infinite }),
+  };
 }
 
 /** A date as the server reads it fastest. */

@@ -3,11 +3,16 @@
  *
  * A few batches are on their way at once, and the next documents are taken meanwhile: no more than those are in memory.
  * Each document is encoded as it is taken, so that a generator may use one object for all.
+ *
+ * Documents without a key get a uuid. If a collection refuses that for its primary key, its schema is fetched, keys are
+ * derived here from then on, and what was refused is sent again. Batches are settled in the order given, so that the later
+ * of two documents with one key stays.
  */
 
+import type { CollectionSchema } from "./_generated/models.js";
 import type { PutItem } from "./batch.js";
 import { BatchFailure, type BatchResult, PutManyResult } from "./batch_result.js";
-import { type Keys, keyText, unnamed, withoutNames } from "./documents.js";
+import { type Keys, keyText, primaryKeyOf, unnamed, withoutNames } from "./documents.js";
 import type { WriteResult } from "./entities.js";
 import {
   CallError,
@@ -16,6 +21,7 @@ import {
   EncodingError,
   InvalidUrnError,
   PutManyError,
+  SchemaViolationError,
   type ThemisError,
 } from "./errors.js";
 import { newUuid } from "./ids.js";
@@ -44,6 +50,8 @@ export interface Writing {
   readonly maxFailures: number;
   /** Writes a batch. */
   readonly write: (items: readonly PutItem[]) => Promise<BatchResult<WriteResult>>;
+  /** Fetches the schema of the collection. */
+  readonly schema: () => Promise<CollectionSchema>;
 }
 
 /** Write all documents; throws PutManyError if some were not written, once nothing is on its way any more. */
@@ -67,11 +75,19 @@ export async function putMany(documents: Documents<object>, writing: Writing): P
   return loading.result();
 }
 
+/** A document on its way. */
+interface Entry {
+  /** Its place in all that were given, from 0. */
+  readonly place: number;
+  readonly key: string;
+  /** The uuid that its key stands for; null if the key was made up here. */
+  readonly uuid: string | null;
+  readonly document: EncodedDocument;
+}
+
 /** Documents that travel together. */
 class Batch {
-  readonly items: PutItem[] = [];
-  /** The place of each in all that were given, from 0. */
-  readonly places: number[] = [];
+  readonly entries: Entry[] = [];
   /** The uuids of those whose names others may have, too. */
   readonly named = new Set<string>();
   bytes = 0;
@@ -88,6 +104,11 @@ class Loading {
   readonly #onTheirWay = new Map<Batch, Promise<void>>();
   readonly #written = new Map<number, string>();
   readonly #failures: BatchFailure[] = [];
+  /** The uuids of documents that were sent again under their primary keys. */
+  readonly #repeated = new Set<string>();
+  #schema: CollectionSchema | undefined;
+  /** Resolves when the batch that was sent last is settled. */
+  #last: Promise<void> = Promise.resolve();
   #batch = new Batch();
   #asked = 0;
   #failed = 0;
@@ -113,14 +134,15 @@ class Loading {
     try {
       const [named, document] = this.#taken(given);
       key = named ?? "";
-      const encoded = new EncodedDocument(encodeDocument(document));
-      if (named === null) {
-        key = newUuid();
-      } else {
-        batch.named.add(this.#writing.keys.locate(named).urn.uuid);
+      const encoded = new EncodedDocument(encodeDocument(document, this.#writing.keys.formats));
+      const entry =
+        named === null
+          ? (this.#derived(place, encoded) ?? { place, key: newUuid(), uuid: null, document: encoded })
+          : this.#entry(place, named, encoded);
+      if (entry.uuid !== null) {
+        batch.named.add(entry.uuid);
       }
-      batch.items.push([key, encoded]);
-      batch.places.push(place);
+      batch.entries.push(entry);
       batch.bytes += encoded.bytes;
     } catch (error) {
       if (!(
@@ -133,7 +155,7 @@ class Loading {
       this.#fail(place, key, error);
       return;
     }
-    if (batch.items.length >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES) {
+    if (batch.entries.length >= BATCH_ITEMS || batch.bytes >= BATCH_BYTES) {
       await this.flush();
     }
   }
@@ -146,9 +168,9 @@ class Loading {
     while (ahead.size >= this.#writing.parallel || [...ahead.keys()].some((other) => batch.meets(other))) {
       await Promise.race(ahead.values());
     }
-    if (batch.items.length > 0 && this.#broken === undefined) {
-      const sent = this.#send(batch).finally(() => ahead.delete(batch));
-      ahead.set(batch, sent);
+    if (batch.entries.length > 0 && this.#broken === undefined) {
+      this.#last = this.#send(batch.entries, this.#last).finally(() => ahead.delete(batch));
+      ahead.set(batch, this.#last);
     }
   }
 
@@ -186,30 +208,86 @@ class Loading {
     return [keyText(key, keys), withoutNames(document, key, keys)];
   }
 
-  async #send({ items, places }: Batch): Promise<void> {
-    let errors: ReadonlyMap<number, ThemisError>;
+  #entry(place: number, key: string, document: EncodedDocument): Entry {
+    const { urn, name } = this.#writing.keys.locate(key);
+    return { place, key: name ?? urn.uuid, uuid: urn.uuid, document };
+  }
+
+  /** A document under its primary key; null if it has none, or none that can be a key: the server says why. */
+  #derived(place: number, document: EncodedDocument): Entry | null {
+    const schema = this.#schema;
+    const key = schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(document, schema);
     try {
-      if (this.#cause !== undefined) {
-        throw this.#cause;
-      }
-      const { failed } = await this.#writing.write(items);
-      errors = new Map(failed.map(({ index, error }) => [index, error]));
+      return key === null ? null : this.#entry(place, key, document);
     } catch (error) {
-      if (!(error instanceof CallError || error instanceof ClientClosedError)) {
-        this.#broken ??= { error };
-        return;
+      if (error instanceof InvalidUrnError) {
+        return null;
       }
-      this.#cause ??= error;
-      errors = new Map(items.map((_, index) => [index, error]));
+      throw error;
     }
-    for (const [index, [key]] of items.entries()) {
-      const place = places[index] as number;
-      const error = errors.get(index);
-      if (error !== undefined) {
-        this.#fail(place, key, error);
-      } else if (place < KEYS_MAX) {
-        this.#written.set(place, key);
+  }
+
+  async #send(entries: readonly Entry[], previous: Promise<void>): Promise<void> {
+    const errors = await this.#write(entries);
+    await previous;
+    if (this.#schema === undefined && entries.some((entry) => entry.uuid === null && isOfKey(errors.get(entry)))) {
+      await this.#writing.schema().then(
+        (schema) => (this.#schema = schema),
+        (error: unknown) => this.#giveUp(error),
+      );
+    }
+    const again: Entry[] = [];
+    for (const entry of entries) {
+      const error = errors.get(entry);
+      const own = error !== undefined && entry.uuid === null ? this.#derived(entry.place, entry.document) : null;
+      if (own !== null) {
+        this.#repeated.add(own.uuid as string);
+        again.push(own);
+      } else if (error === undefined && this.#repeated.has(entry.uuid ?? "")) {
+        // An earlier document with its key may have been written after it.
+        again.push(entry);
+      } else {
+        this.#count(entry, error);
       }
+    }
+    if (again.length > 0) {
+      const left = await this.#write(again);
+      for (const entry of again) {
+        this.#count(entry, left.get(entry));
+      }
+    }
+  }
+
+  /** Write a batch; returns the errors of what was not written. */
+  async #write(entries: readonly Entry[]): Promise<ReadonlyMap<Entry, ThemisError>> {
+    let cause = this.#cause;
+    if (cause === undefined) {
+      try {
+        const { failed } = await this.#writing.write(entries.map(({ key, document }) => [key, document]));
+        return new Map(failed.map(({ index, error }) => [entries[index] as Entry, error]));
+      } catch (error) {
+        cause = this.#giveUp(error);
+      }
+    }
+    const shared = cause;
+    return new Map(shared === undefined ? [] : entries.map((entry) => [entry, shared]));
+  }
+
+  /** Take no more documents; returns the error if it is that nobody answers. Any other is thrown in the end. */
+  #giveUp(error: unknown): ThemisError | undefined {
+    if (error instanceof CallError || error instanceof ClientClosedError) {
+      this.#cause ??= error;
+      return error;
+    }
+    this.#broken ??= { error };
+    return undefined;
+  }
+
+  #count({ place, key }: Entry, error: ThemisError | undefined): void {
+    if (error !== undefined) {
+      this.#fail(place, key, error);
+    } else if (place < KEYS_MAX) {
+      this.#written.set(place, key);
     }
   }
 
@@ -228,6 +306,11 @@ class Loading {
       return key;
     }
   }
+}
+
+/** Whether an error says that a document has another key by its primary key. */
+function isOfKey(error: ThemisError | undefined): boolean {
+  return error instanceof SchemaViolationError && error.violations.some(({ rule }) => rule === "primary_key");
 }
 
 /** What there is to iterate over; throws ConfigurationError if there is nothing. */

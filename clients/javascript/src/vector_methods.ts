@@ -13,16 +13,16 @@ export abstract class VectorMethods extends PointsMethods {
    * @param embedding The vector.
    * @throws NamespaceNotFoundError or CollectionNotFoundError if there is nowhere to look.
    */
-  override vectorSearch(embedding: readonly number[], options?: VectorSearchOptions): Promise<VectorMatch[]>;
+  override vectorSearch(embedding: ArrayLike<number>, options?: VectorSearchOptions): Promise<VectorMatch[]>;
   /** The same with `k` and `filter` by position: `vectorSearch(embedding, 5, { lang: "de" })`. */
   override vectorSearch(
-    embedding: readonly number[],
+    embedding: ArrayLike<number>,
     topK?: number,
     filter?: Record<string, unknown>,
     options?: Omit<VectorSearchOptions, "k" | "filter">,
   ): Promise<VectorMatch[]>;
   override async vectorSearch(
-    embedding: readonly number[],
+    embedding: ArrayLike<number>,
     second?: number | VectorSearchOptions,
     filter?: Record<string, unknown>,
     options?: VectorSearchOptions,

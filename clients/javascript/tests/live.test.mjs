@@ -10,6 +10,7 @@ import {
   AlreadyExistsError,
   ApiError,
   CollectionNotFoundError,
+  DuplicateKeyError,
   EntityNotFoundError,
   ModelMismatchError,
   NamespaceNotEmptyError,
@@ -300,4 +301,90 @@ test("a node that nobody stops ends with the program, and its folder goes", { sk
   const client = new ThemisClient(said.trim());
   await until(async () => !(await client.health()).live);
   await client.close();
+});
+
+live("whatever a handle does first finds the model", async ({ client }) => {
+  const { urn } = await client.put("relational", "rows", "a", { n: 1 });
+  const rows = () => client.collection("rows");
+  assert.deepEqual(
+    [await rows().get("a"), await rows().get(urn), await rows().exists("a")],
+    [{ n: 1 }, { n: 1 }, true],
+  );
+  const found = await rows().batchGet(new Set(["a", "z"]).values());
+  assert.deepEqual([[...found.byKey().keys()], found.missingKeys], [["a"], ["z"]]);
+  assert.equal((await rows().batchPut({ b: {} })).ok[0].name, "b");
+  assert.deepEqual((await rows().batchDelete(["b", "z"])).missingKeys, ["z"]);
+  await assert.rejects(rows().patch("z", {}), { name: "EntityNotFoundError", message: /rows\/z/ });
+  await assert.rejects(rows().insert({ _key: "a" }), { key: "a", message: /rows\/a already exists/ });
+  const handle = rows();
+  assert.deepEqual([(await handle.delete("a")).name, handle.model], ["a", "relational"]);
+  await assert.rejects(client.collection("rows", { model: "document" }).get("a"), ModelMismatchError);
+});
+
+live("creating may find a collection and wait for an index", async ({ client }) => {
+  const rows = client.collection("rows");
+  const made = await rows.create("relational", { existOk: true });
+  assert.deepEqual(await client.createCollection("rows", "relational", { existOk: true }), made);
+  await assert.rejects(rows.create("relational"), AlreadyExistsError);
+  await assert.rejects(rows.create("document", { existOk: true }), ModelMismatchError);
+  await rows.put("a", { n: 1 });
+  assert.equal((await rows.createIndex(["n"], { wait: true })).state, "ready");
+});
+
+live("putMany derives the keys that insert does, and the last row of a key stays", async ({ client }) => {
+  const rows = client.collection("rows");
+  await rows.create("relational");
+  await rows.setSchema({ properties: { shop: { default: "main" } } }, { primaryKey: ["shop", "id"] });
+  const odd = { shop: "cafe\u0301,%", id: 2n ** 60n, n: -1 };
+  const key = await rows.insert(odd);
+  await assert.rejects(rows.insert(odd), (error) => error instanceof DuplicateKeyError && error.key === key);
+  const documents = Array.from({ length: 5500 }, (_, n) => {
+    const id = n === 0 || n === 3999 ? "only" : n % 1300;
+    return { id, n, ...(n >= 1000 && n < 4000 && { _key: `main,${id}` }) };
+  });
+  const done = await client.collection("rows").putMany([...documents, odd]);
+  assert.deepEqual(done.keys, [...documents.map(({ id }) => `main,${id}`), key]);
+  const { results } = await client.query("FOR r IN rows FILTER r.n >= 0 RETURN [r.id, r.n]");
+  assert.deepEqual(new Map(results), new Map(documents.map(({ id, n }) => [id, n])));
+  await assert.rejects(rows.putMany([{ n: 1 }, { id: 1 }]), /1 of 2 documents.*primary key/);
+});
+
+live("typed arrays are lists, and the formats hold for documents and parameters", async ({ connect }) => {
+  const client = connect({ datetimes: "sortable", decimals: "number" });
+  const rows = client.collection("rows");
+  const at = { toJSON: () => "2026-03-01T21:00:00.5+09:00[Asia/Tokyo]" };
+  const price = { toJSON: () => "19.90", toFixed: () => "20" };
+  await rows.putMany([{ _key: "a", at, price, embedding: Float32Array.of(0, 1) }]);
+  assert.deepEqual(await rows.get("a"), { at: "2026-03-01T12:00:00.500000000Z", price: 19.9, embedding: [0, 1] });
+  const params = { at: new Date("2026-03-01T12:00:00.500Z"), n: BigInt64Array.of(7n) };
+  assert.deepEqual((await client.query("FOR r IN rows FILTER r.at == @at RETURN @n", params)).results, [[7]]);
+  assert.equal((await rows.vectorSearch(Float64Array.of(0, 1)))[0].key, "a");
+  await assert.rejects(rows.put("b", { v: Float32Array.of(NaN) }), /NaN or an infinity.*at \/v\/0/);
+});
+
+live("a datetime that does not sort warns once, unless a format was chosen", async ({ client, connect }) => {
+  const warnings = [];
+  const note = ({ name }) => warnings.push(name);
+  process.on("warning", note);
+  const text = "2026-03-01T21:00:00+09:00";
+  const document = { at: { toJSON: () => text }, price: { toJSON: () => "19.90", toFixed: () => "20" } };
+  await connect({ datetimes: "original" }).put("document", "rows", "a", document);
+  await client.put("document", "rows", "a", { at: new Date(), text });
+  assert.deepEqual(warnings, []);
+  await client.put("document", "rows", "a", document);
+  await client.put("document", "rows", "a", document);
+  process.off("warning", note);
+  assert.deepEqual(warnings, ["DatetimeOrderWarning"]);
+  assert.deepEqual(await client.get("document", "rows", "a"), { at: text, price: "19.90" });
+});
+
+live("columns of points may be typed arrays, with gaps and infinities", async ({ client }) => {
+  const cpu = client.collection("cpu");
+  await cpu.appendPoints({
+    time: BigInt64Array.of(1n, 2n, 3n),
+    load: Float32Array.of(0.5, NaN, -Infinity),
+    n: [1, 2, 3],
+  });
+  const [series] = await cpu.queryPoints();
+  assert.deepEqual([series.values.load, series.infinite_fields], [[0.5, null, "-Infinity"], ["load"]]);
 });

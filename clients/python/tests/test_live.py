@@ -229,7 +229,7 @@ def test_what_is_near_can_be_read_like_a_dict(endpoint: str, connect: Connect, n
         client.put("vector", "texts", lang, {"lang": lang, "embedding": [0.1, 0.2, 0.3]})
     (found,) = client.vector_search([0.1, 0.2, 0.3], top_k=5, metadata_filter={"lang": "de"})
     assert (found["score"], found["doc"]["lang"]) == (pytest.approx(1), "de")
-    assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc}
+    assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc, "key": "de"}
 
 
 def test_nanoseconds_and_infinities_come_back_exactly(endpoint: str, connect: Connect, namespace: str) -> None:

@@ -76,10 +76,10 @@ def test_handles_of_collections_are_twins() -> None:
     ours, theirs = public(CollectionHandle), public(AsyncCollectionHandle)
     assert ours.keys() == theirs.keys() >= {"get", "put", "insert", "patch", "delete", "put_many", "count"}
     for name, member in ours.items():
-        assert inspect.iscoroutinefunction(theirs[name]), name
+        assert inspect.iscoroutinefunction(theirs[name]) is (name not in ITERATORS), name
         one, other = inspect.signature(member), inspect.signature(theirs[name])
         assert list(one.parameters) == list(other.parameters), name
-        assert one.return_annotation == other.return_annotation, name
+        assert one.return_annotation == other.return_annotation.removeprefix("Async"), name
 
 
 def test_options_of_the_clients_are_the_same() -> None:

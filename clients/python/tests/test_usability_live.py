@@ -2,16 +2,32 @@
 
 from __future__ import annotations
 
+import inspect
 import json
+from datetime import UTC, datetime, timedelta, timezone
+from decimal import Decimal
 from typing import Any
 from urllib.parse import quote
 from urllib.request import Request, urlopen
 
+import numpy as np
 import pytest
 
 from clients.python.tests.conftest import Connect
 from clients.python.tests.test_live import pytestmark
-from themis import BadRequest, ConfigurationError, PreconditionFailed, QueryConflict
+from themis import (
+    AlreadyExists,
+    BadRequest,
+    CollectionHandle,
+    ConfigurationError,
+    DuplicateKey,
+    EntityNotFound,
+    ModelMismatch,
+    PreconditionFailed,
+    PutManyError,
+    QueryConflict,
+    ThemisClient,
+)
 
 __all__ = ["pytestmark"]
 
@@ -72,3 +88,119 @@ def test_validation_errors_name_the_argument_and_the_rule(db: Any) -> None:
         db.vector_search([1.0], 0)
     with pytest.raises(ConfigurationError, match="span must be a number of minutes, hours or days"):
         db.admin_metrics(span="soon")
+
+
+def table(db: Any, *primary_key: str, **schema: Any) -> Any:
+    db.create_collection("rows", "relational")
+    db.set_schema("rows", schema, primary_key=list(primary_key))
+    return db.collection("rows")
+
+
+def test_whatever_a_handle_does_first_finds_the_model(db: Any) -> None:
+    urn = db.put("relational", "rows", "a", {"n": 1}).urn
+    assert db.collection("rows").get("a") == db.collection("rows").get(urn) == {"n": 1}
+    assert db.collection("rows").exists("a")
+    assert db.collection("rows").get_entity("a").key == "a"
+    assert list(db.collection("rows").batch_get(iter(["a", "z"]))) == [{"n": 1}, None]
+    assert db.collection("rows").patch("a", {"n": 2}, idempotency_key=urn.namespace).urn == urn
+    assert db.collection("rows").insert({"_key": "b"}) == "b"
+    assert db.collection("rows").put_many({"_key": f"k{n}"} for n in range(1500)).written == 1500
+    assert db.collection("rows").batch_delete(["b", "z"]).missing_keys == ["z"]
+    rows = db.collection("rows")
+    assert (rows.delete("a").key, rows.model, rows.count()) == ("a", "relational", 1500)
+    rows.drop()
+    rows.create("vector")
+    assert rows.put("a", {}).urn.model == "vector"
+    with pytest.raises(ModelMismatch):
+        db.collection("rows", model="document").get("a")
+
+
+def test_a_handle_has_what_the_client_has_for_one_collection() -> None:
+    of_one = {
+        name
+        for name, method in inspect.getmembers(ThemisClient, inspect.isfunction)
+        if "collection" in inspect.signature(method).parameters
+    }
+    assert len(of_one) > 20
+    assert [name for name in of_one if not hasattr(CollectionHandle, name)] == []
+
+
+def test_put_many_derives_the_keys_that_insert_does(db: Any) -> None:
+    rows = table(db, "shop", "n", properties={"shop": {"default": "main"}})
+    documents = [{"shop": "a,b%", "n": 2**60}, {"shop": DECOMPOSED, "n": "x"}, {"n": -1}]
+    keys = [rows.insert(document) for document in documents]
+    with pytest.raises(DuplicateKey, match="rows/main,-1 already exists") as taken:
+        rows.insert({"n": -1})
+    assert (taken.value.key, isinstance(taken.value, AlreadyExists)) == ("main,-1", True)
+    rows.batch_delete(keys).raise_for_errors()
+    assert db.collection("rows").put_many(documents).keys == keys
+    with pytest.raises(PutManyError, match=r"2 of 3 documents.*n is part of the primary key.*slash"):
+        rows.put_many([{"shop": "s"}, {"n": "a/b"}, {"n": 5}])
+    assert rows.count() == 4
+
+
+def test_of_rows_with_one_primary_key_the_last_one_stays(db: Any) -> None:
+    """Some name their key and some do not, over more batches than are in flight at once."""
+    documents: list[dict[str, Any]] = [{"id": n % 1300, "n": n} for n in range(5500)]
+    documents[1000:4000] = [{**one, "_key": str(one["id"])} for one in documents[1000:4000]]
+    documents[3999] = {"_key": "only", "id": "only", "n": 3999}
+    documents[0] = {"id": "only", "n": 0}
+    rows = table(db, "id")
+    done = rows.put_many(documents)
+    assert (done.written, done.keys) == (5500, [str(one["id"]) for one in documents])
+    assert {row["id"]: row["n"] for row in rows} == {one["id"]: one["n"] for one in documents}
+
+
+def test_creating_may_find_a_collection_and_wait_for_an_index(db: Any) -> None:
+    rows = db.collection("rows")
+    made = rows.create("relational", exist_ok=True)
+    assert db.create_collection("rows", "relational", exist_ok=True) == made == rows.describe()
+    with pytest.raises(AlreadyExists, match="already exists"):
+        db.create_collection("rows", "relational")
+    with pytest.raises(ModelMismatch):
+        db.create_collection("rows", "document", exist_ok=True)
+    rows.put("a", {"n": 1})
+    assert rows.create_index(["n"], wait=True).state == rows.get_index("n").state == "ready"
+
+
+def test_results_and_errors_show_names(db: Any) -> None:
+    users = db.collection("users")
+    assert [done.key for done in users.batch_put({"alice": {"embedding": [1, 0]}}).ok] == ["alice"]
+    found = users.batch_get(["alice", "bob"])
+    assert (list(found.by_key()), found.missing_keys) == (["alice"], ["bob"])
+    assert [match.key for match in users.vector_search([1, 0])] == ["alice"]
+    with pytest.raises(EntityNotFound, match="users/bob"):
+        users.patch("bob", {})
+    with pytest.raises(DuplicateKey, match="users/alice already exists"):
+        users.insert({"_key": "alice"})
+
+
+def test_sortable_datetimes_and_decimals_as_numbers_compare_by_value(db: Any) -> None:
+    db = db.with_options(datetimes="sortable", decimals="number")
+    noon = datetime(2026, 3, 1, 12, tzinfo=UTC)
+    times = [
+        noon.astimezone(timezone(timedelta(hours=9))),
+        noon + timedelta(microseconds=1),
+        noon + timedelta(seconds=1),
+    ]
+    prices = [Decimal("9.90"), Decimal("100"), Decimal("100.01")]
+    rows = db.collection("rows")
+    rows.put_many({"n": n, "at": times[n], "price": prices[n], "embedding": [1, n]} for n in range(3))
+    assert db.query("FOR r IN rows SORT r.at DESC RETURN r.n") == [2, 1, 0]
+    assert db.query("FOR r IN rows FILTER r.at == @at RETURN [r.n, DATE_HOUR(r.at)]", at=noon) == [[0, 12]]
+    assert db.query("FOR r IN rows FILTER r.price > @price RETURN r.n", price=Decimal(100)) == [2]
+    assert [match.doc["n"] for match in rows.vector_search([1, 0], 3, {"at": noon})] == [0]
+
+
+def test_arrays_of_numpy_are_lists(db: Any) -> None:
+    vectors, rows = np.eye(2, dtype=np.float32), db.collection("rows")
+    keys = np.array(["x", "y"])
+    rows.put_many((key, {"embedding": vector}) for key, vector in zip(keys, vectors, strict=True))
+    assert list(rows.batch_get(keys)) == [{"embedding": [1, 0]}, {"embedding": [0, 1]}]
+    assert [match.key for match in rows.vector_search(vectors[1], np.int64(1))] == ["y"]
+    assert db.query("FOR r IN rows FILTER r._key IN @keys RETURN @n", keys=keys[:1], n=np.arange(2)) == [[0, 1]]
+    cpu = db.collection("cpu")
+    times = np.array(["2026-03-01T12:00:00.001", "2026-03-01T12:00:01"], "datetime64[ns]")
+    cpu.append_points({"time": times, "load": np.array([0.5, np.inf], np.float32)})
+    (series,) = cpu.query_points()
+    assert (series.time, series.values) == ([1772366400001, 1772366401000], {"load": [0.5, float("inf")]})

@@ -79,7 +79,7 @@ const OPS = {
   },
   create_collection: {
     first: ["name", "model"],
-    options: [...CHANGE, "namespace"],
+    options: [...CHANGE, "namespace", "exist_ok"],
   },
   alter_collection: { first: ["name"], options: [...CHANGE, "namespace"] },
   get_collection: { first: ["name"], options: ASK },
@@ -88,7 +88,7 @@ const OPS = {
   count_collection: { first: ["name"], options: READ },
   create_index: {
     first: ["collection", "fields"],
-    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s"],
+    options: [...WRITE, "name", "type", "sparse", "unique", "expire_after_s", "wait"],
   },
   get_index: { first: ["collection", "index"], options: ASK },
   list_indexes: { first: ["collection"], options: ASK },

@@ -139,7 +139,7 @@ export function shape(themis, op, value) {
     case "put":
     case "patch":
     case "delete":
-      return value === null ? null : { ...value, urn: String(value.urn) };
+      return value === null ? null : { ...value, urn: String(value.urn), name: undefined };
     case "batch_get":
       return { places: value.places().map((place) => placeOf(themis, place)) };
     case "batch_put":

@@ -62,3 +62,12 @@ cases:
   about: There are none yet; the message says what is unique.
   steps:
   - {call: create_index, args: {collection: people, fields: [name], unique: true}, error: {kind: api, code: invalid_body, status: 400}}
+
+- name: setting-up-can-be-repeated-and-waited-for
+  about: With exist_ok a collection of the same model is no error; with wait an index is ready when the call returns.
+  judges: sdk
+  requires: {features: [indexes, catalogue]}
+  steps:
+  - {call: create_collection, args: {name: people, model: document, exist_ok: true}, value: {$$subset: {name: people}}}
+  - {call: create_collection, args: {name: people, model: graph, exist_ok: true}, error: {type: ModelMismatch}}
+  - {call: create_index, args: {collection: people, fields: [age], wait: true}, value: {$$subset: {state: ready}}}

@@ -34,7 +34,7 @@ cases:
     value: {$$subset: {primary_key: [name]}}
   - {call: insert, args: {model: document, collection: people, data: {name: Dana, age: 7}}, value: Dana}
   - {call: get, args: {model: document, collection: people, uuid: Dana}, value: {name: Dana, age: 7}}
-  - {call: insert, args: {model: document, collection: people, data: {name: Dana, age: 8}}, error: {kind: api, code: precondition_failed, status: 412}}
+  - {call: insert, args: {model: document, collection: people, data: {name: Dana, age: 8}}, error: {kind: api, code: precondition_failed, status: 412, message: {$$contains: people/Dana already exists}}}
   - {call: insert, args: {model: document, collection: people, data: {name: Eve}}, error: {kind: api, code: schema_violation, status: 422}}
   - {query: "FOR p IN people FILTER p.age < 10 RETURN p.name", rows: [Dana]}
 

@@ -12,6 +12,7 @@ import {
   type ReadOptions,
   type WriteOptions,
 } from "../options.js";
+import { orExisting, untilReady } from "../provisioning.js";
 import {
   type AdminHistory,
   type AdminMetrics,
@@ -227,6 +228,12 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
    * At first 0.
    */
   readonly pointsRetentionDays?: number;
+
+  /**
+   * Whether creating a collection that exists with this model returns it as it
+   * is, instead of failing.
+   */
+  readonly existOk?: boolean;
 }
 
 /** Options of `alterCollection`. */
@@ -282,6 +289,12 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
    * others reads no documents.
    */
   readonly stored?: readonly string[];
+
+  /**
+   * Whether to return only when the index is ready. If the call's timeout
+   * passes first, the build goes on.
+   */
+  readonly wait?: boolean;
 }
 
 /** Options of `sampleFields`. */
@@ -963,7 +976,7 @@ export abstract class OperationMethods {
    * the one in the URN or the request; `expected` is the model it has.
    */
   async createCollection(name: string, model: Model, options: CreateCollectionOptions = {}): Promise<Collection> {
-    return ask(this.#core, "createCollection", isCollection, options, {
+    return orExisting(this.#core, name, options, () => ask(this.#core, "createCollection", isCollection, options, {
       body: {
         name: checkName(name, "name"),
         model: checkChoice(model, "model", Object.values(Model)),
@@ -974,7 +987,7 @@ export abstract class OperationMethods {
           points_retention_days: options.pointsRetentionDays,
         },
       },
-    });
+    }));
   }
 
   /**
@@ -1077,7 +1090,7 @@ export abstract class OperationMethods {
    * as a collection may have; `limit` is that number.
    */
   async createIndex(collection: string, fields: readonly string[], options: CreateIndexOptions = {}): Promise<Index> {
-    return ask(this.#core, "createIndex", isIndex, options, {
+    return untilReady(this.#core, collection, options, () => ask(this.#core, "createIndex", isIndex, options, {
       path: { collection: checkName(collection, "collection") },
       body: {
         fields,
@@ -1088,7 +1101,7 @@ export abstract class OperationMethods {
         expire_after_s: options.expireAfterS,
         stored: options.stored,
       },
-    });
+    }));
   }
 
   /**
@@ -1460,7 +1473,7 @@ export abstract class OperationMethods {
    * namespace.
    * @throws QueryError: Somebody has stopped the query.
    */
-  async vectorSearch(embedding: readonly number[], options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
+  async vectorSearch(embedding: ArrayLike<number>, options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
     const answer = await ask(this.#core, "vectorSearch", isVectorMatches, options, {
       body: {
         embedding,
@@ -2100,5 +2113,356 @@ export abstract class OperationMethods {
       path: { token_id: checkName(tokenId, "token id") },
     });
     return answer.revoked;
+  }
+}
+
+/** What a handle does that takes one operation. */
+export abstract class HandleOperations {
+  /** Whose it is. */
+  abstract readonly client: OperationMethods;
+  /** The collection's name. */
+  abstract readonly name: string;
+  /** The namespace it is in. */
+  abstract readonly namespace: string;
+
+  /**
+   * Create a collection.
+   *
+   * The model is fixed for the life of the collection, and its name is unique
+   * in the namespace across models: a taken name is 409 collection_exists, or
+   * collection_model_mismatch if the one there has another model.
+   *
+   * @param model Its model.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws AlreadyExistsError: A collection of this name and this model exists
+   * already in the namespace.
+   * @throws ModelMismatchError: The collection exists with another model than
+   * the one in the URN or the request; `expected` is the model it has.
+   */
+  async create(model: Model, options: Omit<CreateCollectionOptions, "namespace"> = {}): Promise<Collection> {
+    return this.client.createCollection(this.name, model, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Describe a collection.
+   *
+   * Answers its model, its options and when it was created.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async describe(options: CallOptions = {}): Promise<Collection> {
+    return this.client.getCollection(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Change the options of a collection.
+   *
+   * Options that the body does not name stay as they are. The model cannot be
+   * changed.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async alter(options: Omit<AlterCollectionOptions, "namespace"> = {}): Promise<Collection> {
+    return this.client.alterCollection(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Drop a collection with its data.
+   *
+   * When it is answered, no read finds an entity of the collection any more;
+   * the space is given back in the background.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async drop(options: WriteOptions = {}): Promise<string> {
+    return this.client.dropCollection(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * List the indexes of a collection.
+   *
+   * In the order in which they were made, each with how far it is built.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async listIndexes(options: CallOptions = {}): Promise<Index[]> {
+    return this.client.listIndexes(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Create an index, by which queries find documents without reading all of
+   * them.
+   *
+   * It is built in the background while reads and writes go on, and queries use
+   * it as soon as it is complete. If the same index is there already, that one
+   * is answered.
+   *
+   * The fields are names of attributes. A dot leads into an object, and `[*]`
+   * to each member of an array: by an index over `tags[*]` documents are found
+   * with `FILTER "new" IN doc.tags`. Of several fields the first have to be
+   * asked for values, and the one behind them may be asked for a range.
+   *
+   * @param fields The attributes by which documents are to be found, the first
+   * one first.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ConflictError: The collection has an index of this name, and it is
+   * another one than the request describes. The collection has as many indexes
+   * as a collection may have; `limit` is that number.
+   */
+  async createIndex(fields: readonly string[], options: Omit<CreateIndexOptions, "namespace"> = {}): Promise<Index> {
+    return this.client.createIndex(this.name, fields, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Describe an index.
+   *
+   * Answers its fields, and how far it is built.
+   *
+   * @param index The name of the index.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws NotFoundError: The collection has no index of this name.
+   */
+  async getIndex(index: string, options: CallOptions = {}): Promise<Index> {
+    return this.client.getIndex(this.name, index, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Drop an index.
+   *
+   * Queries go on without it. Its space is given back in the background.
+   *
+   * @param index The name of the index.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws NotFoundError: The collection has no index of this name.
+   */
+  async dropIndex(index: string, options: WriteOptions = {}): Promise<string> {
+    return this.client.dropIndex(this.name, index, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Compare an index with the documents.
+   *
+   * Every node reads the collection and the index from its own disks, and says
+   * what the index lacks or has too much. Reads and writes go on. It takes some
+   * seconds for a million documents: give the call enough time. An index that
+   * is not sound is dropped and made anew.
+   *
+   * @param index The name of the index.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws NotFoundError: The collection has no index of this name.
+   */
+  async verifyIndex(index: string, options: CallOptions = {}): Promise<IndexVerified> {
+    return this.client.verifyIndex(this.name, index, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Look into some documents for the fields that they have.
+   *
+   * Documents of a collection need not be alike. This takes some from all over
+   * the collection, and answers which fields they have and of which types, the
+   * most frequent first. Members of objects have paths (`address.city`), and
+   * those of arrays a star (`tags[*]`).
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async sampleFields(options: Omit<SampleFieldsOptions, "namespace"> = {}): Promise<FieldSample> {
+    return this.client.sampleFields(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Describe the schema of a collection.
+   *
+   * Answers what documents have to be like, and whether those that were there
+   * before are so.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws NotFoundError: The collection has no schema.
+   */
+  async getSchema(options: CallOptions = {}): Promise<CollectionSchema> {
+    return this.client.getSchema(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Say what the documents of a collection have to be like.
+   *
+   * When this is answered, every write is checked, whichever node takes it and
+   * whichever way it comes. What was there before stays, and is looked at in
+   * the background. A schema replaces the one before.
+   *
+   * @param schema A JSON Schema (2020-12). It refers only to its own parts, by
+   * pointer, `$id` or `$anchor`. A `default` of an attribute is written where
+   * that is missing, at any depth. Patterns are those of ECMA-262; `format`
+   * asserts nothing by default.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ModelMismatchError: The collection exists with another model than
+   * the one in the URN or the request; `expected` is the model it has.
+   */
+  async setSchema(
+    schema: Record<string, unknown>,
+    options: Omit<SetSchemaOptions, "namespace"> = {},
+  ): Promise<CollectionSchema> {
+    return this.client.setSchema(this.name, schema, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Let the documents of a collection be as they like.
+   *
+   * Documents stay as they are.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws NotFoundError: The collection has no schema.
+   */
+  async dropSchema(options: WriteOptions = {}): Promise<string> {
+    return this.client.dropSchema(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Find what can be reached from an entity.
+   *
+   * Follows edges from `start` and answers the entities that it meets, the
+   * nearest first, each once and without the start. Edges may lead to entities
+   * that do not exist; those are left out, and what lies behind them is found.
+   *
+   * @param start The entity to begin at: its URN, or its collection and key as
+   * in `airports/JFK`.
+   * @param maxDepth How many edges away an entity may be. Without it, 3.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: Somebody has stopped the query.
+   */
+  async graphTraverse(
+    start: string,
+    maxDepth?: number,
+    options: Omit<GraphTraverseOptions, "namespace"> = {},
+  ): Promise<string[]> {
+    return this.client.graphTraverse(start, maxDepth, this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Find paths between two entities.
+   *
+   * Answers the shortest path from `start` to `target`, or the `k` shortest,
+   * the best first; no path meets an entity twice. With `weight` the best is
+   * the one whose edges have the least sum of that attribute. Paths through
+   * entities that do not exist are left out.
+   *
+   * @param start Where the paths begin: a URN, or a collection and a key as in
+   * `airports/JFK`.
+   * @param target Where they end, likewise.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: Somebody has stopped the query.
+   */
+  async graphPaths(
+    start: string,
+    target: string,
+    options: Omit<GraphPathsOptions, "namespace" | "edgeType"> = {},
+  ): Promise<GraphPath[]> {
+    return this.client.graphPaths(start, target, { ...options, namespace: this.namespace, edgeType: this.name });
+  }
+
+  /**
+   * Find the entities whose vectors are nearest to one.
+   *
+   * Compares the vector in an attribute of each document with `embedding`, and
+   * answers the nearest that meet `filter`, as many as there are up to `k`.
+   * What was written before is found; entities without a vector of this length
+   * are not. Among very many vectors a few of the nearest may be missed: see
+   * `recall`. If there are documents, but none has a vector of this length in
+   * `attribute`, the answer is `invalid_body`.
+   *
+   * @param embedding The vector.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: Somebody has stopped the query.
+   */
+  async vectorSearch(
+    embedding: ArrayLike<number>,
+    options: Omit<VectorSearchOptions, "namespace" | "collection"> = {},
+  ): Promise<VectorMatch[]> {
+    return this.client.vectorSearch(embedding, { ...options, namespace: this.namespace, collection: this.name });
+  }
+
+  /**
+   * Keep what points come to by windows of time, in another collection.
+   *
+   * Appends one point for each series and window to `into`, which is made where
+   * it may be. Only whole windows are taken, so repeating it changes nothing
+   * but the windows that have got more points since. If it fails, some of the
+   * points may be written. A window that begins before the retention of
+   * `collection` does not replace what `into` has of it.
+   *
+   * @param into Another one, in the same namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ModelMismatchError: The collection exists with another model than
+   * the one in the URN or the request; `expected` is the model it has.
+   */
+  async downsamplePoints(into: string, options: Omit<DownsamplePointsOptions, "namespace">): Promise<number> {
+    return this.client.downsamplePoints(this.name, into, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Read points of time series, or what they come to by windows of time.
+   *
+   * Answers the points of all series that have `tags`, as they are, or with
+   * `aggregates` one point for each window of `every`. What was written before
+   * is found.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ModelMismatchError: The collection exists with another model than
+   * the one in the URN or the request; `expected` is the model it has.
+   */
+  async queryPoints(options: Omit<QueryPointsOptions, "namespace"> = {}): Promise<SeriesFound[]> {
+    return this.client.queryPoints(this.name, { ...options, namespace: this.namespace });
+  }
+
+  /**
+   * Begin to store the rows of the file of an import.
+   *
+   * The import is `loading`, and then `done`, `unclear` (nothing was written)
+   * or `failed`. It is no transaction. The same request again changes nothing
+   * while it is `loading` or `done`; after a failure it stores what is missing.
+   *
+   * @param importId The id of the import, as received.
+   * @throws NotFoundError: There is no import of this id (any more).
+   * @throws ConflictError: The import is not in a state in which this can be
+   * done.
+   */
+  async startImport(
+    importId: string,
+    options: Omit<StartImportOptions, "namespace" | "collection"> = {},
+  ): Promise<FileImport> {
+    return this.client.startImport(importId, { ...options, namespace: this.namespace, collection: this.name });
   }
 }

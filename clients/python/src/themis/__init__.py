@@ -69,6 +69,7 @@ if TYPE_CHECKING:
     from themis.errors import ConfigurationError as ConfigurationError
     from themis.errors import Conflict as Conflict
     from themis.errors import DiskFull as DiskFull
+    from themis.errors import DuplicateKey as DuplicateKey
     from themis.errors import EncodingError as EncodingError
     from themis.errors import EntityNotFound as EntityNotFound
     from themis.errors import Forbidden as Forbidden
@@ -94,6 +95,8 @@ if TYPE_CHECKING:
     from themis.errors import Unauthorized as Unauthorized
     from themis.errors import Unavailable as Unavailable
     from themis.errors import WrongShard as WrongShard
+    from themis.formats import DatetimeOrderWarning as DatetimeOrderWarning
+    from themis.formats import ValueFormats as ValueFormats
     from themis.hooks import Hooks as Hooks
     from themis.hooks import RequestEnd as RequestEnd
     from themis.hooks import RequestRetry as RequestRetry
@@ -144,7 +147,9 @@ __all__ = [
     "CollectionNotFound",
     "ConfigurationError",
     "Conflict",
+    "DatetimeOrderWarning",
     "DiskFull",
+    "DuplicateKey",
     "EdgeDefinition",
     "EncodingError",
     "Entity",
@@ -209,6 +214,7 @@ __all__ = [
     "Unavailable",
     "UnreachableNode",
     "Urn",
+    "ValueFormats",
     "VersionInfo",
     "WriteResult",
     "WrongShard",
@@ -237,11 +243,13 @@ _MODULES = {
         "AlreadyExists", "ApiError", "BadRequest", "BatchError", "ClientClosed", "CollectionNotFound",
         "ConfigurationError", "Conflict", "DiskFull", "EncodingError", "EntityNotFound", "Forbidden",
         "IdempotencyKeyReused", "LagExceeded", "ModelMismatch", "NamespaceNotEmpty", "NamespaceNotFound",
+        "DuplicateKey",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],
+    "formats": ["DatetimeOrderWarning", "ValueFormats"],
     "json_codec": ["read_as"],
     "listing": ["AsyncEntityIterator", "EntityIterator", "ListedEntity"],
     "names": ["InvalidName"],

@@ -17,6 +17,7 @@ from themis.async_driver import AsyncDriver
 from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
 from themis.flow import Flow
+from themis.formats import DatetimeFormat, DecimalFormat
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis.options import Consistency, Token
@@ -108,6 +109,8 @@ class AsyncThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
+        datetimes: DatetimeFormat | None = None,
+        decimals: DecimalFormat = "text",
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -129,6 +132,8 @@ class AsyncThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
+            datetimes=datetimes,
+            decimals=decimals,
         )
         if transport is None:
             transport = StreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
@@ -175,11 +180,12 @@ class AsyncThemisClient(
 
         Args:
             name: Its name. It comes into being with the first write.
-            model: Its model; else that of the client's ids, else document.
+            model: The model that it must have. Without it the handle finds out; a new collection gets the client's
+                `model`, else document.
             namespace: Where it is; the client's, unless this says otherwise.
         """
         chosen = model if model is not None else cast("Model", self._core.options.model or "document")
-        return AsyncCollectionHandle(self, name, chosen, namespace_of(self._core, namespace))
+        return AsyncCollectionHandle(self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None)
 
     # Life
 

@@ -72,6 +72,7 @@ class _Item(msgspec.Struct, frozen=True):
     text: str
     hash: int
     encoded: bytes
+    name: str
 
 
 _Outcome: TypeAlias = BatchItem | BatchFailure
@@ -183,7 +184,8 @@ def batch_get(
             places.append(urn_at[index])
         else:
             places.append(board.failure(index, urn_at.get(index)))
-    return BatchGetResult(places)
+    absent = [item for item in items if isinstance(places[item.index], Urn)]
+    return BatchGetResult(places, [item.name or item.urn.uuid for item in absent])
 
 
 def batch_put(
@@ -198,7 +200,8 @@ def batch_put(
     def encode(index: int, urn: bytes, name: str) -> bytes:
         _, document, if_match = entries[index]
         named = b',"name":%b' % msgspec.json.encode(name) if name else b""
-        return b'{"urn":"%b","doc":%b%b%b}' % (urn, encode_document(document), named, _condition(if_match))
+        encoded = encode_document(document, formats=core.options.formats)
+        return b'{"urn":"%b","doc":%b%b%b}' % (urn, encoded, named, _condition(if_match))
 
     return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s)
 
@@ -249,16 +252,19 @@ def _write(
     urn_at = {item.index: item.urn for item in items}
     yield from _run(core, job, items, board)
     ok: list[WriteResult] = []
+    names = {item.index: item.name for item in items}
     missing: list[Urn] = []
+    missing_keys: list[str] = []
     failed: list[BatchFailure] = []
     for index, outcome in enumerate(board.outcomes):
         if isinstance(outcome, BatchItem) and outcome.version is not None and outcome.error is None:
-            ok.append(WriteResult(urn_at[index], outcome.version))
+            ok.append(WriteResult(urn_at[index], outcome.version, name=names[index] or None))
         elif operation_id == "batchDelete" and _code(outcome) in _ABSENT_CODES:
             missing.append(urn_at[index])
+            missing_keys.append(names[index] or urn_at[index].uuid)
         else:
             failed.append(board.failure(index, urn_at.get(index)))
-    return BatchResult(ok, missing, failed, len(keys))
+    return BatchResult(ok, missing, failed, len(keys), missing_keys)
 
 
 def _collect(keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encode, board: _Board) -> list[_Item]:
@@ -269,7 +275,7 @@ def _collect(keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encod
         try:
             urn, name = read(key)
             text = str(urn)
-            items.append(_Item(index, urn, text, key_hash(urn.uuid), encode(index, text.encode(), name)))
+            items.append(_Item(index, urn, text, key_hash(urn.uuid), encode(index, text.encode(), name), name))
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
             board.outcomes[index] = BatchFailure(index, text, error)
     return items

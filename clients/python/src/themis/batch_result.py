@@ -53,13 +53,22 @@ class BatchResult(Generic[_T]):
     Attributes:
         ok: The results of the items that succeeded, in the order asked.
         missing: The URNs of the items that do not exist (reads and deletions), in the order asked.
+        missing_keys: The same by the names that were given, or by uuid.
         failed: The items that failed, in the order asked.
         asked: How many items were asked for.
     """
 
-    def __init__(self, ok: list[_T], missing: list[Urn], failed: list[BatchFailure], asked: int) -> None:
+    def __init__(
+        self,
+        ok: list[_T],
+        missing: list[Urn],
+        failed: list[BatchFailure],
+        asked: int,
+        missing_keys: list[str] | None = None,
+    ) -> None:
         self.ok = ok
         self.missing = missing
+        self.missing_keys = [urn.uuid for urn in missing] if missing_keys is None else missing_keys
         self.failed = failed
         self.asked = asked
 
@@ -85,12 +94,13 @@ class BatchGetResult(BatchResult[Entity], Sequence["dict[str, Any] | None"]):
     before the first document, so that a failure is never taken for "does not exist". `entities()` has the versions.
     """
 
-    def __init__(self, places: list[Entity | Urn | BatchFailure]) -> None:
+    def __init__(self, places: list[Entity | Urn | BatchFailure], missing_keys: list[str] | None = None) -> None:
         super().__init__(
             [place for place in places if isinstance(place, Entity)],
             [place for place in places if isinstance(place, Urn)],
             [place for place in places if isinstance(place, BatchFailure)],
             len(places),
+            missing_keys,
         )
         self._places = places
 
@@ -116,6 +126,10 @@ class BatchGetResult(BatchResult[Entity], Sequence["dict[str, Any] | None"]):
     def entities(self) -> dict[str, Entity]:
         """What was found, by uuid. (In a batch over several collections, by uuid of the last one.)"""
         return {entity.urn.uuid: entity for entity in self.ok}
+
+    def by_key(self) -> dict[str, Entity]:
+        """What was found, by name; by uuid what has none."""
+        return {entity.key: entity for entity in self.ok}
 
     @staticmethod
     def _document(place: Entity | Urn | BatchFailure) -> dict[str, Any] | None:

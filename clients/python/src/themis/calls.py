@@ -14,6 +14,7 @@ import msgspec
 
 from themis.core import OPERATION, Answer, Call, Core, perform
 from themis.flow import Flow
+from themis.json_codec import encode_request
 from themis.options import STRONG, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
 from themis.urn import Urn
@@ -26,7 +27,6 @@ Value: TypeAlias = str | int | bool | Urn | None
 """What stands in a path or a query; None is left out."""
 
 _PAGE_SIZE: Final = 1000
-_encoder: Final = msgspec.json.Encoder()
 
 
 class Page(Protocol[_T]):
@@ -69,7 +69,7 @@ def ask(
         target_of(operation_id, path or {}, query or {}, read),
         timeout_of(core, timeout_s),
         headers,
-        b"" if body is None else _encoder.encode(body),
+        b"" if body is None else encode_request(body),
         key_hash(urn.uuid) if isinstance(urn, Urn) else None,
         repeatable=repeatable,
         read=read,

@@ -13,6 +13,7 @@ from themis.cluster_methods import ClusterMethods
 from themis.collection import CollectionHandle
 from themis.entity_methods import EntityMethods
 from themis.flow import Flow
+from themis.formats import DatetimeFormat, DecimalFormat
 from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
 from themis.listing import EntityIterator, check_listing, list_page
@@ -79,6 +80,9 @@ class ThemisClient(
         model: The model of ids such as `users/alice`, instead of asking for that of their collection.
         discover: Whether other nodes are asked directly, too, once they are reached from here and have said that they
             are of the same cluster. False keeps to `endpoints`.
+        datetimes: `sortable` writes datetimes in UTC and at a fixed width, so that queries order them by time.
+            `original` keeps offset and precision. Without it they are written as `original` does, with a warning.
+        decimals: `number` writes a `Decimal` as a JSON number, so that queries compare it as one; `text` as a string.
     """
 
     def __init__(
@@ -107,6 +111,8 @@ class ThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
+        datetimes: DatetimeFormat | None = None,
+        decimals: DecimalFormat = "text",
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -128,6 +134,8 @@ class ThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
+            datetimes=datetimes,
+            decimals=decimals,
         )
         if transport is None:
             transport = SocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
@@ -172,11 +180,12 @@ class ThemisClient(
 
         Args:
             name: Its name. It comes into being with the first write.
-            model: Its model; else that of the client's ids, else document.
+            model: The model that it must have. Without it the handle finds out; a new collection gets the client's
+                `model`, else document.
             namespace: Where it is; the client's, unless this says otherwise.
         """
         chosen = model if model is not None else cast("Model", self._core.options.model or "document")
-        return CollectionHandle(self, name, chosen, namespace_of(self._core, namespace))
+        return CollectionHandle(self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None)
 
     # Life
 

@@ -11,6 +11,7 @@ import msgspec
 from themis._generated.models import Model, QueryOptimizer, QueryOptions
 from themis.core import Core
 from themis.errors import ConfigurationError
+from themis.formats import DatetimeFormat, DecimalFormat, ValueFormats
 from themis.options import Consistency, check_name, check_timeout
 
 __all__ = ["ClientState"]
@@ -38,6 +39,11 @@ class ClientState:
         """How many requests of a batch, or batches of `put_many`, are in flight at once."""
         return self._core.options.parallel
 
+    @property
+    def formats(self) -> ValueFormats:
+        """How it writes datetimes and decimals."""
+        return self._core.options.formats
+
     def with_options(
         self,
         *,
@@ -60,6 +66,8 @@ class ClientState:
         cache: bool | None = None,
         idle_ttl_s: int | None = None,
         optimizer_rules: Sequence[str] | None = None,
+        datetimes: DatetimeFormat | None = None,
+        decimals: DecimalFormat | None = None,
     ) -> Self:
         """The same client with other options: a light copy that shares connections, topology and session.
 
@@ -85,6 +93,8 @@ class ClientState:
             cache: Whether a query may be answered from memory while nothing that it read has changed.
             idle_ttl_s: After how many seconds a query that nobody asks for rows ends.
             optimizer_rules: `-name` switches a rule of the optimiser off and `+name` on, `-all` and `+all` all of them.
+            datetimes: How datetimes are written: `sortable` or `original`.
+            decimals: How a `Decimal` is written: `text` or `number`.
         """
         options, read = self._core.options, self._core.options.read
         if consistency is not None or max_lag_ms is not None:
@@ -114,6 +124,7 @@ class ClientState:
             query_idempotency_key=(
                 options.query_idempotency_key if query_idempotency_key is None else query_idempotency_key
             ),
+            formats=ValueFormats(datetimes or options.formats.datetimes, decimals or options.formats.decimals),
             query=_changed(asked, {"options": _changed(asked.options or QueryOptions(), of_queries)}),
         )
         return other

@@ -13,7 +13,14 @@ import msgspec
 
 from themis.calls import key_header, timeout_of
 from themis.core import OPERATION, Answer, Call, Core, perform
-from themis.errors import ConfigurationError, PreconditionFailed, SchemaViolation
+from themis.errors import (
+    ConfigurationError,
+    EntityNotFound,
+    PreconditionFailed,
+    SchemaViolation,
+    duplicate_key,
+    reworded,
+)
 from themis.flow import Flow
 from themis.json_codec import Document, decode_as, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, located
@@ -67,6 +74,11 @@ class Entity(msgspec.Struct, frozen=True):
     node: str | None = None
     name: str | None = None
 
+    @property
+    def key(self) -> str:
+        """Its name, or its uuid if it has none."""
+        return self.name or self.urn.uuid
+
 
 class WriteResult(msgspec.Struct, frozen=True):
     """A write that happened. Always truthy.
@@ -76,12 +88,19 @@ class WriteResult(msgspec.Struct, frozen=True):
         version: The version it has now; for a deletion, the version of that.
         created: Whether there was no entity before; None where the answer does not say (batches).
         replayed: Whether this answers an earlier request with the same idempotency key.
+        name: The name that the call gave it; None if it was called by its uuid.
     """
 
     urn: Urn
     version: int
     created: bool | None = None
     replayed: bool = False
+    name: str | None = None
+
+    @property
+    def key(self) -> str:
+        """That name, or else its uuid."""
+        return self.name or self.urn.uuid
 
     def __bool__(self) -> Literal[True]:
         return True
@@ -116,7 +135,7 @@ def get(
     if answer.response.status == 404:
         _check_absent(answer)
         return None
-    return _document(answer) if kind is None else decode_as(answer.response.body, kind, str(urn))
+    return _document(answer) if kind is None else decode_as(answer.response.body, kind, where.label)
 
 
 def get_entity(
@@ -182,12 +201,12 @@ def put(
         if if_none_match != "*":
             raise ConfigurationError("if_none_match of a write is '*': only if there is no entity yet")
         headers["If-None-Match"] = "*"
-    body = encode_document(data)
+    body = encode_document(data, formats=core.options.formats)
     call = _write_call(core, "putEntity", urn, headers, body, idempotency_key, timeout_s)
     if where.name:
         call = msgspec.structs.replace(call, target=f"{call.target}?name={quote(where.name, safe='')}")
     answer = yield from perform(core, call)
-    return _written(answer, urn, created=answer.response.status == 201)
+    return _written(answer, where, created=answer.response.status == 201)
 
 
 def insert(
@@ -200,7 +219,9 @@ def insert(
     uuid = uuid5(NAMESPACE_OID, str(idempotency_key)) if idempotency_key else uuid4()
     urn = keys.address(uuid).urn
     headers = {"Content-Type": _JSON, "If-None-Match": "*"}
-    call = _write_call(core, "putEntity", urn, headers, encode_document(data), idempotency_key, timeout_s)
+    call = _write_call(
+        core, "putEntity", urn, headers, encode_document(data, formats=core.options.formats), idempotency_key, timeout_s
+    )
     try:
         # Nobody else knows the uuid: without a key, too, it is created once.
         yield from perform(core, msgspec.structs.replace(call, repeatable=True))
@@ -211,7 +232,10 @@ def insert(
         key = error.problem.get("key")
         if not isinstance(key, str):
             raise
-        yield from put(core, keys.address(key), data, None, "*", idempotency_key, timeout_s)
+        try:
+            yield from put(core, keys.address(key), data, None, "*", idempotency_key, timeout_s)
+        except PreconditionFailed as taken:
+            raise duplicate_key(taken, keys.collection, key) from None
         return key
     return urn.uuid
 
@@ -231,9 +255,13 @@ def patch(
     headers = {"Content-Type": _MERGE_PATCH}
     if if_match is not None:
         headers["If-Match"] = format_etags(if_match, "if_match")
-    body = encode_document(changes)
-    answer = yield from perform(core, _write_call(core, "patchEntity", urn, headers, body, idempotency_key, timeout_s))
-    return _written(answer, urn, created=False)
+    body = encode_document(changes, formats=core.options.formats)
+    call = _write_call(core, "patchEntity", urn, headers, body, idempotency_key, timeout_s)
+    try:
+        answer = yield from perform(core, call)
+    except EntityNotFound as error:
+        raise reworded(error, EntityNotFound, error.detail.replace(str(urn), where.label)) from None
+    return _written(answer, where, created=False)
 
 
 def delete(
@@ -249,7 +277,7 @@ def delete(
     if answer.response.status == 404:
         _check_absent(answer)
         return None
-    return _written(answer, urn, created=False)
+    return _written(answer, where, created=False)
 
 
 def _read_call(
@@ -343,9 +371,10 @@ class _Written(msgspec.Struct, frozen=True):
 _written_decoder: Final = msgspec.json.Decoder(_Written)
 
 
-def _written(answer: Answer, urn: Urn, *, created: bool) -> WriteResult:
+def _written(answer: Answer, where: Address, *, created: bool) -> WriteResult:
     try:
         version = _written_decoder.decode(answer.response.body).version
     except msgspec.DecodeError as error:
         raise answer.malformed(f"its body is no write result: {error}") from error
-    return WriteResult(urn, version, created, answer.response.headers.get("idempotency-replayed") == "true")
+    replayed = answer.response.headers.get("idempotency-replayed") == "true"
+    return WriteResult(where.urn, version, created, replayed, where.name or None)

@@ -25,6 +25,7 @@
         │   ├── ModelMismatch       collection_model_mismatch
         │   └── NamespaceNotEmpty
         ├── PreconditionFailed      412; `version` is the current one, None if there is no entity
+        │   └── DuplicateKey        also an AlreadyExists: `insert` of a `key` that is taken
         ├── IdempotencyKeyReused    422
         ├── WrongShard              421; normally followed, never seen
         ├── TooManyRequests         429; `retry_after_s`
@@ -60,6 +61,7 @@ __all__ = [
     "ConfigurationError",
     "Conflict",
     "DiskFull",
+    "DuplicateKey",
     "EncodingError",
     "EntityNotFound",
     "Forbidden",
@@ -321,6 +323,15 @@ class PreconditionFailed(ApiError):
         return _integer(self.problem.get("version"))
 
 
+class DuplicateKey(PreconditionFailed, AlreadyExists):
+    """`insert` found that an entity with the document's key already exists."""
+
+    @property
+    def key(self) -> str:
+        """The key."""
+        return _text(self.problem.get("key"))
+
+
 class IdempotencyKeyReused(ApiError):
     """422: the key was used for another request."""
 
@@ -520,6 +531,26 @@ def api_error(
         request_id=_text(problem.get("request_id")) or request_id,
         problem=problem,
         outcome_unknown=outcome_unknown or kind is OutcomeUnknown,
+    )
+
+
+def duplicate_key(error: PreconditionFailed, collection: str, key: str) -> ApiError:
+    """The error of an insert, made of that of its conditional write."""
+    return reworded(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
+
+
+def reworded(error: ApiError, kind: type[ApiError], detail: str, **members: str) -> ApiError:
+    """A server's error with a detail that names what only the caller knows."""
+    return kind(
+        code=error.code,
+        status=error.status,
+        title=error.title,
+        detail=detail,
+        retryable=error.retryable,
+        attempts=error.attempts,
+        request_id=error.request_id,
+        problem={**error.problem, "detail": detail, **members},
+        outcome_unknown=error.outcome_unknown,
     )
 
 

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Any, Protocol, runtime_checkable
 
+from themis.arrays import as_builtin
 from themis.files.arrow import documents_of, plain
-from themis.files.piece import ROWS
+from themis.files.piece import ROWS, is_list, is_object
 from themis.frames import load
 
 __all__ = ["Frame", "documents"]
@@ -22,20 +23,21 @@ class Frame(Protocol):
         ...
 
 
-def documents(frame: Frame) -> Iterator[dict[str, Any]]:
-    """The rows of a frame."""
-    return _of_pandas(frame) if type(frame).__module__.partition(".")[0] == "pandas" else _of_arrow(frame)
+def documents(frame: Frame, *, sortable: bool = False) -> Iterator[dict[str, Any]]:
+    """The rows of a frame; `sortable`: for a client that writes datetimes so."""
+    read = _of_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _of_arrow
+    return read(frame, sortable)
 
 
-def _of_arrow(frame: Frame) -> Iterator[dict[str, Any]]:
+def _of_arrow(frame: Frame, sortable: bool) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
     for batch in reader:
         for start in range(0, batch.num_rows, ROWS):
-            yield from documents_of(pyarrow, batch.slice(start, ROWS))
+            yield from documents_of(pyarrow, batch.slice(start, ROWS), sortable=sortable)
 
 
-def _of_pandas(frame: Any) -> Iterator[dict[str, Any]]:
+def _of_pandas(frame: Any, sortable: bool) -> Iterator[dict[str, Any]]:
     """Not by way of Arrow, which takes no column of several types."""
     nothing = load("pandas").NA
     if any(name is not None for name in frame.index.names):
@@ -45,6 +47,17 @@ def _of_pandas(frame: Any) -> Iterator[dict[str, Any]]:
         # NaN and NaT are not what they are.
         return value is None or value is nothing or (isinstance(value, float | datetime) and value != value)
 
+    def convert(value: Any) -> Any:
+        """Datetimes that are to sort are left to the client's encoder."""
+        if not sortable:
+            return plain(value)
+        value = as_builtin(value)
+        if is_object(value):
+            return {name: convert(member) for name, member in value.items()}
+        if is_list(value):
+            return [convert(member) for member in value]
+        return value if isinstance(value, datetime) else plain(value)
+
     for start in range(0, len(frame), ROWS):
         for row in frame.iloc[start : start + ROWS].to_dict("records"):
-            yield {str(name): plain(value) for name, value in row.items() if not is_missing(value)}
+            yield {str(name): convert(value) for name, value in row.items() if not is_missing(value)}

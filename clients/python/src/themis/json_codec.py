@@ -1,22 +1,29 @@
 """Documents to JSON and back.
 
-msgspec does the work, but for three things: NaN and infinities, which it would write as null, are refused; a `Urn`,
-which it would write as an object of its parts, is written as its text; a model of pydantic is written as it dumps.
+msgspec does the work, with these exceptions: NaN and infinities, which it would write as null, are refused; a `Urn`,
+which it would write as an object of its parts, is written as its text; a model of pydantic is written as it dumps, an
+array of numpy as a list; datetimes and decimals are written as the client's `ValueFormats` say.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Mapping
+import re
+from collections.abc import Callable, Mapping
+from datetime import datetime
+from decimal import Decimal
+from functools import cache, partial
 from typing import Any, ClassVar, Final, Protocol, TypeAlias, TypeVar
 
 import msgspec
 
+from themis.arrays import as_builtin
 from themis.errors import ConfigurationError, EncodingError
+from themis.formats import ValueFormats, sortable_text, sorts_wrongly, warn_of_order
 from themis.urn import Urn
 
-__all__ = ["Document", "decode_as", "decode_document", "encode_document", "read_as"]
+__all__ = ["Document", "decode_as", "decode_document", "encode_document", "encode_request", "read_as"]
 
 _T = TypeVar("_T")
 
@@ -34,40 +41,85 @@ class _Model(Protocol):
 Document: TypeAlias = Mapping[str, Any] | _Dataclass | _Model | msgspec.Struct | msgspec.Raw
 """A JSON object: a mapping, a dataclass, a `msgspec.Struct`, a model of pydantic, or `msgspec.Raw` for JSON as it is.
 
-Values may be whatever msgspec encodes, and `Urn`. Dates and times are written as RFC 3339 has them, a `Decimal` as text
-with all its digits, a `UUID` as its text, bytes in base64.
+Values may be whatever msgspec encodes, `Urn`, and arrays and scalars of numpy. Dates and times are written as RFC 3339
+has them, a `Decimal` with all its digits, a `UUID` as its text, bytes in base64.
 """
 
 
-def _encode_other(value: Any) -> Any:
+def _encode_other(formats: ValueFormats, value: Any) -> Any:
+    if isinstance(value, datetime):
+        return _of_subclass(value, formats)
+    if isinstance(value, msgspec.Raw):
+        # Only `to_builtins` asks.
+        return msgspec.json.decode(value)
     if hasattr(value, "model_dump"):
         # By the names that it is read by.
         return value.model_dump(by_alias=True)
+    if (builtin := as_builtin(value)) is not value:
+        return builtin
     raise NotImplementedError(f"a {type(value).__name__} has no JSON form")
 
 
-_encoder: Final = msgspec.json.Encoder(enc_hook=_encode_other)
+def _of_subclass(value: datetime, formats: ValueFormats) -> datetime | str | None:
+    """A Timestamp of pandas, say. It may have nanoseconds, or be NaT."""
+    if value != value:
+        return None
+    moment = datetime.combine(value.date(), value.timetz())
+    nanosecond: int = getattr(value, "nanosecond", 0)
+    if not nanosecond:
+        return moment
+    return sortable_text(moment, nanosecond) if formats.datetimes == "sortable" else value.isoformat()
+
+
+@cache
+def _encoder_of(formats: ValueFormats) -> msgspec.json.Encoder:
+    decimal_format: Any = "number" if formats.decimals == "number" else "string"
+    return msgspec.json.Encoder(enc_hook=partial(_encode_other, formats), decimal_format=decimal_format)
+
+
+_ORIGINAL: Final = ValueFormats("original")
+# Documents in whose JSON these are not found need no closer look, and most end there.
+_ANY_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d")
+_UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
 _PARTS_OF_URN: Final = b'{"model":"'
 """How msgspec begins a Urn. Where this is not, there was none, and most documents end here."""
 _decoder: Final = msgspec.json.Decoder(dict[str, Any])
 _decoders: Final[dict[Any, msgspec.json.Decoder[Any]]] = {}
 
 
-def encode_document(document: Document, what: str = "the document") -> bytes:
+def encode_document(document: Document, what: str = "the document", *, formats: ValueFormats = _ORIGINAL) -> bytes:
     """The JSON of a document; raises EncodingError, which says `what` it is about."""
     if isinstance(document, msgspec.Raw):
         return _checked(bytes(document).strip(), document, what)
+    encode, value = _encoder_of(formats).encode, document
     try:
-        encoded = _encoder.encode(document)
+        encoded = encode(value)
         if _PARTS_OF_URN in encoded:
-            encoded = _encoder.encode(_with_urns_as_texts(document))
+            value = _with_urns_as_texts(value)
+            encoded = encode(value)
+        if formats.datetimes == "sortable" and _ANY_TIME.search(encoded):
+            encoded = encode(_with_sortable_times(_builtins(value, formats)))
     except (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError) as error:
         raise EncodingError(f"{what} cannot be encoded: {error}") from error
     _checked(encoded, document, what)
-    # msgspec writes NaN as null. Where there is no null there was no NaN, and most documents end here.
-    if b"null" in encoded and _holds_non_finite(msgspec.to_builtins(document, enc_hook=_encode_other)):
-        raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
+    # msgspec writes a float that is NaN as null, and such a Decimal by its name.
+    by_name = formats.decimals == "number" and (b"NaN" in encoded or b"Infinity" in encoded)
+    if by_name or b"null" in encoded:
+        kinds = (float, Decimal) if by_name else (float,)
+        if _holds(_builtins(value, formats), kinds, _is_not_finite):
+            raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
+    may_sort_wrongly = formats.datetimes is None and _UNSORTABLE_TIME.search(encoded)
+    if may_sort_wrongly and _holds(_builtins(value, formats), (datetime,), sorts_wrongly):
+        warn_of_order()
     return encoded
+
+
+def encode_request(body: msgspec.Struct) -> bytes:
+    """The JSON of a request of the API; raises EncodingError."""
+    try:
+        return _encoder_of(_ORIGINAL).encode(body)
+    except (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError) as error:
+        raise EncodingError(f"an argument cannot be encoded: {error}") from error
 
 
 def decode_document(body: bytes) -> dict[str, Any]:
@@ -92,7 +144,7 @@ def read_as(value: Any, type: type[_T]) -> _T:
     The type is a dataclass, a `msgspec.Struct`, a TypedDict or a model of pydantic; members that it lacks are passed
     over. Raises EncodingError when the value is none.
     """
-    return decode_as(_encoder.encode(value), type, "the value")
+    return decode_as(_encoder_of(_ORIGINAL).encode(value), type, "the value")
 
 
 def _decoder_of(kind: Any) -> msgspec.json.Decoder[Any]:
@@ -127,13 +179,34 @@ def _with_urns_as_texts(value: Any) -> Any:
     return value
 
 
-def _holds_non_finite(value: Any) -> bool:
-    if isinstance(value, float):
-        return not math.isfinite(value)
-    # to_builtins leaves dicts, lists and scalars.
-    container: Any = value
-    if isinstance(value, dict):
-        container = container.values()
-    elif not isinstance(value, list):
-        return False
-    return any(_holds_non_finite(member) for member in container)
+def _builtins(value: Any, formats: ValueFormats) -> Any:
+    """A value as dicts, lists, tuples and scalars, with its datetimes and decimals as they are."""
+    return msgspec.to_builtins(value, builtin_types=(datetime, Decimal), enc_hook=partial(_encode_other, formats))
+
+
+def _with_sortable_times(value: Any) -> Any:
+    kind = value.__class__
+    if kind is dict:
+        return {name: _with_sortable_times(member) for name, member in value.items()}
+    if kind is list or kind is tuple:
+        return [_with_sortable_times(member) for member in value]
+    return sortable_text(value) if kind is datetime else value
+
+
+def _holds(value: Any, kinds: tuple[type, ...], test: Callable[[Any], bool]) -> bool:
+    """Whether builtins have, at any depth, a value of one of these types that passes a test."""
+    waiting = [value]
+    while waiting:
+        member = waiting.pop()
+        kind = member.__class__
+        if kind is dict:
+            waiting += member.values()
+        elif kind is list or kind is tuple:
+            waiting += member
+        elif kind in kinds and test(member):
+            return True
+    return False
+
+
+def _is_not_finite(number: float | Decimal) -> bool:
+    return not (number.is_finite() if isinstance(number, Decimal) else math.isfinite(number))

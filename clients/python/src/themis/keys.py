@@ -43,6 +43,11 @@ class Address(NamedTuple):
         """The name, or the uuid where there is none: what queries call `_key`."""
         return self.name or self.urn.uuid
 
+    @property
+    def label(self) -> str:
+        """What messages call it: `users/alice`, or its URN where it has no name."""
+        return f"{self.urn.collection}/{self.name}" if self.name else str(self.urn)
+
 
 class CollectionKeys:
     """Reads the keys of one collection; `keys_in` remembers those of late."""
@@ -71,8 +76,10 @@ class CollectionKeys:
 
     def _read(self, key: Any) -> Address:
         if isinstance(key, Address):
-            # Read already, by `put_many`.
-            return key
+            # Read already, by `put_many`, perhaps before its handle knew the model.
+            return (
+                key if key.urn.model == self._prefix.model else Address(Urn.parse(self._text + key.urn.uuid), key.name)
+            )
         if isinstance(key, UUID):
             return Address(Urn.parse(f"{self._text}{key}"))
         if isinstance(key, Urn) or (isinstance(key, str) and is_urn(key)):

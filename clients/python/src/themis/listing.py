@@ -40,6 +40,11 @@ class ListedEntity(msgspec.Struct, frozen=True):
     doc: dict[str, Any] | None
     name: str | None = None
 
+    @property
+    def key(self) -> str:
+        """Its name, or its uuid if it has none."""
+        return self.name or self.urn.uuid
+
 
 class _Pages:
     """What both iterators know: the page at hand and where the next one begins."""

@@ -8,11 +8,16 @@ those of a handle, which knows a client and what its methods would be told each 
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from typing import TYPE_CHECKING, TypeVar
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
+from themis.batch_result import BatchResult
 from themis.core import Core
+from themis.errors import ModelMismatch
 from themis.flow import Flow
-from themis.keys import CollectionKeys, keys_in
+from themis.keys import CollectionKeys, as_urn, is_urn, keys_in
+from themis.urn import InvalidUrn, Urn
 
 if TYPE_CHECKING:
     from themis._generated.models import Model
@@ -44,45 +49,90 @@ class AsyncMethods(ABC):
         """Drive a flow to its end."""
 
 
-class OfCollection:
+class _Handle:
     """What a handle holds.
 
     Attributes:
         name: The collection's name.
-        model: Its model.
+        model: Its model, as far as the handle knows: the first call finds out.
         namespace: The namespace it is in.
     """
 
-    def __init__(self, client: ThemisClient, name: str, model: Model, namespace: str) -> None:
-        self._client = client
+    def __init__(self, name: str, model: Model, namespace: str, finds_model: bool) -> None:
         self.name = name
         self.model: Model = model
         self.namespace = namespace
+        self._finds_model = finds_model
         # Refuses what can be no collection.
         keys_in(model, namespace, name)
 
-    @property
-    def _keys(self) -> CollectionKeys:
+    def _keys(self, key: object = None) -> CollectionKeys:
+        """The keys of the collection. A `key` that is a URN of it tells the model."""
+        if self._finds_model and (isinstance(key, Urn) or (isinstance(key, str) and is_urn(key))):
+            # What is no URN is refused where it is read.
+            with suppress(InvalidUrn):
+                urn = as_urn(key)
+                if (urn.namespace, urn.collection) == (self.namespace, self.name):
+                    self.model = cast("Model", urn.model)
         return keys_in(self.model, self.namespace, self.name)
 
+    def _mismatch(self, result: object) -> ModelMismatch | None:
+        """The error of a batch that did nothing because the collection has another model."""
+        if not self._finds_model or not isinstance(result, BatchResult):
+            return None
+        batch = cast("BatchResult[Any]", result)
+        errors = (failure.error for failure in batch.failed)
+        return None if batch.ok else next((error for error in errors if isinstance(error, ModelMismatch)), None)
 
-class AsyncOfCollection:
-    """What a handle holds.
 
-    Attributes:
-        name: The collection's name.
-        model: Its model.
-        namespace: The namespace it is in.
-    """
+class OfCollection(_Handle):
+    """A group of methods of `CollectionHandle`."""
 
-    def __init__(self, client: AsyncThemisClient, name: str, model: Model, namespace: str) -> None:
+    def __init__(
+        self, client: ThemisClient, name: str, model: Model, namespace: str, *, finds_model: bool = False
+    ) -> None:
+        super().__init__(name, model, namespace, finds_model)
         self._client = client
-        self.name = name
-        self.model: Model = model
-        self.namespace = namespace
-        # Refuses what can be no collection.
-        keys_in(model, namespace, name)
 
-    @property
-    def _keys(self) -> CollectionKeys:
-        return keys_in(self.model, self.namespace, self.name)
+    def _run(self, call: Callable[[ThemisClient, Model], _T], key: object = None) -> _T:
+        """Make a call that needs the model. A wrong one is refused before anything is done, so it can be made again."""
+        self._keys(key)
+        try:
+            result = call(self._client, self.model)
+            if (mismatch := self._mismatch(result)) is None:
+                return result
+        except ModelMismatch as error:
+            if not self._finds_model:
+                raise
+            mismatch = error
+        # The answer to a HEAD has no body that would say it.
+        expected: Any = mismatch.problem.get("expected")
+        self.model = cast("Model", expected or self._client.get_collection(self.name, namespace=self.namespace).model)
+        return call(self._client, self.model)
+
+
+class AsyncOfCollection(_Handle):
+    """A group of methods of `AsyncCollectionHandle`."""
+
+    def __init__(
+        self, client: AsyncThemisClient, name: str, model: Model, namespace: str, *, finds_model: bool = False
+    ) -> None:
+        super().__init__(name, model, namespace, finds_model)
+        self._client = client
+
+    async def _run(self, call: Callable[[AsyncThemisClient, Model], Awaitable[_T]], key: object = None) -> _T:
+        """The twin of `OfCollection._run`."""
+        self._keys(key)
+        try:
+            result = await call(self._client, self.model)
+            if (mismatch := self._mismatch(result)) is None:
+                return result
+        except ModelMismatch as error:
+            if not self._finds_model:
+                raise
+            mismatch = error
+        expected: Any = mismatch.problem.get("expected")
+        self.model = cast(
+            "Model", expected or (await self._client.get_collection(self.name, namespace=self.namespace)).model
+        )
+        return await call(self._client, self.model)

@@ -14,6 +14,7 @@ import msgspec
 
 from themis._generated.models import QueryRequest
 from themis.errors import ConfigurationError
+from themis.formats import ValueFormats
 from themis.hooks import Hooks
 from themis.patterns import rule_of
 from themis.retry import RetryBudget, RetryPolicy
@@ -128,6 +129,7 @@ class Options:
     discover: bool = True
     query: QueryRequest = _ANY_QUERY
     query_idempotency_key: str | None = None
+    formats: ValueFormats = field(default_factory=ValueFormats)
 
     def __post_init__(self) -> None:
         check_name(self.namespace, "namespace")

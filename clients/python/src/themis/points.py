@@ -8,6 +8,7 @@ from math import inf
 from typing import Any, Final, TypeAlias, cast
 
 from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
+from themis.arrays import as_builtin
 from themis.calls import ask
 from themis.core import Core
 from themis.errors import ConfigurationError
@@ -118,11 +119,16 @@ def _series(
 def _from_columns(points: Mapping[str, Any]) -> _Columns:
     if _TIME not in points:
         raise ConfigurationError("points have a column `time`")
-    columns = {name: values.tolist() if hasattr(values, "tolist") else list(values) for name, values in points.items()}
+    columns = {name: _column(values) for name, values in points.items()}
     for name, values in columns.items():
         if len(values) != len(columns[_TIME]):
             raise ConfigurationError(f"there are {len(values)} values of {name} for {len(columns[_TIME])} times")
     return columns
+
+
+def _column(values: Any) -> list[Any]:
+    converted = as_builtin(values)
+    return list(map(as_builtin, values)) if converted is values else converted
 
 
 def _from_rows(points: Iterable[Mapping[str, Any]]) -> _Columns:
@@ -132,7 +138,7 @@ def _from_rows(points: Iterable[Mapping[str, Any]]) -> _Columns:
         if _TIME not in row:
             raise ConfigurationError("a point has a `time`")
         names.update(dict.fromkeys(row))
-    return {name: [row.get(name) for row in rows] for name in names}
+    return {name: [as_builtin(row.get(name)) for row in rows] for name in names}
 
 
 def _requests(

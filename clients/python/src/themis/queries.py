@@ -182,4 +182,7 @@ def _request(core: Core, text: str, params: Mapping[str, Any]) -> tuple[bytes, d
     request = msgspec.structs.replace(asked, query=text, namespace=core.options.namespace, options=options)
     encoded = msgspec.json.encode(request)
     # Encoded by itself, for it holds what a document may hold.
-    return b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter")), headers
+    return b'%b,"params":%b}' % (
+        encoded[:-1],
+        encode_document(params, "a parameter", formats=core.options.formats),
+    ), headers

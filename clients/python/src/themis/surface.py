@@ -5,11 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, cast
 
+import msgspec
+
 from themis import __version__
+from themis.arrays import as_builtin
 from themis.core import Core
 from themis.errors import ConfigurationError
+from themis.formats import DatetimeFormat, DecimalFormat, ValueFormats
 from themis.hooks import Hooks
-from themis.json_codec import Document
+from themis.json_codec import Document, encode_document
 from themis.options import Consistency, Options, ReadOptions, Token, check_name, parse_endpoints
 from themis.retry import RetryBudget, RetryPolicy
 from themis.urn import Urn
@@ -38,6 +42,8 @@ def build_core(
     sessions: bool = True,
     model: str | None = None,
     discover: bool = True,
+    datetimes: DatetimeFormat | None = None,
+    decimals: DecimalFormat = "text",
 ) -> Core:
     """The core of a client; raises ConfigurationError."""
     return Core(
@@ -59,6 +65,7 @@ def build_core(
             sessions=sessions,
             model=model,
             discover=discover,
+            formats=ValueFormats(datetimes, decimals),
         )
     )
 
@@ -85,13 +92,18 @@ def put_entries(items: Mapping[Any, Document] | Iterable[tuple[Any, ...]]) -> li
 def delete_entries(items: Iterable[Any]) -> list[tuple[Any, int | None]]:
     """The items of a batch_delete in whichever form they came, as (key, if_match)."""
     _refuse_single(items)
-    return [item if isinstance(item, tuple) else (item, None) for item in items]
+    return [item if isinstance(item, tuple) else (item, None) for item in as_builtin(items)]
 
 
 def keys_of(items: Iterable[Any]) -> list[Any]:
     """The keys or addresses to read."""
     _refuse_single(items)
-    return list(items)
+    return list(as_builtin(items))
+
+
+def encoded(core: Core, values: Mapping[str, Any], what: str) -> Any:
+    """Values that are compared with those of documents, as JSON in the same formats."""
+    return msgspec.Raw(encode_document(values, what, formats=core.options.formats))
 
 
 def namespace_of(core: Core, namespace: str | None) -> str:

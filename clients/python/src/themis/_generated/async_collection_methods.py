@@ -5,15 +5,21 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, Literal, TypeVar, overload
 
+from themis._generated.models import TimeUnit
+from themis.batch import PutItems
+from themis.batch_result import BatchGetResult, BatchResult
 from themis.documents import named, without_names
-from themis.entities import IfMatch, WriteResult
-from themis.errors import CollectionNotFound, NamespaceNotFound
+from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
+from themis.errors import CollectionNotFound, NamespaceNotFound, PreconditionFailed, duplicate_key
 from themis.json_codec import Document
 from themis.keys import EntityKey
 from themis.methods import AsyncOfCollection
 from themis.options import Consistency, IdempotencyKey
+from themis.points import Points, Tags
+from themis.surface import delete_entries, keys_of, put_entries
 
 __all__ = ["AsyncCollectionMethods"]
 
@@ -57,15 +63,18 @@ class AsyncCollectionMethods(AsyncOfCollection):
         """Read a document by its key; None when there is none. With a `type`, as one of that."""
         found: dict[str, Any] | _T | None
         form: Any = type  # one of two signatures, and not known which
-        found = await self._client.get(
-            self.model,
-            self.name,
+        found = await self._run(
+            lambda client, model: client.get(
+                model,
+                self.name,
+                key,
+                type=form,
+                namespace=self.namespace,
+                consistency=consistency,
+                max_lag_ms=max_lag_ms,
+                timeout=timeout,
+            ),
             key,
-            type=form,
-            namespace=self.namespace,
-            consistency=consistency,
-            max_lag_ms=max_lag_ms,
-            timeout=timeout,
         )
         return found
 
@@ -80,45 +89,55 @@ class AsyncCollectionMethods(AsyncOfCollection):
         timeout: float | None = None,
     ) -> WriteResult:
         """Create or replace a document. What says its own key (`_key`, `_id`, `_rev`, as it was read) is not stored."""
-        return await self._client.put(
-            self.model,
-            self.name,
-            key,
-            without_names(data, key, self._keys),
-            if_match=if_match,
-            if_none_match=if_none_match,
-            idempotency_key=idempotency_key,
-            namespace=self.namespace,
-            timeout=timeout,
+        document = without_names(data, key, self._keys(key), self._client.formats)
+        return await self._run(
+            lambda client, model: client.put(
+                model,
+                self.name,
+                key,
+                document,
+                if_match=if_match,
+                if_none_match=if_none_match,
+                idempotency_key=idempotency_key,
+                namespace=self.namespace,
+                timeout=timeout,
+            )
         )
 
     async def insert(
         self, data: Document, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
     ) -> str:
-        """Create a document; returns its key: the `_key` that it has, else a new uuid.
+        """Create a document; returns its key: the `_key` that it has, its primary key, else a new uuid.
 
-        Raises PreconditionFailed when there is one of that key.
+        Raises DuplicateKey when there is one of that key.
         """
-        where, document = named(data, self._keys)
+        where, document = named(data, self._keys(), self._client.formats)
         if where is None:
-            return await self._client.insert(
-                self.model,
-                self.name,
-                document,
-                idempotency_key=idempotency_key,
-                namespace=self.namespace,
-                timeout=timeout,
+            return await self._run(
+                lambda client, model: client.insert(
+                    model,
+                    self.name,
+                    document,
+                    idempotency_key=idempotency_key,
+                    namespace=self.namespace,
+                    timeout=timeout,
+                )
             )
-        await self._client.put(
-            self.model,
-            self.name,
-            where.key,
-            document,
-            if_none_match="*",
-            idempotency_key=idempotency_key,
-            namespace=self.namespace,
-            timeout=timeout,
-        )
+        try:
+            await self._run(
+                lambda client, model: client.put(
+                    model,
+                    self.name,
+                    where.key,
+                    document,
+                    if_none_match="*",
+                    idempotency_key=idempotency_key,
+                    namespace=self.namespace,
+                    timeout=timeout,
+                )
+            )
+        except PreconditionFailed as error:
+            raise duplicate_key(error, self.name, where.key) from None
         return where.key
 
     async def patch(
@@ -134,15 +153,18 @@ class AsyncCollectionMethods(AsyncOfCollection):
 
         Raises EntityNotFound when there is no such document.
         """
-        return await self._client.patch(
-            self.model,
-            self.name,
-            key,
-            without_names(changes, key, self._keys),
-            if_match=if_match,
-            idempotency_key=idempotency_key,
-            namespace=self.namespace,
-            timeout=timeout,
+        document = without_names(changes, key, self._keys(key), self._client.formats)
+        return await self._run(
+            lambda client, model: client.patch(
+                model,
+                self.name,
+                key,
+                document,
+                if_match=if_match,
+                idempotency_key=idempotency_key,
+                namespace=self.namespace,
+                timeout=timeout,
+            )
         )
 
     async def delete(
@@ -154,20 +176,157 @@ class AsyncCollectionMethods(AsyncOfCollection):
         timeout: float | None = None,
     ) -> WriteResult | None:
         """Delete a document; None when there was none."""
-        return await self._client.delete(
-            self.model,
-            self.name,
+        return await self._run(
+            lambda client, model: client.delete(
+                model,
+                self.name,
+                key,
+                if_match=if_match,
+                idempotency_key=idempotency_key,
+                namespace=self.namespace,
+                timeout=timeout,
+            ),
             key,
-            if_match=if_match,
-            idempotency_key=idempotency_key,
-            namespace=self.namespace,
-            timeout=timeout,
         )
 
-    async def count(self, *, timeout: float | None = None) -> int:
+    async def count(
+        self, *, consistency: Consistency | None = None, max_lag_ms: int | None = None, timeout: float | None = None
+    ) -> int:
         """How many documents there are; 0 where nothing was ever written."""
         try:
-            found = await self._client.count_collection(self.name, namespace=self.namespace, timeout=timeout)
+            found = await self._client.count_collection(
+                self.name, namespace=self.namespace, consistency=consistency, max_lag_ms=max_lag_ms, timeout=timeout
+            )
         except (CollectionNotFound, NamespaceNotFound):
             return 0
         return found.count
+
+    @overload
+    async def get_entity(
+        self,
+        key: EntityKey,
+        *,
+        if_none_match: None = None,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> Entity | None: ...
+
+    @overload
+    async def get_entity(
+        self,
+        key: EntityKey,
+        *,
+        if_none_match: VersionMatch,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> Entity | NotModified | None: ...
+
+    async def get_entity(
+        self,
+        key: EntityKey,
+        *,
+        if_none_match: VersionMatch | None = None,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> Entity | NotModified | None:
+        """Read a document with its version; None when there is none, NOT_MODIFIED when it is at `if_none_match`."""
+        found: Entity | NotModified | None
+        versions: Any = if_none_match  # one of two signatures, and not known which
+        found = await self._run(
+            lambda client, model: client.get_entity(
+                model,
+                self.name,
+                key,
+                if_none_match=versions,
+                namespace=self.namespace,
+                consistency=consistency,
+                max_lag_ms=max_lag_ms,
+                timeout=timeout,
+            ),
+            key,
+        )
+        return found
+
+    async def exists(
+        self,
+        key: EntityKey,
+        *,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> bool:
+        """Whether there is a document of this key."""
+        return await self._run(
+            lambda client, model: client.exists(
+                model,
+                self.name,
+                key,
+                namespace=self.namespace,
+                consistency=consistency,
+                max_lag_ms=max_lag_ms,
+                timeout=timeout,
+            ),
+            key,
+        )
+
+    async def batch_get(
+        self,
+        keys: Iterable[EntityKey],
+        *,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> BatchGetResult:
+        """Read many documents: a list in the order asked, None where there is none."""
+        asked = keys_of(keys)
+        return await self._run(
+            lambda client, model: client.batch_get(
+                model,
+                self.name,
+                asked,
+                namespace=self.namespace,
+                consistency=consistency,
+                max_lag_ms=max_lag_ms,
+                timeout=timeout,
+            ),
+            next(iter(asked), None),
+        )
+
+    async def batch_put(
+        self, items: PutItems, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> BatchResult[WriteResult]:
+        """Create or replace many: {key: document}, or (key, document[, if_match]). No item's failure is raised."""
+        entries = put_entries(items)
+        return await self._run(
+            lambda client, model: client.batch_put(
+                model, self.name, entries, idempotency_key=idempotency_key, namespace=self.namespace, timeout=timeout
+            ),
+            entries[0][0] if entries else None,
+        )
+
+    async def batch_delete(
+        self,
+        keys: Iterable[EntityKey | tuple[EntityKey, int | None]],
+        *,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> BatchResult[WriteResult]:
+        """Delete many documents: keys, or (key, if_match) tuples."""
+        entries = delete_entries(keys)
+        return await self._run(
+            lambda client, model: client.batch_delete(
+                model, self.name, entries, idempotency_key=idempotency_key, namespace=self.namespace, timeout=timeout
+            ),
+            entries[0][0] if entries else None,
+        )
+
+    async def append_points(
+        self, points: Points, *, tags: Tags = None, unit: TimeUnit | None = None, timeout: float | None = None
+    ) -> int:
+        """Append points to time series, as the client's `append_points` does; returns how many."""
+        return await self._client.append_points(
+            self.name, points=points, tags=tags, unit=unit, namespace=self.namespace, timeout=timeout
+        )

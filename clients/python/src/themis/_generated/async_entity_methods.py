@@ -326,7 +326,7 @@ class AsyncEntityMethods(AsyncMethods):
         """Create an entity under a new uuid; returns that, as text.
 
         It is created once, however often the request is sent; with an `idempotency_key` of yours, however often you
-        call.
+        call. In a collection with a primary key the document's own key is used; DuplicateKey if that is taken.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
         return await self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))

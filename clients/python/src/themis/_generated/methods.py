@@ -91,12 +91,14 @@ from themis._generated.models import (
     VersionInfo,
 )
 from typing import Any
+from themis.arrays import Array, as_builtin
 from themis.calls import ask, ask_all
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis.points import collection_named, decode_series
+from themis.provisioning import or_existing, until_ready
 from themis.shapes import Shape, shape_of
-from themis.surface import namespace_of, read_options
+from themis.surface import encoded, namespace_of, read_options
 
 __all__ = ["OperationMethods"]
 
@@ -247,6 +249,7 @@ class OperationMethods(Methods):
         cache_max_age_s: int | None = None,
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
+        exist_ok: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -264,6 +267,7 @@ class OperationMethods(Methods):
             change_feed: Whether changes are recorded for the change feed. At first true.
             points_retention_days: After how many days the points of its time series go, in UTC; 0 keeps them. At first
                 0.
+            exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -272,23 +276,30 @@ class OperationMethods(Methods):
                 is the model it has.
         """
         return self._run(
-            ask(
+            or_existing(
                 self._core,
-                "createCollection",
-                Collection,
-                timeout,
-                path={"namespace": namespace_of(self._core, namespace)},
-                body=CollectionCreate(
-                    name=check_name(name, "name"),
-                    model=check_choice(model, "model", ("relational", "document", "graph", "vector", "timeseries")),
-                    options=CollectionOptionsChange(
-                        description=description,
-                        cache_max_age_s=cache_max_age_s,
-                        change_feed=change_feed,
-                        points_retention_days=points_retention_days,
+                ask(
+                    self._core,
+                    "createCollection",
+                    Collection,
+                    timeout,
+                    path={"namespace": namespace_of(self._core, namespace)},
+                    body=CollectionCreate(
+                        name=check_name(name, "name"),
+                        model=check_choice(model, "model", ("relational", "document", "graph", "vector", "timeseries")),
+                        options=CollectionOptionsChange(
+                            description=description,
+                            cache_max_age_s=cache_max_age_s,
+                            change_feed=change_feed,
+                            points_retention_days=points_retention_days,
+                        ),
                     ),
+                    key=idempotency_key,
                 ),
-                key=idempotency_key,
+                name,
+                exist_ok,
+                namespace,
+                timeout,
             )
         )
 
@@ -424,14 +435,15 @@ class OperationMethods(Methods):
     def create_index(
         self,
         collection: str,
-        fields: list[str],
+        fields: list[str] | Array,
         *,
         name: str | None = None,
         type: IndexType | None = None,
         sparse: bool | None = None,
         unique: bool | None = None,
         expire_after_s: int | None = None,
-        stored: list[str] | None = None,
+        stored: list[str] | Array | None = None,
+        wait: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -457,6 +469,7 @@ class OperationMethods(Methods):
             expire_after_s: For type `ttl`: how many seconds after the moment in its one field a document is deleted.
                 The moment is a number of seconds since 1970, or a date as text (ISO 8601). By default 0.
             stored: Further attributes that the entries carry, so that a query which needs no others reads no documents.
+            wait: Whether to return only when the index is ready. If the call's timeout passes first, the build goes on.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -465,25 +478,32 @@ class OperationMethods(Methods):
                 collection has as many indexes as a collection may have; `limit` is that number.
         """
         return self._run(
-            ask(
+            until_ready(
                 self._core,
-                "createIndex",
-                Index,
-                timeout,
-                path={
-                    "namespace": namespace_of(self._core, namespace),
-                    "collection": check_name(collection, "collection"),
-                },
-                body=IndexCreate(
-                    fields=fields,
-                    name=None if name is None else check_name(name, "name"),
-                    type=None if type is None else check_choice(type, "type", ("persistent", "ttl", "geo")),
-                    sparse=sparse,
-                    unique=unique,
-                    expire_after_s=expire_after_s,
-                    stored=stored,
+                ask(
+                    self._core,
+                    "createIndex",
+                    Index,
+                    timeout,
+                    path={
+                        "namespace": namespace_of(self._core, namespace),
+                        "collection": check_name(collection, "collection"),
+                    },
+                    body=IndexCreate(
+                        fields=as_builtin(fields),
+                        name=None if name is None else check_name(name, "name"),
+                        type=None if type is None else check_choice(type, "type", ("persistent", "ttl", "geo")),
+                        sparse=sparse,
+                        unique=unique,
+                        expire_after_s=expire_after_s,
+                        stored=None if stored is None else as_builtin(stored),
+                    ),
+                    key=idempotency_key,
                 ),
-                key=idempotency_key,
+                collection,
+                wait,
+                namespace,
+                timeout,
             )
         )
 
@@ -651,7 +671,7 @@ class OperationMethods(Methods):
         collection: str,
         schema: Shape,
         *,
-        primary_key: list[str] | None = None,
+        primary_key: list[str] | Array | None = None,
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
         namespace: str | None = None,
@@ -689,7 +709,10 @@ class OperationMethods(Methods):
                     "collection": check_name(collection, "collection"),
                 },
                 body=CollectionSchemaChange(
-                    schema=shape_of(schema), primary_key=primary_key, checks=checks, generated=generated
+                    schema=shape_of(schema),
+                    primary_key=None if primary_key is None else as_builtin(primary_key),
+                    checks=checks,
+                    generated=generated,
                 ),
                 key=idempotency_key,
             )
@@ -780,7 +803,7 @@ class OperationMethods(Methods):
         name: str,
         edge_definitions: list[EdgeDefinition],
         *,
-        orphan_collections: list[str] | None = None,
+        orphan_collections: list[str] | Array | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -811,7 +834,7 @@ class OperationMethods(Methods):
                 body=GraphCreate(
                     name=check_name(name, "name"),
                     edge_definitions=edge_definitions,
-                    orphan_collections=orphan_collections,
+                    orphan_collections=None if orphan_collections is None else as_builtin(orphan_collections),
                 ),
                 key=idempotency_key,
             )
@@ -872,7 +895,7 @@ class OperationMethods(Methods):
                 body=QueryToSave(
                     query=query,
                     title=title,
-                    params=params,
+                    params=None if params is None else encoded(self._core, params, "params"),
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
@@ -1077,7 +1100,7 @@ class OperationMethods(Methods):
 
     def vector_search(
         self,
-        embedding: list[float],
+        embedding: list[float] | Array,
         top_k: int | None = None,
         metadata_filter: dict[str, Any] | None = None,
         *,
@@ -1127,9 +1150,9 @@ class OperationMethods(Methods):
                 VectorMatches,
                 timeout,
                 body=VectorSearch(
-                    embedding=embedding,
+                    embedding=as_builtin(embedding),
                     k=top_k,
-                    filter=metadata_filter,
+                    filter=None if metadata_filter is None else encoded(self._core, metadata_filter, "metadata_filter"),
                     collection=None if collection is None else check_name(collection, "collection"),
                     attribute=attribute,
                     metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
@@ -1148,11 +1171,11 @@ class OperationMethods(Methods):
         collection: str,
         into: str,
         every: str,
-        aggregates: list[str],
+        aggregates: list[str] | Array,
         *,
         start: Any | None = None,
         end: Any | None = None,
-        by: list[str] | None = None,
+        by: list[str] | Array | None = None,
         zone: str | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
@@ -1192,10 +1215,10 @@ class OperationMethods(Methods):
                     collection=check_name(collection, "collection"),
                     into=check_name(into, "into"),
                     every=every,
-                    aggregates=aggregates,
+                    aggregates=as_builtin(aggregates),
                     from_=start,
                     to=end,
-                    by=by,
+                    by=None if by is None else as_builtin(by),
                     zone=zone,
                     namespace=namespace_of(self._core, namespace),
                 ),
@@ -1210,11 +1233,11 @@ class OperationMethods(Methods):
         tags: dict[str, Any] | None = None,
         start: Any | None = None,
         end: Any | None = None,
-        fields: list[str] | None = None,
+        fields: list[str] | Array | None = None,
         every: str | None = None,
-        aggregates: list[str] | None = None,
+        aggregates: list[str] | Array | None = None,
         fill: Any | None = None,
-        by: list[str] | None = None,
+        by: list[str] | Array | None = None,
         zone: str | None = None,
         unit: TimeUnit | None = None,
         namespace: str | None = None,
@@ -1264,11 +1287,11 @@ class OperationMethods(Methods):
                     tags=tags,
                     from_=start,
                     to=end,
-                    fields=fields,
+                    fields=None if fields is None else as_builtin(fields),
                     every=every,
-                    aggregates=aggregates,
+                    aggregates=None if aggregates is None else as_builtin(aggregates),
                     fill=fill,
-                    by=by,
+                    by=None if by is None else as_builtin(by),
                     zone=zone,
                     unit=None if unit is None else check_choice(unit, "unit", ("s", "ms", "us", "ns")),
                     namespace=namespace_of(self._core, namespace),
@@ -1358,7 +1381,7 @@ class OperationMethods(Methods):
                 timeout,
                 body=ExportRequest(
                     query=query,
-                    params=params,
+                    params=None if params is None else encoded(self._core, params, "params"),
                     format=None if format is None else check_choice(format, "format", ("json", "ndjson", "csv")),
                     file_name=file_name,
                     separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
@@ -1460,7 +1483,7 @@ class OperationMethods(Methods):
         self,
         import_id: str,
         *,
-        key: list[str] | None = None,
+        key: list[str] | Array | None = None,
         edge_from: str | None = None,
         edge_to: str | None = None,
         on_duplicate: ImportDuplicates | None = None,
@@ -1475,7 +1498,7 @@ class OperationMethods(Methods):
         decimal: str | None = None,
         dates: str | None = None,
         types: dict[str, Any] | None = None,
-        nulls: list[str] | None = None,
+        nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
         timeout: float | None = None,
@@ -1522,7 +1545,7 @@ class OperationMethods(Methods):
                 path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
                 body=ImportToPreview(
                     options=ImportSettings(
-                        key=key,
+                        key=None if key is None else as_builtin(key),
                         edge_from=edge_from,
                         edge_to=edge_to,
                         on_duplicate=None
@@ -1541,7 +1564,7 @@ class OperationMethods(Methods):
                         decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
                         dates=None if dates is None else check_text(dates, "dates", r"^(day|month|year)-first\Z"),
                         types=types,
-                        nulls=nulls,
+                        nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
                     )
@@ -1554,7 +1577,7 @@ class OperationMethods(Methods):
         import_id: str,
         collection: str,
         *,
-        key: list[str] | None = None,
+        key: list[str] | Array | None = None,
         edge_from: str | None = None,
         edge_to: str | None = None,
         on_duplicate: ImportDuplicates | None = None,
@@ -1569,7 +1592,7 @@ class OperationMethods(Methods):
         decimal: str | None = None,
         dates: str | None = None,
         types: dict[str, Any] | None = None,
-        nulls: list[str] | None = None,
+        nulls: list[str] | Array | None = None,
         sheet: str | None = None,
         records: str | None = None,
         namespace: str | None = None,
@@ -1620,7 +1643,7 @@ class OperationMethods(Methods):
                     collection=check_name(collection, "collection"),
                     namespace=namespace_of(self._core, namespace),
                     options=ImportSettings(
-                        key=key,
+                        key=None if key is None else as_builtin(key),
                         edge_from=edge_from,
                         edge_to=edge_to,
                         on_duplicate=None
@@ -1639,7 +1662,7 @@ class OperationMethods(Methods):
                         decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
                         dates=None if dates is None else check_text(dates, "dates", r"^(day|month|year)-first\Z"),
                         types=types,
-                        nulls=nulls,
+                        nulls=None if nulls is None else as_builtin(nulls),
                         sheet=sheet,
                         records=records,
                     ),

@@ -29,12 +29,14 @@ def _unreported(kind: str, sentence: str) -> None:
     """For callers that have nobody to tell."""
 
 
-def documents_of(pyarrow: Any, batch: Any, report: Report = _unreported) -> list[dict[str, Any]]:
-    """The rows of a batch, each without what is null in it."""
+def documents_of(
+    pyarrow: Any, batch: Any, report: Report = _unreported, *, sortable: bool = False
+) -> list[dict[str, Any]]:
+    """The rows of a batch, each without what is null in it; `sortable`: with timestamps of a fixed width."""
     documents: list[dict[str, Any]] = [{} for _ in range(batch.num_rows)]
     for field, column in zip(batch.schema, batch.columns, strict=True):
         flags, name = flags_of(field), field.name
-        converter = _Converter(pyarrow, name, report, is_sparse=SPARSE in flags)
+        converter = _Converter(pyarrow, name, report, is_sparse=SPARSE in flags, sortable=sortable)
         for document, value in zip(documents, converter.values(column), strict=True):
             if value is not None:
                 document[name] = msgspec.json.decode(value) if JSON in flags else value
@@ -46,7 +48,8 @@ def documents_of(pyarrow: Any, batch: Any, report: Report = _unreported) -> list
 class _Converter:
     """Converts a column by its Arrow type, level by level: Python's own types lack nanoseconds and distant years."""
 
-    def __init__(self, pyarrow: Any, name: str, report: Report, *, is_sparse: bool) -> None:
+    def __init__(self, pyarrow: Any, name: str, report: Report, *, is_sparse: bool, sortable: bool) -> None:
+        self._sortable = sortable
         self._pyarrow, self._types, self._is_sparse = pyarrow, pyarrow.types, is_sparse
         self._report: Report = lambda kind, sentence: report(f"{name} {kind}", f"{name}: {sentence}")
 
@@ -103,6 +106,8 @@ class _Converter:
         def moment(count: int) -> str:
             text = from_nanoseconds(count * step)
             whole, _, fraction = text.partition(".")
+            if self._sortable and types.is_timestamp(type_):
+                return f"{whole}.{fraction:0<9}"
             fraction = fraction.rstrip("0") if type_.unit == "ns" else fraction[:6]
             return f"{whole}.{fraction}" if fraction.strip("0") else whole
 

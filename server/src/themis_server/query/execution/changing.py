@@ -131,7 +131,7 @@ class Writer:
             if old is None:
                 return plain
             if overwrite == "conflict":
-                detail = f'{self.collection.name} has a document "{key.name or key.uuid}" already'
+                detail = f"{self.collection.name}/{key.name or key.uuid} already exists"
                 raise QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, detail)
             return old if overwrite == "ignore" else self.changed(old, document, replaces=overwrite == "replace")
 

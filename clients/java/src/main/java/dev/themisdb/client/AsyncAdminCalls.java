@@ -130,8 +130,9 @@ abstract class AsyncAdminCalls extends AsyncNodeCalls {
       @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
     Ask ask = new Ask(Operation.ADMIN_METRICS, options);
     ask.query("node_id", nodeId, Ask.NAME);
-    var spanForm = Ask.form(
-        "[1-9][0-9]{0,4}[mhd]", "a number of minutes, hours or days, such as 15m, 6h or 7d");
+    var spanForm =
+        Ask.form(
+            "[1-9][0-9]{0,4}[mhd]", "a number of minutes, hours or days, such as 15m, 6h or 7d");
     ask.query("span", span, spanForm);
     var nodesForm = Ask.form("all", "the word all");
     ask.query("nodes", nodes, nodesForm);

@@ -1,11 +1,14 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.Checks;
+import dev.themisdb.client.core.CollectionRef;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.HandleFlows;
 import dev.themisdb.client.core.Pages;
+import dev.themisdb.client.core.Step;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A collection of an {@link AsyncThemisClient}, which makes it, for programs that name it once:
@@ -15,20 +18,32 @@ import java.util.function.Consumer;
  * users.put("alice", Map.of("name", "Alice")).thenCompose(written -> users.count());
  * }</pre>
  *
- * <p>It holds no data, and need not be closed. Whatever namespace its options say, its own counts.
+ * <p>It holds no data, and need not be closed. Whatever namespace or collection its options say,
+ * its own counts.
  */
-public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
+public final class AsyncCollectionHandle extends AsyncHandleOperationCalls {
 
   private final AsyncThemisClient client;
-  private final String model;
-  private final String namespace;
-  private final String name;
+  private final CollectionRef ref;
 
-  AsyncCollectionHandle(AsyncThemisClient client, String model, String namespace, String name) {
+  AsyncCollectionHandle(AsyncThemisClient client, CollectionRef ref) {
     this.client = client;
-    this.model = model;
-    this.namespace = namespace;
-    this.name = name;
+    this.ref = ref;
+  }
+
+  @Override
+  CollectionRef ref() {
+    return ref;
+  }
+
+  @Override
+  Core core() {
+    return client.core();
+  }
+
+  @Override
+  <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
+    return client.run(flow);
   }
 
   @Override
@@ -37,13 +52,12 @@ public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
   }
 
   /**
-   * The collection's model.
+   * The collection's model, as far as the handle knows: the first call finds out.
    *
    * @return relational, document, graph, vector or timeseries
    */
-  @Override
   public String model() {
-    return model;
+    return ref.model();
   }
 
   /**
@@ -53,7 +67,7 @@ public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
    */
   @Override
   public String namespace() {
-    return namespace;
+    return ref.namespace();
   }
 
   /**
@@ -63,7 +77,7 @@ public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
    */
   @Override
   public String name() {
-    return name;
+    return ref.name();
   }
 
   /**
@@ -73,7 +87,7 @@ public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
    * @return its handle
    */
   public AsyncCollectionHandle in(String place) {
-    return new AsyncCollectionHandle(client, model, Checks.name(place, "namespace"), name);
+    return new AsyncCollectionHandle(client, ref.in(place, client.usualModel()));
   }
 
   /**
@@ -84,15 +98,15 @@ public final class AsyncCollectionHandle extends AsyncHandleUuidCalls {
    */
   public CompletableFuture<Void> forEach(Consumer<ObjectNode> consumer) {
     Pages pages = new Pages(null);
-    ListOptions here = ListOptions.DEFAULT.within(namespace);
+    ListOptions here = ListOptions.DEFAULT.within(namespace());
     AsyncEntityIterator entities =
         new AsyncEntityIterator(
-            pages, () -> client.run(() -> HandleFlows.next(client.core(), name, here, pages)));
+            pages, () -> client.run(() -> HandleFlows.next(core(), name(), here, pages)));
     return entities.forEach(entity -> consumer.accept(entity.named()));
   }
 
   @Override
   public String toString() {
-    return "AsyncCollectionHandle[" + model + " " + namespace + "/" + name + "]";
+    return "AsyncCollectionHandle[" + model() + " " + namespace() + "/" + name() + "]";
   }
 }

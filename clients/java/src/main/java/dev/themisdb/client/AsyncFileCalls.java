@@ -158,8 +158,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
   public CompletableFuture<FileImport> getImport(
       String importId, GetImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.GET_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.query("max_wait_ms", Ask.millis(more.maxWait()), null);
     return run(() -> ask.answer(core(), FileImport.class));
@@ -188,8 +190,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> deleteImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.DELETE_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
@@ -224,8 +228,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
   public CompletableFuture<FileImport> sendImportPart(
       String importId, int part, String data, CallOptions options) {
     Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.member("part", part, null);
     ask.member("data", data, null);
@@ -282,8 +288,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
   public CompletableFuture<FileImport> previewImport(
       String importId, PreviewImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
@@ -364,8 +372,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
   public CompletableFuture<FileImport> startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.START_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.member("collection", collection, Ask.NAME);
     ask.option("key", more.key(), null);
@@ -416,8 +426,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
    */
   public CompletableFuture<FileImport> cancelImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
@@ -447,8 +459,10 @@ abstract class AsyncFileCalls extends AsyncCollectionCalls {
   public CompletableFuture<List<RejectedRow>> listImportRejects(
       String importId, CallOptions options) {
     Ask ask = new Ask(Operation.LIST_IMPORT_REJECTS, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.pages(core(), RejectList.class, RejectList::items, RejectList::cursor));
   }

@@ -128,4 +128,70 @@ abstract class AsyncHandleUuidCalls extends AsyncHandleCalls {
   public CompletableFuture<Optional<WriteResult>> delete(UUID key, WriteOptions options) {
     return delete(key.toString(), options);
   }
+
+  /**
+   * Reads a document with its version.
+   *
+   * @param key its uuid
+   * @return the entity, empty when there is none
+   */
+  public CompletableFuture<Optional<Entity>> getEntity(UUID key) {
+    return getEntity(key.toString());
+  }
+
+  /**
+   * Reads a document with its version.
+   *
+   * @param key its uuid
+   * @param options the options of this call
+   * @return the entity, empty when there is none
+   */
+  public CompletableFuture<Optional<Entity>> getEntity(UUID key, ReadOptions options) {
+    return getEntity(key.toString(), options);
+  }
+
+  /**
+   * Reads a document with its version, unless it has one of those given.
+   *
+   * @param key its uuid
+   * @param versions those that need not be sent again
+   * @return what there is
+   */
+  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(UUID key, VersionMatch versions) {
+    return getEntityIfNoneMatch(key.toString(), versions);
+  }
+
+  /**
+   * Reads a document with its version, unless it has one of those given.
+   *
+   * @param key its uuid
+   * @param versions those that need not be sent again
+   * @param options the options of this call
+   * @return what there is
+   */
+  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+      UUID key, VersionMatch versions, ReadOptions options) {
+    return getEntityIfNoneMatch(key.toString(), versions, options);
+  }
+
+  /**
+   * Tells whether there is a document.
+   *
+   * @param key its uuid
+   * @return true or false
+   */
+  public CompletableFuture<Boolean> exists(UUID key) {
+    return exists(key.toString());
+  }
+
+  /**
+   * Tells whether there is a document.
+   *
+   * @param key its uuid
+   * @param options the options of this call
+   * @return true or false
+   */
+  public CompletableFuture<Boolean> exists(UUID key, ReadOptions options) {
+    return exists(key.toString(), options);
+  }
 }

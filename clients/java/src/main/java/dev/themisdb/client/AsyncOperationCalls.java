@@ -8,12 +8,9 @@ import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
 import dev.themisdb.client.generated.GraphPathList;
 import dev.themisdb.client.generated.Operation;
-import dev.themisdb.client.generated.PointsAppended;
-import dev.themisdb.client.generated.PointsFound;
 import dev.themisdb.client.generated.QueryLanguage;
 import dev.themisdb.client.generated.QueryList;
 import dev.themisdb.client.generated.QueryStopped;
-import dev.themisdb.client.generated.SeriesFound;
 import dev.themisdb.client.generated.VectorMatch;
 import dev.themisdb.client.generated.VectorMatches;
 import dev.themisdb.client.generated.VersionInfo;
@@ -21,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** What else a client can do by one operation. */
-abstract class AsyncOperationCalls extends AsyncFileCalls {
+abstract class AsyncOperationCalls extends AsyncSeriesCalls {
 
   AsyncOperationCalls() {}
 
@@ -226,164 +223,96 @@ abstract class AsyncOperationCalls extends AsyncFileCalls {
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
-   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
-   * @return how many points
+   * @param embedding the vector
+   * @return the nearest first
    */
-  public CompletableFuture<Long> downsamplePoints(
-      String collection, String into, String every, List<String> aggregates) {
-    return downsamplePoints(collection, into, every, aggregates, CallOptions.DEFAULT);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(float[] embedding) {
+    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
-   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param embedding the vector
    * @param options the options of this call
-   * @return how many points
+   * @return the nearest first
    */
-  public CompletableFuture<Long> downsamplePoints(
-      String collection, String into, String every, List<String> aggregates, CallOptions options) {
-    return downsamplePoints(
-        collection, into, every, aggregates, DownsamplePointsOptions.DEFAULT, options);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(float[] embedding, CallOptions options) {
+    return vectorSearch(Ask.numbers(embedding), options);
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
-   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param embedding the vector
    * @param more what may be given beside that
-   * @return how many points
+   * @return the nearest first
    */
-  public CompletableFuture<Long> downsamplePoints(
-      String collection,
-      String into,
-      String every,
-      List<String> aggregates,
-      DownsamplePointsOptions more) {
-    return downsamplePoints(collection, into, every, aggregates, more, CallOptions.DEFAULT);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(
+      float[] embedding, VectorSearchOptions more) {
+    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
-   * Keeps what points come to by windows of time, in another collection.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * <p>Appends one point for each series and window to {@code into}, which is made where it may be.
-   * Only whole windows are taken, so repeating it changes nothing but the windows that have got
-   * more points since. If it fails, some of the points may be written. A window that begins before
-   * the retention of {@code collection} does not replace what {@code into} has of it.
-   *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
-   *
-   * @param collection a collection of model timeseries
-   * @param into another one, in the same namespace
-   * @param every how long windows are: {@code 5m}, {@code 1h}, {@code 1d}
-   * @param aggregates what is kept of each field in each window: {@code avg}, {@code min}, {@code
-   *     max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
-   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param embedding the vector
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return how many points
+   * @return the nearest first
    */
-  public CompletableFuture<Long> downsamplePoints(
-      String collection,
-      String into,
-      String every,
-      List<String> aggregates,
-      DownsamplePointsOptions more,
-      CallOptions options) {
-    Ask ask = new Ask(Operation.DOWNSAMPLE_POINTS, options);
-    ask.member("collection", collection, Ask.NAME);
-    ask.member("into", into, Ask.NAME);
-    ask.member("every", every, null);
-    ask.member("aggregates", aggregates, null);
-    ask.member("from", more.from(), null);
-    ask.member("to", more.to(), null);
-    ask.member("by", more.by(), null);
-    ask.member("zone", more.zone(), null);
-    ask.namespace();
-    return run(() -> ask.answer(core(), PointsAppended.class, PointsAppended::points));
+  public CompletableFuture<List<VectorMatch>> vectorSearch(
+      float[] embedding, VectorSearchOptions more, CallOptions options) {
+    return vectorSearch(Ask.numbers(embedding), more, options);
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
-   * @return the series that have points, each once
+   * @param embedding the vector
+   * @return the nearest first
    */
-  public CompletableFuture<List<SeriesFound>> queryPoints(String collection) {
-    return queryPoints(collection, CallOptions.DEFAULT);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(double[] embedding) {
+    return vectorSearch(Ask.numbers(embedding), CallOptions.DEFAULT);
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
+   * @param embedding the vector
    * @param options the options of this call
-   * @return the series that have points, each once
+   * @return the nearest first
    */
-  public CompletableFuture<List<SeriesFound>> queryPoints(String collection, CallOptions options) {
-    return queryPoints(collection, QueryPointsOptions.DEFAULT, options);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(
+      double[] embedding, CallOptions options) {
+    return vectorSearch(Ask.numbers(embedding), options);
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * @param collection a collection of model timeseries
+   * @param embedding the vector
    * @param more what may be given beside that
-   * @return the series that have points, each once
+   * @return the nearest first
    */
-  public CompletableFuture<List<SeriesFound>> queryPoints(
-      String collection, QueryPointsOptions more) {
-    return queryPoints(collection, more, CallOptions.DEFAULT);
+  public CompletableFuture<List<VectorMatch>> vectorSearch(
+      double[] embedding, VectorSearchOptions more) {
+    return vectorSearch(Ask.numbers(embedding), more, CallOptions.DEFAULT);
   }
 
   /**
-   * Reads points of time series, or what they come to by windows of time.
+   * Finds the entities whose vectors are nearest to one.
    *
-   * <p>Answers the points of all series that have {@code tags}, as they are, or with {@code
-   * aggregates} one point for each window of {@code every}. What was written before is found.
-   *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
-   *
-   * @param collection a collection of model timeseries
+   * @param embedding the vector
    * @param more what may be given beside that
    * @param options the options of this call
-   * @return the series that have points, each once
+   * @return the nearest first
    */
-  public CompletableFuture<List<SeriesFound>> queryPoints(
-      String collection, QueryPointsOptions more, CallOptions options) {
-    Ask ask = new Ask(Operation.QUERY_POINTS, options);
-    ask.member("collection", collection, Ask.NAME);
-    ask.member("tags", more.tags(), null);
-    ask.member("from", more.from(), null);
-    ask.member("to", more.to(), null);
-    ask.member("fields", more.fields(), null);
-    ask.member("every", more.every(), null);
-    ask.member("aggregates", more.aggregates(), null);
-    ask.member("fill", more.fill(), null);
-    ask.member("by", more.by(), null);
-    ask.member("zone", more.zone(), null);
-    ask.member("unit", more.unit(), null);
-    ask.namespace();
-    return run(() -> ask.answer(core(), PointsFound.class, PointsFound::series));
+  public CompletableFuture<List<VectorMatch>> vectorSearch(
+      double[] embedding, VectorSearchOptions more, CallOptions options) {
+    return vectorSearch(Ask.numbers(embedding), more, options);
   }
 
   /**

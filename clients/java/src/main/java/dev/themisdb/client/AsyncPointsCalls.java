@@ -137,4 +137,33 @@ abstract class AsyncPointsCalls extends AsyncOperationCalls {
       String namespace, String collection, QueryPointsOptions more) {
     return queryPoints(collection, more, CallOptions.DEFAULT.within(namespace));
   }
+
+  /**
+   * Appends points that are in columns to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags what tells the series from others
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of one length
+   * @return how many points
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, Map<String, String> tags, Map<String, ?> columns) {
+    return appendPoints(collection, tags, columns, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points that are in columns to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags what tells the series from others
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of one length
+   * @param options the options of this call
+   * @return how many points
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, Map<String, String> tags, Map<String, ?> columns, CallOptions options) {
+    return run(() -> PointsFlows.append(core(), collection, tags, columns, options));
+  }
 }

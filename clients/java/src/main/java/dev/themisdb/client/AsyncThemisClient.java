@@ -1,9 +1,9 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.AsyncDriver;
+import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
-import dev.themisdb.client.core.Places;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.transport.Endpoint;
@@ -125,12 +125,19 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * does not exist.
    *
    * @param name the collection's name
-   * @return its handle: of a document collection, unless the client has another model
+   * @return its handle, which finds the model itself; a new collection is of documents, unless the
+   *     client has another model
    * @throws dev.themisdb.client.errors.InvalidUrnException when it can be none
    */
   public AsyncCollectionHandle collection(String name) {
+    return new AsyncCollectionHandle(
+        this, new CollectionRef(usualModel(), namespace(), name, true));
+  }
+
+  /** What a handle takes a collection for until it knows. */
+  String usualModel() {
     String model = core.options().model();
-    return collection(model == null ? "document" : model, name);
+    return model == null ? "document" : model;
   }
 
   /**
@@ -142,8 +149,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @throws dev.themisdb.client.errors.InvalidUrnException when it can be none
    */
   public AsyncCollectionHandle collection(String model, String name) {
-    Places.check(model, namespace(), name);
-    return new AsyncCollectionHandle(this, model, namespace(), name);
+    return new AsyncCollectionHandle(this, new CollectionRef(model, namespace(), name, false));
   }
 
   /**

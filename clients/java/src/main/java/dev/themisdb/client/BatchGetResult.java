@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * The answer of a batch of reads: documents in the order asked, empty where there is no entity.
@@ -21,8 +22,12 @@ public final class BatchGetResult extends BatchResult<Entity>
   private final List<Object> places;
 
   private BatchGetResult(
-      List<Object> places, List<Entity> ok, List<Urn> missing, List<BatchFailure> failed) {
-    super(ok, missing, failed, places.size());
+      List<Object> places,
+      List<Entity> ok,
+      List<Urn> missing,
+      List<BatchFailure> failed,
+      List<String> missingKeys) {
+    super(ok, missing, failed, places.size(), missingKeys);
     this.places = List.copyOf(places);
   }
 
@@ -34,19 +39,33 @@ public final class BatchGetResult extends BatchResult<Entity>
    * @return the result
    */
   public static BatchGetResult of(List<Object> places) {
+    return of(places, index -> ((Urn) places.get(index)).uuid());
+  }
+
+  /**
+   * Makes one that knows the names of what is missing.
+   *
+   * @param places as for {@link #of(List)}
+   * @param keyAt tells what the missing item at a place was called
+   * @return the result
+   */
+  public static BatchGetResult of(List<Object> places, IntFunction<String> keyAt) {
+    List<String> missingKeys = new ArrayList<>();
     List<Entity> ok = new ArrayList<>(places.size());
     List<Urn> missing = new ArrayList<>();
     List<BatchFailure> failed = new ArrayList<>();
-    for (Object place : places) {
+    for (int i = 0; i < places.size(); i++) {
+      Object place = places.get(i);
       if (place instanceof Entity entity) {
         ok.add(entity);
       } else if (place instanceof Urn urn) {
         missing.add(urn);
+        missingKeys.add(keyAt.apply(i));
       } else {
         failed.add((BatchFailure) place);
       }
     }
-    return new BatchGetResult(places, ok, missing, failed);
+    return new BatchGetResult(places, ok, missing, failed, missingKeys);
   }
 
   /**
@@ -92,6 +111,17 @@ public final class BatchGetResult extends BatchResult<Entity>
   public Map<String, Entity> entities() {
     Map<String, Entity> found = new LinkedHashMap<>();
     ok().forEach(entity -> found.put(entity.urn().uuid(), entity));
+    return found;
+  }
+
+  /**
+   * What was found, by name; by uuid what has none.
+   *
+   * @return the entities, in the order asked
+   */
+  public Map<String, Entity> byKey() {
+    Map<String, Entity> found = new LinkedHashMap<>();
+    ok().forEach(entity -> found.put(entity.key(), entity));
     return found;
   }
 

@@ -13,6 +13,7 @@ public class BatchResult<T> {
 
   private final List<T> ok;
   private final List<Urn> missing;
+  private final List<String> missingKeys;
   private final List<BatchFailure> failed;
   private final int asked;
 
@@ -25,6 +26,25 @@ public class BatchResult<T> {
    * @param asked how many items there were
    */
   public BatchResult(List<T> ok, List<Urn> missing, List<BatchFailure> failed, int asked) {
+    this(ok, missing, failed, asked, missing.stream().map(Urn::uuid).toList());
+  }
+
+  /**
+   * Makes one that knows the names of what is missing.
+   *
+   * @param ok the results of the items that succeeded
+   * @param missing the items that do not exist
+   * @param failed the items that failed
+   * @param asked how many items there were
+   * @param missingKeys what the missing items were called
+   */
+  public BatchResult(
+      List<T> ok,
+      List<Urn> missing,
+      List<BatchFailure> failed,
+      int asked,
+      List<String> missingKeys) {
+    this.missingKeys = List.copyOf(missingKeys);
     this.ok = List.copyOf(ok);
     this.missing = List.copyOf(missing);
     this.failed = List.copyOf(failed);
@@ -47,6 +67,15 @@ public class BatchResult<T> {
    */
   public final List<Urn> missing() {
     return missing;
+  }
+
+  /**
+   * The items of {@link #missing} by the names that were given, or by uuid.
+   *
+   * @return their keys, in the order asked
+   */
+  public List<String> missingKeys() {
+    return missingKeys;
   }
 
   /**

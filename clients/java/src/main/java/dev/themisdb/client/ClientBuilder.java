@@ -2,6 +2,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.core.Checks;
+import dev.themisdb.client.core.Datetimes;
 import dev.themisdb.client.core.Freshness;
 import dev.themisdb.client.core.Json;
 import dev.themisdb.client.core.Nearness;
@@ -63,6 +64,7 @@ public final class ClientBuilder<C> {
   private @Nullable String model;
   private boolean discover = true;
   private @Nullable ObjectMapper objectMapper;
+  private @Nullable DatetimeFormat datetimes;
 
   ClientBuilder(Function<ClientBuilder<C>, C> maker) {
     this.maker = maker;
@@ -361,6 +363,18 @@ public final class ClientBuilder<C> {
   }
 
   /**
+   * How datetimes are written in documents and parameters. Without it they are written as {@link
+   * DatetimeFormat#ORIGINAL} does, and a warning is logged once.
+   *
+   * @param format {@link DatetimeFormat#SORTABLE} for new data, so that queries order them by time
+   * @return this
+   */
+  public ClientBuilder<C> datetimes(DatetimeFormat format) {
+    this.datetimes = format;
+    return this;
+  }
+
+  /**
    * What makes JSON of a program's objects, and the other way round. (Documents as trees are always
    * read exactly, whatever it is like.)
    *
@@ -396,7 +410,7 @@ public final class ClientBuilder<C> {
         refreshInterval,
         userAgentHeader(),
         parallel,
-        new Json(objectMapper == null ? Json.defaultMapper() : objectMapper),
+        new Json(Datetimes.mapper(objectMapper, datetimes)),
         new Freshness(consistency, maxLag),
         new Nearness(datacenter, rack),
         sessions,

@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.Provisioning;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.CollectionCount;
 import dev.themisdb.client.generated.CollectionList;
@@ -269,7 +270,7 @@ abstract class CollectionCalls extends GraphCalls {
     ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
     ask.option("change_feed", settings.changeFeed(), null);
     ask.option("points_retention_days", settings.pointsRetentionDays(), null);
-    return run(() -> ask.answer(core(), Collection.class));
+    return run(() -> Provisioning.orExisting(core(), ask, name, settings.existOk()));
   }
 
   /**

@@ -1,10 +1,13 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.Checks;
+import dev.themisdb.client.core.CollectionRef;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.HandleFlows;
 import dev.themisdb.client.core.Pages;
+import dev.themisdb.client.core.Step;
 import java.util.Iterator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -19,20 +22,32 @@ import java.util.stream.StreamSupport;
  * }
  * }</pre>
  *
- * <p>It holds no data, and need not be closed. Whatever namespace its options say, its own counts.
+ * <p>It holds no data, and need not be closed. Whatever namespace or collection its options say,
+ * its own counts.
  */
-public final class CollectionHandle extends HandleUuidCalls implements Iterable<ObjectNode> {
+public final class CollectionHandle extends HandleOperationCalls implements Iterable<ObjectNode> {
 
   private final ThemisClient client;
-  private final String model;
-  private final String namespace;
-  private final String name;
+  private final CollectionRef ref;
 
-  CollectionHandle(ThemisClient client, String model, String namespace, String name) {
+  CollectionHandle(ThemisClient client, CollectionRef ref) {
     this.client = client;
-    this.model = model;
-    this.namespace = namespace;
-    this.name = name;
+    this.ref = ref;
+  }
+
+  @Override
+  CollectionRef ref() {
+    return ref;
+  }
+
+  @Override
+  Core core() {
+    return client.core();
+  }
+
+  @Override
+  <T> T run(Supplier<Step<T>> flow) {
+    return client.run(flow);
   }
 
   @Override
@@ -41,13 +56,12 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
   }
 
   /**
-   * The collection's model.
+   * The collection's model, as far as the handle knows: the first call finds out.
    *
    * @return relational, document, graph, vector or timeseries
    */
-  @Override
   public String model() {
-    return model;
+    return ref.model();
   }
 
   /**
@@ -57,7 +71,7 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
    */
   @Override
   public String namespace() {
-    return namespace;
+    return ref.namespace();
   }
 
   /**
@@ -67,7 +81,7 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
    */
   @Override
   public String name() {
-    return name;
+    return ref.name();
   }
 
   /**
@@ -77,7 +91,7 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
    * @return its handle
    */
   public CollectionHandle in(String place) {
-    return new CollectionHandle(client, model, Checks.name(place, "namespace"), name);
+    return new CollectionHandle(client, ref.in(place, client.usualModel()));
   }
 
   /**
@@ -89,10 +103,10 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
   @Override
   public Iterator<ObjectNode> iterator() {
     Pages pages = new Pages(null);
-    ListOptions here = ListOptions.DEFAULT.within(namespace);
+    ListOptions here = ListOptions.DEFAULT.within(namespace());
     EntityIterator entities =
         new EntityIterator(
-            pages, () -> client.run(() -> HandleFlows.next(client.core(), name, here, pages)));
+            pages, () -> client.run(() -> HandleFlows.next(core(), name(), here, pages)));
     return entities.stream().map(ListedEntity::named).iterator();
   }
 
@@ -117,6 +131,6 @@ public final class CollectionHandle extends HandleUuidCalls implements Iterable<
 
   @Override
   public String toString() {
-    return "CollectionHandle[" + model + " " + namespace + "/" + name + "]";
+    return "CollectionHandle[" + model() + " " + namespace() + "/" + name() + "]";
   }
 }

@@ -20,12 +20,14 @@ public final class CollectionSettings {
   private final @Nullable Integer cacheMaxAgeSeconds;
   private final @Nullable Boolean changeFeed;
   private final @Nullable Integer pointsRetentionDays;
+  private final @Nullable Boolean existOk;
 
   private CollectionSettings(Builder builder) {
     description = builder.description;
     cacheMaxAgeSeconds = builder.cacheMaxAgeSeconds;
     changeFeed = builder.changeFeed;
     pointsRetentionDays = builder.pointsRetentionDays;
+    existOk = builder.existOk;
   }
 
   /**
@@ -73,6 +75,16 @@ public final class CollectionSettings {
     return pointsRetentionDays;
   }
 
+  /**
+   * Whether creating a collection that exists with this model returns it as it is, instead of
+   * failing.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean existOk() {
+    return existOk;
+  }
+
   /** Makes {@link CollectionSettings}. */
   public static final class Builder {
 
@@ -80,6 +92,7 @@ public final class CollectionSettings {
     private @Nullable Integer cacheMaxAgeSeconds;
     private @Nullable Boolean changeFeed;
     private @Nullable Integer pointsRetentionDays;
+    private @Nullable Boolean existOk;
 
     private Builder() {}
 
@@ -124,6 +137,18 @@ public final class CollectionSettings {
      */
     public Builder pointsRetentionDays(int pointsRetentionDays) {
       this.pointsRetentionDays = pointsRetentionDays;
+      return this;
+    }
+
+    /**
+     * Whether creating a collection that exists with this model returns it as it is, instead of
+     * failing.
+     *
+     * @param existOk what to take
+     * @return this
+     */
+    public Builder existOk(boolean existOk) {
+      this.existOk = existOk;
       return this;
     }
 

@@ -24,6 +24,7 @@ public final class CreateIndexOptions {
   private final @Nullable Boolean unique;
   private final @Nullable Duration expireAfter;
   private final @Nullable List<String> stored;
+  private final @Nullable Boolean waitUntilReady;
 
   private CreateIndexOptions(Builder builder) {
     name = builder.name;
@@ -32,6 +33,7 @@ public final class CreateIndexOptions {
     unique = builder.unique;
     expireAfter = builder.expireAfter;
     stored = builder.stored;
+    waitUntilReady = builder.waitUntilReady;
   }
 
   /**
@@ -101,6 +103,16 @@ public final class CreateIndexOptions {
     return stored;
   }
 
+  /**
+   * Whether to return only when the index is ready. If the call's timeout passes first, the build
+   * goes on.
+   *
+   * @return what was named, null if it was not
+   */
+  public @Nullable Boolean waitUntilReady() {
+    return waitUntilReady;
+  }
+
   /** Makes {@link CreateIndexOptions}. */
   public static final class Builder {
 
@@ -110,6 +122,7 @@ public final class CreateIndexOptions {
     private @Nullable Boolean unique;
     private @Nullable Duration expireAfter;
     private @Nullable List<String> stored;
+    private @Nullable Boolean waitUntilReady;
 
     private Builder() {}
 
@@ -181,6 +194,18 @@ public final class CreateIndexOptions {
      */
     public Builder stored(List<String> stored) {
       this.stored = List.copyOf(stored);
+      return this;
+    }
+
+    /**
+     * Whether to return only when the index is ready. If the call's timeout passes first, the build
+     * goes on.
+     *
+     * @param waitUntilReady what to take
+     * @return this
+     */
+    public Builder waitUntilReady(boolean waitUntilReady) {
+      this.waitUntilReady = waitUntilReady;
       return this;
     }
 

@@ -154,8 +154,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport getImport(String importId, GetImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.GET_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.query("max_wait_ms", Ask.millis(more.maxWait()), null);
     return run(() -> ask.answer(core(), FileImport.class));
@@ -184,8 +186,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport deleteImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.DELETE_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
@@ -219,8 +223,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport sendImportPart(String importId, int part, String data, CallOptions options) {
     Ask ask = new Ask(Operation.SEND_IMPORT_PART, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.member("part", part, null);
     ask.member("data", data, null);
@@ -276,8 +282,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport previewImport(String importId, PreviewImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.PREVIEW_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.option("key", more.key(), null);
     ask.option("edge_from", more.edgeFrom(), null);
@@ -356,8 +364,10 @@ abstract class FileCalls extends CollectionCalls {
   public FileImport startImport(
       String importId, String collection, StartImportOptions more, CallOptions options) {
     Ask ask = new Ask(Operation.START_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     ask.member("collection", collection, Ask.NAME);
     ask.option("key", more.key(), null);
@@ -408,8 +418,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public FileImport cancelImport(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.CANCEL_IMPORT, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.answer(core(), FileImport.class));
   }
@@ -438,8 +450,10 @@ abstract class FileCalls extends CollectionCalls {
    */
   public List<RejectedRow> listImportRejects(String importId, CallOptions options) {
     Ask ask = new Ask(Operation.LIST_IMPORT_REJECTS, options);
-    var importIdForm = Ask.form(
-        "[A-Za-z0-9_][A-Za-z0-9._-]*", "letters, digits, _ . and -, the first not one of . and -");
+    var importIdForm =
+        Ask.form(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
     ask.path("import_id", importId, importIdForm);
     return run(() -> ask.pages(core(), RejectList.class, RejectList::items, RejectList::cursor));
   }

@@ -1,12 +1,17 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.core.CollectionRef;
+import dev.themisdb.client.core.Core;
+import dev.themisdb.client.core.EntityFlows;
 import dev.themisdb.client.core.HandleFlows;
 import dev.themisdb.client.core.PutMany;
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.core.Where;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What a handle does with one document of its collection, and with many. */
@@ -16,7 +21,11 @@ abstract class HandleCalls {
 
   abstract ThemisClient client();
 
-  abstract String model();
+  abstract CollectionRef ref();
+
+  abstract Core core();
+
+  abstract <T> T run(Supplier<Step<T>> flow);
 
   abstract String namespace();
 
@@ -40,7 +49,14 @@ abstract class HandleCalls {
    * @return the document, empty when there is none
    */
   public Optional<ObjectNode> get(String key, ReadOptions options) {
-    return client().get(model(), name(), key, options.within(namespace()));
+    ReadOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model -> EntityFlows.get(core(), Where.of(model, name(), key), here)));
   }
 
   /**
@@ -65,7 +81,14 @@ abstract class HandleCalls {
    * @return the object, empty when there is none
    */
   public <T> Optional<T> get(String key, Class<T> type, ReadOptions options) {
-    return client().get(model(), name(), key, type, options.within(namespace()));
+    ReadOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model -> EntityFlows.get(core(), Where.of(model, name(), key), type, here)));
   }
 
   /**
@@ -90,14 +113,20 @@ abstract class HandleCalls {
    * @return the write
    */
   public WriteResult put(String key, Object document, WriteOptions options) {
-    Where where = Where.of(model(), name(), key);
     WriteOptions here = options.within(namespace());
-    return client().run(() -> HandleFlows.put(client().core(), where, document, here));
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model ->
+                        HandleFlows.put(core(), Where.of(model, name(), key), document, here)));
   }
 
   /**
-   * Creates a document under the {@code _key} that it has, else under a new uuid. Fails with {@code
-   * PreconditionFailedException} when there is one of that key.
+   * Creates a document under the {@code _key} that it has, under its primary key, else under a new
+   * uuid. Fails with {@code DuplicateKeyException} when there is one of that key.
    *
    * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
    * @return the key
@@ -107,8 +136,8 @@ abstract class HandleCalls {
   }
 
   /**
-   * Creates a document under the {@code _key} that it has, else under a new uuid. Fails with {@code
-   * PreconditionFailedException} when there is one of that key.
+   * Creates a document under the {@code _key} that it has, under its primary key, else under a new
+   * uuid. Fails with {@code DuplicateKeyException} when there is one of that key.
    *
    * @param document an {@code ObjectNode}, a map, or an object that Jackson makes a JSON object of
    * @param options the options of this call
@@ -116,7 +145,13 @@ abstract class HandleCalls {
    */
   public String insert(Object document, WriteOptions options) {
     WriteOptions here = options.within(namespace());
-    return client().run(() -> HandleFlows.insert(client().core(), model(), name(), document, here));
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    null,
+                    model -> HandleFlows.insert(core(), model, name(), document, here)));
   }
 
   /**
@@ -141,9 +176,15 @@ abstract class HandleCalls {
    * @return the write
    */
   public WriteResult patch(String key, Object changes, WriteOptions options) {
-    Where where = Where.of(model(), name(), key);
     WriteOptions here = options.within(namespace());
-    return client().run(() -> HandleFlows.patch(client().core(), where, changes, here));
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model ->
+                        HandleFlows.patch(core(), Where.of(model, name(), key), changes, here)));
   }
 
   /**
@@ -164,7 +205,14 @@ abstract class HandleCalls {
    * @return the write, empty when there was nothing to delete
    */
   public Optional<WriteResult> delete(String key, WriteOptions options) {
-    return client().delete(model(), name(), key, options.within(namespace()));
+    WriteOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model -> EntityFlows.delete(core(), Where.of(model, name(), key), here)));
   }
 
   /**
@@ -184,17 +232,18 @@ abstract class HandleCalls {
    */
   public long count(ReadOptions options) {
     ReadOptions here = options.within(namespace());
-    return client().run(() -> HandleFlows.count(client().core(), name(), here));
+    return run(() -> HandleFlows.count(core(), name(), here));
   }
 
   /**
    * Creates or replaces any number of documents. They are taken as they are written, a few batches
    * at once, so there may be more of them than memory holds.
    *
-   * <p>What a document has as {@code _key} (or as {@code _id}) is its key; one without gets a uuid.
-   * {@code PutEntry}s and entries of maps are keys and their documents. Of two with the same key,
-   * the later one stays. Fails with {@code PutManyException} if some were not written, once nothing
-   * is on its way any more; after 1,000 of them, or when nobody answers, no more are taken.
+   * <p>What a document has as {@code _key} (or as {@code _id}) is its key; one without gets its
+   * primary key, if the collection has one, or else a uuid. {@code PutEntry}s and entries of maps
+   * are keys and their documents. Of two with the same key, the later one stays. Fails with {@code
+   * PutManyException} if some were not written, once nothing is on its way any more; after 1,000 of
+   * them, or when nobody answers, no more are taken.
    *
    * @param documents the documents
    * @return how many were written, and their keys
@@ -233,7 +282,7 @@ abstract class HandleCalls {
    */
   public PutManyResult putMany(Iterator<?> documents, CallOptions options) {
     CallOptions here = options.within(namespace());
-    return client().run(() -> PutMany.all(client().core(), model(), name(), documents, here));
+    return run(() -> PutMany.all(core(), ref(), documents, here));
   }
 
   /**
@@ -254,5 +303,94 @@ abstract class HandleCalls {
    */
   public PutManyResult putMany(Map<?, ?> documents) {
     return putMany(documents.entrySet());
+  }
+
+  /**
+   * Reads a document with its version.
+   *
+   * @param key its name, or its uuid
+   * @return the entity, empty when there is none
+   */
+  public Optional<Entity> getEntity(String key) {
+    return getEntity(key, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads a document with its version.
+   *
+   * @param key its name, or its uuid
+   * @param options the options of this call
+   * @return the entity, empty when there is none
+   */
+  public Optional<Entity> getEntity(String key, ReadOptions options) {
+    ReadOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model -> EntityFlows.getEntity(core(), Where.of(model, name(), key), here)));
+  }
+
+  /**
+   * Reads a document with its version, unless it has one of those given.
+   *
+   * @param key its name, or its uuid
+   * @param versions those that need not be sent again
+   * @return what there is
+   */
+  public ConditionalRead getEntityIfNoneMatch(String key, VersionMatch versions) {
+    return getEntityIfNoneMatch(key, versions, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads a document with its version, unless it has one of those given.
+   *
+   * @param key its name, or its uuid
+   * @param versions those that need not be sent again
+   * @param options the options of this call
+   * @return what there is
+   */
+  public ConditionalRead getEntityIfNoneMatch(
+      String key, VersionMatch versions, ReadOptions options) {
+    ReadOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model ->
+                        EntityFlows.getEntityIfNoneMatch(
+                            core(), Where.of(model, name(), key), versions, here)));
+  }
+
+  /**
+   * Tells whether there is a document.
+   *
+   * @param key its name, or its uuid
+   * @return true or false
+   */
+  public boolean exists(String key) {
+    return exists(key, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Tells whether there is a document.
+   *
+   * @param key its name, or its uuid
+   * @param options the options of this call
+   * @return true or false
+   */
+  public boolean exists(String key, ReadOptions options) {
+    ReadOptions here = options.within(namespace());
+    return run(
+        () ->
+            ref()
+                .run(
+                    core(),
+                    key,
+                    model -> EntityFlows.exists(core(), Where.of(model, name(), key), here)));
   }
 }

@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.Provisioning;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
@@ -115,7 +116,7 @@ abstract class IndexCalls extends AdminCalls {
     ask.member("unique", more.unique(), null);
     ask.member("expire_after_s", Ask.seconds(more.expireAfter()), null);
     ask.member("stored", more.stored(), null);
-    return run(() -> ask.answer(core(), Index.class));
+    return run(() -> Provisioning.untilReady(core(), ask, collection, more.waitUntilReady()));
   }
 
   /**

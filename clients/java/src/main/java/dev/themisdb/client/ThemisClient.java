@@ -1,8 +1,8 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Options;
-import dev.themisdb.client.core.Places;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.core.SyncDriver;
 import dev.themisdb.client.generated.Model;
@@ -122,12 +122,18 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * does not exist.
    *
    * @param name the collection's name
-   * @return its handle: of a document collection, unless the client has another model
+   * @return its handle, which finds the model itself; a new collection is of documents, unless the
+   *     client has another model
    * @throws dev.themisdb.client.errors.InvalidUrnException when it can be none
    */
   public CollectionHandle collection(String name) {
+    return new CollectionHandle(this, new CollectionRef(usualModel(), namespace(), name, true));
+  }
+
+  /** What a handle takes a collection for until it knows. */
+  String usualModel() {
     String model = core.options().model();
-    return collection(model == null ? "document" : model, name);
+    return model == null ? "document" : model;
   }
 
   /**
@@ -139,8 +145,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @throws dev.themisdb.client.errors.InvalidUrnException when it can be none
    */
   public CollectionHandle collection(String model, String name) {
-    Places.check(model, namespace(), name);
-    return new CollectionHandle(this, model, namespace(), name);
+    return new CollectionHandle(this, new CollectionRef(model, namespace(), name, false));
   }
 
   /**

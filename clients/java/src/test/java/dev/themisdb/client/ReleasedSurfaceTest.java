@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Programs written for a release go on working, compiled anew or not: every public name it had is
@@ -27,11 +28,11 @@ import org.junit.jupiter.api.Test;
  */
 class ReleasedSurfaceTest {
 
-  private static final Path RELEASED = Path.of("src", "test", "resources", "released-0.1.txt");
-
-  @Test
-  void everyPublicNameOfTheReleaseIsThere() throws Exception {
-    Set<String> missing = new TreeSet<>(Files.readAllLines(RELEASED));
+  @ParameterizedTest
+  @ValueSource(strings = {"released-0.1.txt", "released-0.3.txt"})
+  void everyPublicNameOfTheReleaseIsThere(String list) throws Exception {
+    Set<String> missing =
+        new TreeSet<>(Files.readAllLines(Path.of("src", "test", "resources", list)));
     assertEquals(true, missing.size() > 1000, "the list is there");
     missing.removeAll(surface());
     assertEquals(Set.of(), missing);

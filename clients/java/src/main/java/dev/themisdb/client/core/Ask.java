@@ -7,12 +7,14 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +143,35 @@ public final class Ask {
     saysNamespace = true;
   }
 
+  /** A further request of the same call. */
+  Ask followedBy(Operation next) {
+    return new Ask(next, options);
+  }
+
+  long timeoutNanos(Core core) {
+    return core.timeoutNanos(timeout);
+  }
+
+  /**
+   * An array as the list that a request has.
+   *
+   * @param array the numbers
+   * @return the same
+   */
+  public static List<Double> numbers(double[] array) {
+    return Arrays.stream(array).boxed().toList();
+  }
+
+  /**
+   * An array as the list that a request has.
+   *
+   * @param array the numbers
+   * @return the same
+   */
+  public static List<Double> numbers(float[] array) {
+    return IntStream.range(0, array.length).mapToObj(at -> (double) array[at]).toList();
+  }
+
   private static void put(
       Map<String, Value> to, String name, @Nullable Object value, @Nullable Check check) {
     if (value != null) {
@@ -177,7 +208,12 @@ public final class Ask {
    * @return the answer
    */
   public <T> Step<T> answer(Core core, Class<T> type) {
-    return perform(core, core.clock.getAsLong(), List.of()).map(answer -> answer.decoded(type));
+    return answer(core, type, core.clock.getAsLong());
+  }
+
+  /** The answer, in the time that is left of a call that began earlier. */
+  <T> Step<T> answer(Core core, Class<T> type, long began) {
+    return perform(core, began, List.of()).map(answer -> answer.decoded(type));
   }
 
   /**

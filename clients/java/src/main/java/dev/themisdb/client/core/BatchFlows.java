@@ -61,9 +61,9 @@ public final class BatchFlows {
       Where.Asked asked,
       Freshness freshness) {
     BatchItems board = new BatchItems(names.size());
-    @Nullable Urn[] urns = new Urn[names.size()];
+    @Nullable Address[] addresses = new Address[names.size()];
     Operation operation = Operation.BATCH_GET;
-    List<Item> items = collect(operation, names, find, index -> "", urns, board);
+    List<Item> items = collect(operation, names, find, index -> "", addresses, board);
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(Headers.CONTENT_TYPE, Headers.JSON);
     BatchRun run =
@@ -77,24 +77,30 @@ public final class BatchFlows {
             freshness,
             items,
             board);
-    return run.run(items).map(done -> readResult(done, urns, names));
+    return run.run(items).map(done -> readResult(done, addresses, names));
   }
 
   private static BatchGetResult readResult(
-      BatchItems board, @Nullable Urn[] urns, List<? extends CharSequence> names) {
+      BatchItems board, @Nullable Address[] addresses, List<? extends CharSequence> names) {
     List<Object> places = new ArrayList<>(names.size());
     for (int i = 0; i < names.size(); i++) {
       if (board.outcome(i) instanceof Success success && success.doc() != null) {
         places.add(
             new Entity(
-                urns[i], success.version(), success.doc(), null, null, null, success.name()));
+                addresses[i].urn(),
+                success.version(),
+                success.doc(),
+                null,
+                null,
+                null,
+                success.name()));
       } else if (EntityFlows.ABSENT_CODES.contains(board.code(i))) {
-        places.add(urns[i]);
+        places.add(addresses[i].urn());
       } else {
-        places.add(failure(board, urns, names, i));
+        places.add(failure(board, addresses, names, i));
       }
     }
-    return BatchGetResult.of(places);
+    return BatchGetResult.of(places, index -> OwnNames.keyOf(addresses[index]));
   }
 
   /**
@@ -162,8 +168,8 @@ public final class BatchFlows {
         names,
         find -> {
           BatchItems board = new BatchItems(names.size());
-          @Nullable Urn[] urns = new Urn[names.size()];
-          List<Item> items = collect(operation, names, find, rest, urns, board);
+          @Nullable Address[] addresses = new Address[names.size()];
+          List<Item> items = collect(operation, names, find, rest, addresses, board);
           BatchRun run =
               new BatchRun(
                   core,
@@ -175,26 +181,33 @@ public final class BatchFlows {
                   Freshness.UNSAID,
                   items,
                   board);
-          return run.run(items).map(done -> writeResult(operation, done, urns, names));
+          return run.run(items).map(done -> writeResult(operation, done, addresses, names));
         });
   }
 
   private static BatchResult<WriteResult> writeResult(
-      Operation operation, BatchItems board, @Nullable Urn[] urns, List<CharSequence> names) {
+      Operation operation,
+      BatchItems board,
+      @Nullable Address[] addresses,
+      List<CharSequence> names) {
     List<WriteResult> ok = new ArrayList<>(names.size());
     List<Urn> missing = new ArrayList<>();
+    List<String> missingKeys = new ArrayList<>();
     List<BatchFailure> failed = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       if (board.outcome(i) instanceof Success success) {
-        ok.add(new WriteResult(urns[i], success.version(), null, false));
+        ok.add(
+            new WriteResult(
+                addresses[i].urn(), success.version(), null, false, addresses[i].name()));
       } else if (operation == Operation.BATCH_DELETE
           && EntityFlows.ABSENT_CODES.contains(board.code(i))) {
-        missing.add(urns[i]);
+        missing.add(addresses[i].urn());
+        missingKeys.add(OwnNames.keyOf(addresses[i]));
       } else {
-        failed.add(failure(board, urns, names, i));
+        failed.add(failure(board, addresses, names, i));
       }
     }
-    return new BatchResult<>(ok, missing, failed, names.size());
+    return new BatchResult<>(ok, missing, failed, names.size(), missingKeys);
   }
 
   /** Names and encodes each item; one that cannot be is its own failure. */
@@ -203,14 +216,14 @@ public final class BatchFlows {
       List<? extends CharSequence> names,
       Function<CharSequence, Address> find,
       IntFunction<String> rest,
-      @Nullable Urn[] urns,
+      @Nullable Address[] addresses,
       BatchItems board) {
     List<Item> items = new ArrayList<>(names.size());
     for (int i = 0; i < names.size(); i++) {
       try {
         Address address = find.apply(names.get(i));
         Urn urn = address.urn();
-        urns[i] = urn;
+        addresses[i] = address;
         String encoded = "\"" + urn + "\"";
         if (operation != Operation.BATCH_GET) {
           // What is only read or deleted keeps the name that it has.
@@ -228,10 +241,13 @@ public final class BatchFlows {
   }
 
   private static BatchFailure failure(
-      BatchItems board, @Nullable Urn[] urns, List<? extends CharSequence> names, int index) {
+      BatchItems board,
+      @Nullable Address[] addresses,
+      List<? extends CharSequence> names,
+      int index) {
     String key = names.get(index).toString();
-    Urn urn = urns[index];
-    return board.failure(index, urn == null ? key : urn.toString(), key);
+    Address address = addresses[index];
+    return board.failure(index, address == null ? key : address.urn().toString(), key);
   }
 
   private static String condition(@Nullable Long ifMatch) {

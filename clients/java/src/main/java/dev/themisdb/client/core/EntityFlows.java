@@ -9,8 +9,13 @@ import dev.themisdb.client.Urn;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
+import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.DuplicateKeyException;
+import dev.themisdb.client.errors.EntityNotFoundException;
+import dev.themisdb.client.errors.PreconditionFailedException;
 import dev.themisdb.client.errors.SchemaViolationException;
+import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.placement.TokenTable;
 import dev.themisdb.client.transport.Response;
@@ -219,16 +224,45 @@ public final class EntityFlows {
    */
   static Step<WriteResult> create(Core core, Where where, Object document, WriteOptions options) {
     noVersion(options);
-    return write(
-            core,
-            Operation.PUT_ENTITY,
-            where,
-            options,
-            call -> {
-              fill(core, call, document);
-              call.headers.put("If-None-Match", "*");
-            })
-        .map(read -> read.written(true));
+    Consumer<Call> absent =
+        call -> {
+          fill(core, call, document);
+          call.headers.put("If-None-Match", "*");
+        };
+    return Step.recovering(
+        () ->
+            write(core, Operation.PUT_ENTITY, where, options, absent)
+                .map(read -> read.written(true)),
+        error -> {
+          if (!(error instanceof PreconditionFailedException taken)) {
+            throw error;
+          }
+          String key = where.text().toString();
+          String detail = where.collection() + "/" + key + " already exists.";
+          throw new DuplicateKeyException(
+              reworded(taken, taken.problem().put("detail", detail).put("key", key)));
+        });
+  }
+
+  private static ApiException.Facts reworded(ApiException error, ObjectNode problem) {
+    return new ApiException.Facts(
+        error.status(),
+        problem,
+        error.retryable(),
+        error.attempts(),
+        error.requestId(),
+        error.outcomeUnknown());
+  }
+
+  /** An error that there is no entity, with {@code users/alice} for its URN. */
+  private static ThemisException withName(ThemisException error, Address address) {
+    if (!(error instanceof EntityNotFoundException absent) || address.name() == null) {
+      return error;
+    }
+    Urn urn = address.urn();
+    String detail =
+        absent.detail().replace(urn.toString(), urn.collection() + "/" + address.name());
+    return ApiException.of(reworded(absent, absent.problem().put("detail", detail)));
   }
 
   private static void noVersion(WriteOptions options) {
@@ -283,18 +317,18 @@ public final class EntityFlows {
   }
 
   /** What was answered about an entity. */
-  private record Found(Urn urn, Answer answer) {
+  private record Found(Address address, Answer answer) {
 
     ObjectNode document() {
       return answer.document();
     }
 
     Entity entity() {
-      return EntityFlows.entity(answer, urn);
+      return EntityFlows.entity(answer, address.urn());
     }
 
     WriteResult written(boolean created) {
-      return EntityFlows.written(answer, urn, created);
+      return EntityFlows.written(answer, address, created);
     }
   }
 
@@ -315,7 +349,7 @@ public final class EntityFlows {
           call.expected = READ_EXPECTED;
           call.reads(freshness);
           more.accept(call);
-          return Course.perform(core, call).map(answer -> new Found(address.urn(), answer));
+          return Course.perform(core, call).map(answer -> new Found(address, answer));
         });
   }
 
@@ -341,7 +375,11 @@ public final class EntityFlows {
           Headers.addKey(core, call.headers, options);
           call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
           more.accept(call);
-          return Course.perform(core, call).map(answer -> new Found(address.urn(), answer));
+          return Step.recovering(
+              () -> Course.perform(core, call).map(answer -> new Found(address, answer)),
+              error -> {
+                throw withName(error, address);
+              });
         });
   }
 
@@ -397,7 +435,7 @@ public final class EntityFlows {
     throw answer.malformed("its ETag is no version");
   }
 
-  private static WriteResult written(Answer answer, Urn urn, boolean created) {
+  private static WriteResult written(Answer answer, Address address, boolean created) {
     JsonNode version;
     try {
       version = Json.decodeObject(answer.response().body()).path("version");
@@ -413,6 +451,6 @@ public final class EntityFlows {
       throw answer.malformed("its body is no write result: it has no version");
     }
     boolean replayed = "true".equals(answer.response().header("idempotency-replayed"));
-    return new WriteResult(urn, version.longValue(), created, replayed);
+    return new WriteResult(address.urn(), version.longValue(), created, replayed, address.name());
   }
 }

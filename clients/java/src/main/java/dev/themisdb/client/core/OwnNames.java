@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.CollectionSchema;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +70,24 @@ record OwnNames(@Nullable Address address, Json.Encoded document) {
   /** What it is called within its collection. */
   static String keyOf(Address address) {
     return address.name() == null ? address.urn().uuid() : address.name();
+  }
+
+  /** The key that a schema makes of a document, as the server does; null if it makes none. */
+  static @Nullable String primaryKeyOf(ObjectNode document, CollectionSchema schema) {
+    List<String> columns = schema.primaryKey();
+    StringJoiner key = new StringJoiner(",");
+    for (String column : columns) {
+      JsonNode value =
+          document.has(column)
+              ? document.get(column)
+              : schema.schema().path("properties").path(column).path("default");
+      if (!value.isTextual() && !value.isIntegralNumber()) {
+        return null;
+      }
+      String text = value.asText();
+      key.add(columns.size() == 1 ? text : text.replace("%", "%25").replace(",", "%2C"));
+    }
+    return key.toString();
   }
 
   private static boolean isAbsent(@Nullable JsonNode value) {

@@ -27,17 +27,6 @@ public record Places(@Nullable String model, @Nullable String collection) {
   public static final Places ANYWHERE = new Places(null, null);
 
   /**
-   * Refuses what can be no collection; throws InvalidUrnException.
-   *
-   * @param model its model
-   * @param namespace its namespace
-   * @param collection its name
-   */
-  public static void check(String model, String namespace, String collection) {
-    var unused = Address.anyOf(model, namespace, collection);
-  }
-
-  /**
    * Keys as texts.
    *
    * @param keys texts and uuids

@@ -4,6 +4,7 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PointsAppended;
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Points of time series on their way to the server: from rows to a few requests. */
+/** Points of time series on their way to the server: from rows or columns to a few requests. */
 public final class PointsFlows {
 
   private static final String TIME = "time";
@@ -80,6 +81,78 @@ public final class PointsFlows {
     return send(core, collection, portions(series), 0, options);
   }
 
+  /**
+   * Appends points to one series.
+   *
+   * @param core the client's state
+   * @param collection where the series is
+   * @param tags what it is known by
+   * @param columns arrays or lists of one length, by name
+   * @param options the call's
+   * @return how many points
+   */
+  public static Step<Long> append(
+      Core core,
+      String collection,
+      Map<String, String> tags,
+      Map<String, ?> columns,
+      CallOptions options) {
+    Map<String, List<Object>> values = new LinkedHashMap<>();
+    columns.forEach((name, column) -> values.put(name, members(name, column)));
+    List<Object> times = values.remove(TIME);
+    if (times == null || values.values().stream().anyMatch(one -> one.size() != times.size())) {
+      throw new ConfigurationException(
+          "points have a column time, and as many values in each other one");
+    }
+    times.replaceAll(Json::moment);
+    return send(core, collection, portions(List.of(new Series(tags, times, values))), 0, options);
+  }
+
+  private static List<Object> members(String name, @Nullable Object column) {
+    if (column instanceof List<?> list) {
+      return new ArrayList<>(list);
+    }
+    if (column == null || !column.getClass().isArray()) {
+      throw new ConfigurationException("the column " + name + " must be an array or a list");
+    }
+    List<Object> found = new ArrayList<>(Array.getLength(column));
+    for (int i = 0; i < Array.getLength(column); i++) {
+      found.add(Array.get(column, i));
+    }
+    return found;
+  }
+
+  /** A series as it is sent. JSON has no infinities, so they are texts; NaN is no value. */
+  private static Map<String, Object> encoded(Series series) {
+    Set<String> infinite = new LinkedHashSet<>();
+    Map<String, List<@Nullable Object>> values = new LinkedHashMap<>();
+    series.values.forEach(
+        (name, column) -> {
+          List<@Nullable Object> sent = new ArrayList<>(column.size());
+          for (Object value : column) {
+            double number =
+                value instanceof Double || value instanceof Float
+                    ? ((Number) value).doubleValue()
+                    : 0;
+            if (Double.isInfinite(number)) {
+              infinite.add(name);
+              sent.add(Double.toString(number));
+            } else {
+              sent.add(Double.isNaN(number) ? null : value);
+            }
+          }
+          values.put(name, sent);
+        });
+    Map<String, Object> body = new LinkedHashMap<>();
+    body.put("tags", series.tags);
+    body.put(TIME, series.time);
+    body.put("values", values);
+    if (!infinite.isEmpty()) {
+      body.put("infinite_fields", infinite);
+    }
+    return body;
+  }
+
   private static Step<Long> send(
       Core core, String collection, List<List<Series>> portions, int next, CallOptions options) {
     if (next == portions.size()) {
@@ -87,7 +160,7 @@ public final class PointsFlows {
     }
     Ask ask = new Ask(Operation.APPEND_POINTS, options);
     ask.member("collection", collection, Ask.NAME);
-    ask.member("series", portions.get(next), null);
+    ask.member("series", portions.get(next).stream().map(PointsFlows::encoded).toList(), null);
     ask.namespace();
     return ask.answer(core, PointsAppended.class, PointsAppended::points)
         .then(

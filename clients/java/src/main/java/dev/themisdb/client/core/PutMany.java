@@ -3,6 +3,7 @@ package dev.themisdb.client.core;
 import dev.themisdb.client.BatchFailure;
 import dev.themisdb.client.BatchResult;
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.Key;
 import dev.themisdb.client.ListedEntity;
 import dev.themisdb.client.PutEntry;
 import dev.themisdb.client.PutManyResult;
@@ -13,9 +14,14 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidUrnException;
 import dev.themisdb.client.errors.PutManyException;
+import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
+import dev.themisdb.client.generated.CollectionSchema;
+import dev.themisdb.client.generated.Operation;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -33,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>They are taken and encoded as there is room for another batch; a few batches are on their way
  * meanwhile. Of two documents with the same key the later one has to win, so a batch that has a key
  * of one on its way waits for all of those.
+ *
+ * <p>Documents without a key get a uuid. If a collection refuses that for its primary key, its
+ * schema is fetched, keys are derived here from then on, and what was refused is sent again.
+ * Batches are settled in the order given for that.
  *
  * <p>A document that is refused does not keep others from being written. Taking ends early where it
  * would lead nowhere: a batch got no answer, or too many documents were refused.
@@ -56,7 +66,13 @@ public final class PutMany {
     /** The uuids of those whose names others may have, too. */
     final Set<String> named = new HashSet<>();
 
+    /** The indexes of those whose keys were made up here. */
+    final BitSet madeUp = new BitSet();
+
     int bytes;
+
+    /** Its place among the batches, from 0; -1 for documents that are sent again. */
+    long number = -1;
   }
 
   /** What a batch came to: an answer, or why there is none. */
@@ -64,14 +80,24 @@ public final class PutMany {
       Batch batch, @Nullable BatchResult<WriteResult> result, @Nullable ThemisException error) {}
 
   private final Core core;
-  private final Places places;
-  private final Urn any;
+  private final CollectionRef collection;
   private final Iterator<?> documents;
   private final CallOptions options;
   private final Executor context;
   private final Set<String> underway = new HashSet<>();
   private final TreeMap<Long, String> keys = new TreeMap<>();
   private final List<BatchFailure> failures = new ArrayList<>();
+
+  /** What came back before an earlier batch did, by number. */
+  private final Map<Long, Sent> arrived = new HashMap<>();
+
+  /** The uuids of documents that were sent again under their primary keys. */
+  private final Set<String> repeated = new HashSet<>();
+
+  private @Nullable CollectionSchema schema;
+  private @Nullable Batch repeat;
+  private long numbered;
+  private long settled;
   private @Nullable Batch waiting;
   private @Nullable Throwable broken;
   private boolean unanswered;
@@ -80,11 +106,9 @@ public final class PutMany {
   private long written;
   private long failed;
 
-  private PutMany(
-      Core core, String model, String collection, Iterator<?> documents, CallOptions options) {
+  private PutMany(Core core, CollectionRef collection, Iterator<?> documents, CallOptions options) {
     this.core = core;
-    this.places = new Places(model, collection);
-    this.any = Address.anyOf(model, core.namespace(options.namespace()), collection);
+    this.collection = collection;
     this.documents = documents;
     this.options = options;
     this.context = core.hooks.callerContext();
@@ -98,26 +122,72 @@ public final class PutMany {
    * way any more.
    *
    * @param core the client's state
-   * @param model the collection's model
    * @param collection the collection
    * @param documents documents, or their keys and them: {@code PutEntry}s, entries of maps
    * @param options those of each batch
    * @return what was written
    */
   public static Step<PutManyResult> all(
-      Core core, String model, String collection, Iterator<?> documents, CallOptions options) {
-    return new PutMany(core, model, collection, documents, options).go();
+      Core core, CollectionRef collection, Iterator<?> documents, CallOptions options) {
+    return new PutMany(core, collection, documents, options).go();
   }
 
   private Step<PutManyResult> go() {
     return Step.await(
-        new Effect.Pump<>(this::next, this::settle, core.options.parallel()),
+        new Effect.Pump<>(this::next, this::arrive, core.options.parallel()),
         (done, failure) -> {
           if (failure instanceof InterruptedException || failure instanceof Step.Interruption) {
             throw new CallInterruptedException("putMany was interrupted", 0, "-", true, failure);
           }
           Step.orThrow(done, failure);
-          return waiting == null ? Step.done(result()) : go();
+          return resume();
+        });
+  }
+
+  /** Goes on when nothing is on its way. */
+  private Step<PutManyResult> resume() {
+    if (broken != null) {
+      return Step.done(result());
+    }
+    Batch again = repeat;
+    if (again != null) {
+      repeat = null;
+      return send(again)
+          .then(
+              sent -> {
+                settle(sent);
+                return advanced();
+              });
+    }
+    if (needsSchema()) {
+      return fetchSchema().then(done -> advanced());
+    }
+    return isOver() || (read && waiting == null) ? Step.done(result()) : go();
+  }
+
+  private Step<PutManyResult> advanced() {
+    advance();
+    return resume();
+  }
+
+  private Step<Boolean> fetchSchema() {
+    Ask ask = new Ask(Operation.GET_SCHEMA, options);
+    ask.path("collection", collection.name(), Ask.NAME);
+    return Step.recovering(
+        () ->
+            ask.answer(core, CollectionSchema.class)
+                .map(
+                    found -> {
+                      schema = found;
+                      return true;
+                    }),
+        error -> {
+          if (error instanceof CallInterruptedException) {
+            throw error;
+          }
+          // The documents keep the errors that they have.
+          unanswered = true;
+          return Step.done(false);
         });
   }
 
@@ -129,6 +199,9 @@ public final class PutMany {
 
   /** The next batch; null after the last, and where the next one has to wait for others. */
   private @Nullable Supplier<Step<Sent>> next() {
+    if (repeat != null || needsSchema() || arrived.size() > core.options.parallel()) {
+      return null;
+    }
     Batch batch = waiting;
     waiting = null;
     try {
@@ -145,6 +218,7 @@ public final class PutMany {
       return null;
     }
     underway.addAll(batch.named);
+    batch.number = numbered++;
     Batch ready = batch;
     return () -> send(ready);
   }
@@ -169,12 +243,15 @@ public final class PutMany {
       Json json = core.options.json();
       Json.Encoded document;
       if (entry == null) {
-        OwnNames own = OwnNames.of(json, given, any);
+        OwnNames own = OwnNames.of(json, given, collection.any(null));
         document = own.document();
+        Address address = own.address() == null ? derived(document) : own.address();
         // A uuid of the client's, so that a repeated attempt writes nothing twice.
-        key = own.address() == null ? UUID.randomUUID().toString() : note(own.address(), batch);
+        key = address == null ? UUID.randomUUID().toString() : note(address, batch);
+        batch.madeUp.set(batch.entries.size(), address == null);
       } else {
         key = entry.name().toString();
+        Urn any = collection.any(key);
         document = OwnNames.under(json, key, entry.document(), any);
         key = note(Address.of(any, key), batch);
       }
@@ -183,6 +260,23 @@ public final class PutMany {
       batch.bytes += document.json().length;
     } catch (InvalidUrnException | EncodingException | ConfigurationException e) {
       fail(place, key, key, e);
+    }
+  }
+
+  /**
+   * Where a document belongs by its primary key; null where the server has to say what is wrong.
+   */
+  private @Nullable Address derived(Object document) {
+    CollectionSchema known = schema;
+    if (known == null || known.primaryKey().isEmpty()) {
+      return null;
+    }
+    String key = OwnNames.primaryKeyOf(core.options.json().document(document), known);
+    try {
+      return key == null ? null : Address.of(collection.any(null), key);
+    } catch (InvalidUrnException e) {
+      // Sent under a uuid, it is refused with the column that is to blame.
+      return null;
     }
   }
 
@@ -212,7 +306,7 @@ public final class PutMany {
     return Step.recovering(
         () -> {
           // To hooks it is the caller's, whichever thread sends it.
-          context.execute(() -> begun.add(BatchFlows.put(core, places, batch.entries, options)));
+          context.execute(() -> begun.add(collection.run(core, null, model -> put(model, batch))));
           return begun.get(0).map(result -> new Sent(batch, result, null));
         },
         error -> {
@@ -223,35 +317,87 @@ public final class PutMany {
         });
   }
 
-  private void settle(Effect.Outcome<Sent> outcome) {
+  private Step<BatchResult<WriteResult>> put(String model, Batch batch) {
+    return BatchFlows.put(core, new Places(model, collection.name()), batch.entries, options);
+  }
+
+  // Settling
+
+  private void arrive(Effect.Outcome<Sent> outcome) {
     Sent sent = outcome.value();
     if (sent == null) {
       broken = broken == null ? outcome.error() : broken;
       return;
     }
+    arrived.put(sent.batch.number, sent);
+    unanswered |= sent.error != null;
+    advance();
+  }
+
+  /** Settles batches in their order, as far as that takes no request. */
+  private void advance() {
+    while (repeat == null && !needsSchema()) {
+      Sent sent = arrived.remove(settled);
+      if (sent == null) {
+        return;
+      }
+      settled++;
+      underway.removeAll(sent.batch.named);
+      settle(sent);
+    }
+  }
+
+  /** Whether a primary key has refused a made-up uuid in the batch that is to be settled next. */
+  private boolean needsSchema() {
+    Sent sent = arrived.get(settled);
+    if (schema != null || unanswered || sent == null || sent.result == null) {
+      return false;
+    }
+    return sent.result.failed().stream()
+        .anyMatch(
+            failure ->
+                sent.batch.madeUp.get(failure.index())
+                    && failure.error() instanceof SchemaViolationException refused
+                    && refused.violations().stream()
+                        .anyMatch(one -> one.rule().equals("primary_key")));
+  }
+
+  private void settle(Sent sent) {
     Batch batch = sent.batch;
-    underway.removeAll(batch.named);
-    Set<Integer> refused = new HashSet<>();
-    if (sent.error != null) {
-      unanswered = true;
-      for (int i = 0; i < batch.entries.size(); i++) {
-        String key = batch.entries.get(i).name().toString();
-        fail(batch.places.get(i), key, key, sent.error);
-      }
-      return;
-    }
+    unanswered |= sent.error != null;
+    Map<Integer, BatchFailure> refused = new HashMap<>();
     if (sent.result != null) {
-      for (BatchFailure each : sent.result.failed()) {
-        refused.add(each.index());
-        fail(batch.places.get(each.index()), each.key(), each.urn(), each.error());
+      sent.result.failed().forEach(failure -> refused.put(failure.index(), failure));
+    }
+    Batch again = new Batch();
+    for (int i = 0; i < batch.entries.size(); i++) {
+      PutEntry entry = batch.entries.get(i);
+      String key = entry.name().toString();
+      long place = batch.places.get(i);
+      BatchFailure failure = refused.get(i);
+      Address own = failure != null && batch.madeUp.get(i) ? derived(entry.document()) : null;
+      if (sent.error != null) {
+        fail(place, key, key, sent.error);
+      } else if (own != null) {
+        repeated.add(own.urn().uuid());
+        again.entries.add(PutEntry.of(OwnNames.keyOf(own), entry.document()));
+        again.places.add(place);
+      } else if (failure != null) {
+        fail(place, failure.key(), failure.urn(), failure.error());
+      } else if (batch.number >= 0
+          && !repeated.isEmpty()
+          && repeated.contains(Key.of(key).uuid())) {
+        // An earlier document with its key may have been written after it.
+        again.entries.add(PutEntry.of(key, entry.document()));
+        again.places.add(place);
+      } else {
+        written++;
+        if (place < KEYS_MAX) {
+          keys.put(place, key);
+        }
       }
     }
-    written += batch.entries.size() - refused.size();
-    for (int i = 0; i < batch.entries.size() && batch.places.get(i) < KEYS_MAX; i++) {
-      if (!refused.contains(i)) {
-        keys.put(batch.places.get(i), batch.entries.get(i).name().toString());
-      }
-    }
+    repeat = again.entries.isEmpty() ? null : again;
   }
 
   private void fail(long place, String key, String urn, ThemisException error) {

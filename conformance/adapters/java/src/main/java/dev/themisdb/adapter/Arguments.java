@@ -237,6 +237,7 @@ final class Arguments {
     options.take("description", value -> builder.description(value.textValue()));
     options.take("cache_max_age_s", value -> builder.cacheMaxAgeSeconds(value.intValue()));
     options.take("change_feed", value -> builder.changeFeed(value.booleanValue()));
+    take("exist_ok", value -> builder.existOk(value.booleanValue()));
     options.done();
     return builder.build();
   }
@@ -247,6 +248,7 @@ final class Arguments {
     take("type", value -> builder.type(IndexType.of(value.textValue())));
     take("sparse", value -> builder.sparse(value.booleanValue()));
     take("unique", value -> builder.unique(value.booleanValue()));
+    take("wait", value -> builder.waitUntilReady(value.booleanValue()));
     take("expire_after_s", value -> builder.expireAfter(Duration.ofSeconds(value.longValue())));
     return builder.build();
   }

@@ -1,0 +1,204 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.Ask;
+import dev.themisdb.client.core.Provisioning;
+import dev.themisdb.client.generated.Collection;
+import dev.themisdb.client.generated.Dropped;
+import dev.themisdb.client.generated.ErrorCode;
+import dev.themisdb.client.generated.Model;
+import dev.themisdb.client.generated.Operation;
+
+/** What a handle can do with namespaces and collections. */
+abstract class HandleCollectionCalls extends HandleIndexCalls {
+
+  HandleCollectionCalls() {}
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @return a collection
+   */
+  public Collection create(String model) {
+    return create(model, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection create(String model, CallOptions options) {
+    return create(model, CollectionSettings.DEFAULT, options);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @param settings what may be given beside that
+   * @return a collection
+   */
+  public Collection create(String model, CollectionSettings settings) {
+    return create(model, settings, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * <p>The model is fixed for the life of the collection, and its name is unique in the namespace
+   * across models: a taken name is 409 collection_exists, or collection_model_mismatch if the one
+   * there has another model.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or what any call fails with.
+   *
+   * @param model its model
+   * @param settings what may be given beside that
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection create(String model, CollectionSettings settings, CallOptions options) {
+    Ask ask = new Ask(Operation.CREATE_COLLECTION, options.within(namespace()));
+    ask.member("name", name(), Ask.NAME);
+    ask.member("model", model, Ask.MODEL);
+    ask.option("description", settings.description(), null);
+    ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
+    ask.option("change_feed", settings.changeFeed(), null);
+    ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    return run(() -> Provisioning.orExisting(core(), ask, name(), settings.existOk()));
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @return a collection
+   */
+  public Collection create(Model model) {
+    return create(model.wire(), CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection create(Model model, CallOptions options) {
+    return create(model.wire(), options);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @param settings what may be given beside that
+   * @return a collection
+   */
+  public Collection create(Model model, CollectionSettings settings) {
+    return create(model.wire(), settings, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a collection.
+   *
+   * @param model its model
+   * @param settings what may be given beside that
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection create(Model model, CollectionSettings settings, CallOptions options) {
+    return create(model.wire(), settings, options);
+  }
+
+  /**
+   * Describes a collection.
+   *
+   * @return a collection
+   */
+  public Collection describe() {
+    return describe(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Describes a collection.
+   *
+   * <p>Answers its model, its options and when it was created.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
+   * what any call fails with.
+   *
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection describe(CallOptions options) {
+    Ask ask = new Ask(Operation.GET_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), Ask.NAME);
+    return run(() -> ask.answer(core(), Collection.class));
+  }
+
+  /**
+   * Changes the options of a collection.
+   *
+   * @param settings what may be given beside that
+   * @return a collection
+   */
+  public Collection alter(CollectionSettings settings) {
+    return alter(settings, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Changes the options of a collection.
+   *
+   * <p>Options that the body does not name stay as they are. The model cannot be changed.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
+   * what any call fails with.
+   *
+   * @param settings what may be given beside that
+   * @param options the options of this call
+   * @return a collection
+   */
+  public Collection alter(CollectionSettings settings, CallOptions options) {
+    Ask ask = new Ask(Operation.ALTER_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), Ask.NAME);
+    ask.option("description", settings.description(), null);
+    ask.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
+    ask.option("change_feed", settings.changeFeed(), null);
+    ask.option("points_retention_days", settings.pointsRetentionDays(), null);
+    return run(() -> ask.answer(core(), Collection.class));
+  }
+
+  /**
+   * Drops a collection with its data.
+   *
+   * @return the name
+   */
+  public String drop() {
+    return drop(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Drops a collection with its data.
+   *
+   * <p>When it is answered, no read finds an entity of the collection any more; the space is given
+   * back in the background.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
+   * what any call fails with.
+   *
+   * @param options the options of this call
+   * @return the name
+   */
+  public String drop(CallOptions options) {
+    Ask ask = new Ask(Operation.DROP_COLLECTION, options.within(namespace()));
+    ask.path("collection", name(), Ask.NAME);
+    return run(() -> ask.answer(core(), Dropped.class, Dropped::dropped));
+  }
+}

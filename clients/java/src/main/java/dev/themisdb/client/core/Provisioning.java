@@ -1,0 +1,90 @@
+package dev.themisdb.client.core;
+
+import dev.themisdb.client.errors.AlreadyExistsException;
+import dev.themisdb.client.errors.CallInterruptedException;
+import dev.themisdb.client.errors.TimeoutException;
+import dev.themisdb.client.generated.Collection;
+import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.Operation;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** What creating a collection or an index may do beyond its one request, as flows. */
+public final class Provisioning {
+
+  private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
+  private static final long PAUSE_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
+  private Provisioning() {}
+
+  /**
+   * Creates a collection.
+   *
+   * @param core the client's state
+   * @param creation the request
+   * @param name the collection's
+   * @param existOk whether one of that name and model that exists is described instead
+   * @return the collection
+   */
+  public static Step<Collection> orExisting(
+      Core core, Ask creation, String name, @Nullable Boolean existOk) {
+    long began = core.clock.getAsLong();
+    return Step.recovering(
+        () -> creation.answer(core, Collection.class),
+        error -> {
+          if (existOk == null || !existOk || !(error instanceof AlreadyExistsException)) {
+            throw error;
+          }
+          Ask ask = creation.followedBy(Operation.GET_COLLECTION);
+          ask.path("collection", name, Ask.NAME);
+          return ask.answer(core, Collection.class, began);
+        });
+  }
+
+  /**
+   * Creates an index.
+   *
+   * @param core the client's state
+   * @param creation the request
+   * @param collection whose it is
+   * @param wait whether it is polled until it is built
+   * @return the index
+   */
+  public static Step<Index> untilReady(
+      Core core, Ask creation, String collection, @Nullable Boolean wait) {
+    long began = core.clock.getAsLong();
+    Step<Index> created = creation.answer(core, Index.class);
+    return wait == null || !wait
+        ? created
+        : created.then(index -> poll(core, creation, collection, index, began, PAUSE_NANOS_MIN));
+  }
+
+  private static Step<Index> poll(
+      Core core, Ask creation, String collection, Index index, long began, long pause) {
+    if (index.state().equals("ready")) {
+      return Step.done(index);
+    }
+    // Time for the request after the pause has to be left, too.
+    if (core.clock.getAsLong() - began + 2 * pause >= creation.timeoutNanos(core)) {
+      String built =
+          "the index " + index.name() + " is " + Math.round(index.progress() * 100) + "% built";
+      throw new TimeoutException(
+          built + ", and the build goes on: give a longer timeout", 1, "-", false, null);
+    }
+    Ask ask = creation.followedBy(Operation.GET_INDEX);
+    ask.path("collection", collection, Ask.NAME);
+    ask.path("index", index.name(), Ask.NAME);
+    long longer = Math.min(2 * pause, PAUSE_NANOS_MAX);
+    return Step.await(
+            new Effect.Sleep(pause),
+            (slept, failure) -> {
+              if (failure instanceof InterruptedException) {
+                throw new CallInterruptedException(
+                    "waiting for an index was interrupted", 1, "-", false, failure);
+              }
+              Step.orThrow(slept, failure);
+              return ask.answer(core, Index.class, began);
+            })
+        .then(now -> poll(core, creation, collection, now, began, longer));
+  }
+}

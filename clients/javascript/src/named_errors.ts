@@ -1,0 +1,36 @@
+/** Errors of the server, reworded with the name that only the caller knows. */
+
+import type { Address } from "./addresses.js";
+import { type ApiError, DuplicateKeyError, EntityNotFoundError, PreconditionFailedError } from "./errors.js";
+
+/** What an insert throws for the error of its conditional write. */
+export function asDuplicateKey(error: unknown, collection: string, key: string): unknown {
+  return error instanceof PreconditionFailedError
+    ? new DuplicateKeyError(factsOf(error, { detail: `${collection}/${key} already exists.`, key }))
+    : error;
+}
+
+/** An error that there is no entity, with `users/alice` for its URN. */
+export function withName(error: unknown, { urn, name }: Address): unknown {
+  if (!(error instanceof EntityNotFoundError) || name === null) {
+    return error;
+  }
+  const detail = error.detail.replace(urn.toString(), () => `${urn.collection}/${name}`);
+  return new EntityNotFoundError(factsOf(error, { detail }));
+}
+
+function factsOf(
+  error: ApiError,
+  members: Readonly<Record<string, string>>,
+): ConstructorParameters<typeof ApiError>[0] {
+  const { status, retryable, attempts, requestId, outcomeUnknown } = error;
+  return {
+    status,
+    retryable,
+    attempts,
+    requestId,
+    outcomeUnknown,
+    problem: { ...error.problem, ...members },
+    query: "",
+  };
+}

@@ -1,0 +1,52 @@
+"""What creating a collection or an index may do beyond its one request, as flows around that request."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from themis._generated.models import Collection, Index
+from themis.calls import ask, timeout_of
+from themis.core import Core
+from themis.errors import AlreadyExists, TimeoutError
+from themis.flow import Flow, Sleep
+from themis.surface import namespace_of
+
+__all__ = ["or_existing", "until_ready"]
+
+_PAUSE_S_MIN: Final = 0.02
+_PAUSE_S_MAX: Final = 0.5
+
+
+def or_existing(
+    core: Core, creation: Flow[Collection], name: str, exist_ok: bool, namespace: str | None, timeout_s: float | None
+) -> Flow[Collection]:
+    """Create a collection; with `exist_ok`, describe the one of that name and model if there is one."""
+    began = core.clock()
+    try:
+        return (yield from creation)
+    except AlreadyExists:
+        if not exist_ok:
+            raise
+    path = {"namespace": namespace_of(core, namespace), "collection": name}
+    return (yield from ask(core, "getCollection", Collection, timeout_s, path=path, began=began))
+
+
+def until_ready(
+    core: Core, creation: Flow[Index], collection: str, wait: bool, namespace: str | None, timeout_s: float | None
+) -> Flow[Index]:
+    """Create an index; with `wait`, poll it until it is built."""
+    began, pause_s = core.clock(), _PAUSE_S_MIN
+    deadline = began + timeout_of(core, timeout_s)
+    index = yield from creation
+    path = {"namespace": namespace_of(core, namespace), "collection": collection, "index": index.name}
+    while wait and index.state != "ready":
+        # Time for the request after the pause has to be left, too.
+        if core.clock() + 2 * pause_s >= deadline:
+            message = (
+                f"the index {index.name} is {index.progress:.0%} built, and the build goes on: give a longer timeout"
+            )
+            raise TimeoutError(message, attempts=1, request_id="-")
+        yield Sleep(pause_s)
+        index = yield from ask(core, "getIndex", Index, timeout_s, path=path, began=began)
+        pause_s = min(2 * pause_s, _PAUSE_S_MAX)
+    return index

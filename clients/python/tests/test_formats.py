@@ -1,0 +1,133 @@
+"""Datetimes, decimals and arrays on their way into JSON; waiting for an index."""
+
+from __future__ import annotations
+
+import array
+import json
+import random
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta, timezone
+from decimal import Decimal
+from typing import Any
+
+import msgspec
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pytest
+
+from themis import (
+    ConfigurationError,
+    DatetimeOrderWarning,
+    EncodingError,
+    ThemisClient,
+    TimeoutError,
+    ValueFormats,
+    read_as,
+)
+from themis.frame_documents import documents
+from themis.json_codec import encode_document
+from themis.testing import FakeTransport, json_response
+
+NOON = datetime(2026, 3, 1, 12, tzinfo=UTC)
+TOKYO = timezone(timedelta(hours=9))
+SORTABLE = ValueFormats("sortable", "number")
+
+
+def written(value: Any, formats: ValueFormats = SORTABLE) -> Any:
+    return json.loads(encode_document({"v": value}, formats=formats))["v"]
+
+
+def test_sortable_texts_are_in_the_order_of_time_and_read_back() -> None:
+    pick = random.Random(1)
+    moments = sorted(
+        (NOON + timedelta(microseconds=pick.randrange(-30, 30) * 10 ** pick.randrange(16))).astimezone(
+            timezone(timedelta(minutes=pick.randrange(-720, 840, 15)))
+        )
+        for _ in range(500)
+    )
+    texts = written(moments)
+    assert texts == sorted(texts)
+    assert read_as(texts, list[datetime]) == moments
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        (NOON.astimezone(TOKYO), "2026-03-01T12:00:00.000000000Z"),
+        (NOON.replace(tzinfo=None), "2026-03-01T12:00:00.000000000"),
+        (pd.Timestamp("2026-03-01T21:00:00.000000007+09:00"), "2026-03-01T12:00:00.000000007Z"),
+        ("2026-03-01T21:00:00+09:00", "2026-03-01T21:00:00+09:00"),
+        (np.array(["2026-03-01T12:00:00.000000007", "NaT"], "M8[ns]"), ["2026-03-01T12:00:00.000000007", None]),
+        (np.datetime64("2026-03-01"), "2026-03-01"),
+        (np.arange(4).reshape(2, 2), [[0, 1], [2, 3]]),
+        ([np.uint64(2**64 - 1), np.bool_(True), np.str_("a"), np.float16(0.5)], [2**64 - 1, True, "a", 0.5]),
+        (array.array("d", [0.5]), [0.5]),
+        (pd.Series([1, 2]), [1, 2]),
+        ([msgspec.Raw(b"[1]"), None], [[1], None]),
+    ],
+    ids=repr,
+)
+def test_what_is_written(value: Any, expected: Any) -> None:
+    assert written(value) == expected
+
+
+@pytest.mark.parametrize(
+    "value",
+    [np.array([1, np.nan]), np.float32("inf"), (float("nan"),), Decimal("NaN"), Decimal("-Infinity"), np.array([1j])],
+    ids=repr,
+)
+def test_what_json_cannot_express_is_refused(value: Any) -> None:
+    with pytest.raises(EncodingError):
+        written(value)
+
+
+def test_a_typed_document_keeps_the_digits_of_a_decimal_that_is_a_number() -> None:
+    @dataclass
+    class Order:
+        _key: str
+        total: Decimal
+
+    transport = FakeTransport(lambda _: json_response(201, {"version": 1}))
+    with ThemisClient("http://fake", transport=transport, decimals="number") as db:
+        db.collection("orders").insert(Order("a", Decimal("0.12345678901234567890")))
+    assert transport.requests[-1].body == b'{"total":0.12345678901234567890}'
+
+
+@pytest.mark.parametrize(
+    ("moment", "text"),
+    [(NOON, "2026-03-01T12:00:00Z"), (NOON.replace(microsecond=5, tzinfo=TOKYO), "2026-03-01T12:00:00.000005+09:00")],
+)
+def test_by_default_a_datetime_keeps_its_text_and_the_caller_is_warned(moment: datetime, text: str) -> None:
+    transport = FakeTransport(lambda _: json_response(201, {"version": 1}))
+    with ThemisClient("http://fake", transport=transport) as db:
+        with pytest.warns(DatetimeOrderWarning, match="datetimes='sortable'") as warned:
+            db.collection("events").put("a", {"at": [moment]})
+        assert [warning.filename for warning in warned] == [__file__]
+        # Neither a choice nor a text warns: warnings are errors here.
+        db.with_options(datetimes="original").put("document", "events", "a", {"at": [moment]})
+        db.put("document", "events", "a", {"at": [text]})
+    assert [json.loads(request.body) for request in transport.requests if request.body] == [{"at": [text]}] * 3
+
+
+def test_the_timestamps_of_a_frame_are_written_like_datetimes() -> None:
+    moment = NOON.astimezone(TOKYO)
+    columns: dict[str, Any] = {"at": [moment], "all": [[moment]]}
+    frames: list[Any] = [pd.DataFrame(columns), pa.table(columns)]
+    for frame in frames:
+        assert written(list(documents(frame, sortable=True))) == [{"at": written(NOON), "all": [written(NOON)]}]
+
+
+def test_an_unknown_format_is_refused() -> None:
+    unknown: Any = "utc"
+    with pytest.raises(ConfigurationError, match="datetimes must be 'sortable' or 'original'"):
+        ThemisClient("http://fake", datetimes=unknown)
+
+
+def test_waiting_for_an_index_ends_with_the_timeout() -> None:
+    index = {"name": "n", "type": "persistent", "fields": ["n"], "sparse": False, "state": "building", "progress": 0.25}
+    transport = FakeTransport(lambda _: json_response(200, {**index, "created_at": "2026-03-01T12:00:00Z"}))
+    with ThemisClient("http://fake", transport=transport) as db:
+        assert db.create_index("rows", ["n"]).state == "building"
+        with pytest.raises(TimeoutError):
+            db.create_index("rows", ["n"], wait=True, timeout=0.2)
