@@ -243,3 +243,9 @@ def test_closed_clients_leave_nothing_open(server: ScriptedServer, connect: Conn
         client.close()
     server.drop_connections()
     assert descriptors() <= before + 2
+
+
+def test_a_tls_file_in_utf_16_is_named(tmp_path: Path) -> None:
+    (tmp_path / "ca.pem").write_text("-----BEGIN CERTIFICATE-----\n", encoding="utf-16")
+    with pytest.raises(ConfigurationError, match=r"ca\.pem is UTF-16"):
+        TlsOptions(ca_file=tmp_path / "ca.pem").context()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -35,8 +36,11 @@ class TlsOptions:
             return self._context()
         except (OSError, ValueError) as error:
             # Python says of a missing certificate only that "a file" does not exist.
-            named = ", ".join(str(path) for path in (self.ca_file, self.cert_file, self.key_file) if path)
-            raise ConfigurationError(f"the TLS files cannot be used ({named or 'the system'}): {error}") from error
+            paths = [str(path) for path in (self.ca_file, self.cert_file, self.key_file) if path]
+            why = next((f"{path} is UTF-16; save it as UTF-8" for path in paths if _is_utf_16(path)), error)
+            raise ConfigurationError(
+                f"the TLS files cannot be used ({', '.join(paths) or 'the system'}): {why}"
+            ) from error
 
     def _context(self) -> ssl.SSLContext:
         context = ssl.create_default_context(cafile=str(self.ca_file) if self.ca_file else None)
@@ -50,3 +54,12 @@ class TlsOptions:
                 str(self.cert_file), str(self.key_file) if self.key_file else None, self.key_password
             )
         return context
+
+
+def _is_utf_16(path: str) -> bool:
+    """Whether a file was saved as Windows PowerShell does it, which OpenSSL takes for an empty one."""
+    try:
+        with open(path, "rb") as file:
+            return file.read(2) in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+    except OSError:  # the caller reports that
+        return False
