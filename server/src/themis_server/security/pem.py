@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import ssl
-import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -88,7 +87,7 @@ def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
 
 
 def _anonymous_file() -> IO[bytes]:
-    if sys.platform == "linux":  # in memory: a key does not belong on another disk
+    if hasattr(os, "memfd_create"):  # in memory: a key does not belong on another disk
         return os.fdopen(os.memfd_create("pem"), "w+b")
     return tempfile.TemporaryFile()
 

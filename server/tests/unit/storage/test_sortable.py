@@ -77,15 +77,11 @@ def test_what_is_long_or_deep_is_cut_and_never_in_the_wrong_order(less: Any, gre
     assert len(sortable(greater)) <= BYTES_MAX
 
 
-def _nested(value: Any, depth: int) -> Any:
-    return _nested([value], depth - 1) if depth else value
-
-
 _LOSSY = st.sampled_from(
     [
         *[sign * (2**53 + step) for sign in (1, -1) for step in (-1, 0, 1, 2)],
         *["x" * length + end for length in range(BYTES_MAX - 6, BYTES_MAX + 1) for end in "ab"],
-        *[_nested(value, depth) for depth in (DEPTH_MAX, DEPTH_MAX + 1) for value in (1, 2)],
+        *[_nested(depth, value) for depth in (DEPTH_MAX, DEPTH_MAX + 1) for value in (1, 2)],
     ]
 )
 _FIELD = (
@@ -98,7 +94,7 @@ _FIELD = (
 @example(([2**53 + 1, 0], 0), ([2**53, 1], 0))
 @example(({"a": 2**53 + 1, "b": 0}, 0), ({"a": 2**53, "b": 1}, 0))
 @example(("x" * BYTES_MAX + "b", 0), ("x" * BYTES_MAX + "a", 1))
-@example((_nested(2, DEPTH_MAX + 1), 0), (_nested(1, DEPTH_MAX + 1), 1))
+@example((_nested(DEPTH_MAX + 1, 2), 0), (_nested(DEPTH_MAX + 1, 1), 1))
 @settings(max_examples=300)
 def test_the_ordering_prefix_of_several_fields_never_contradicts_their_order(
     one: tuple[Any, Any], other: tuple[Any, Any]
