@@ -88,6 +88,12 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
         Limit("one check", "query.checks:TEXT_MAX", "characters"),
+        Limit(
+            "patterns with lookarounds or backreferences, on one document",
+            "models.relational.patterns:SECONDS_MAX",
+            "s",
+        ),
+        Limit("an attribute name, if `patternProperties` has such", "models.relational.shapes:NAME_MAX", "characters"),
     ),
     "Graphs and vectors": (
         Limit("vertices that `graph_traverse` returns", "GraphTraversal/limit/maximum"),

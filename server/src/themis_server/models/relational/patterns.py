@@ -12,7 +12,7 @@ from typing import Final
 
 import regex
 
-SECONDS_MAX: Final = 1.0
+SECONDS_MAX: Final = 1
 """For all backtracking on one document."""
 _EXPANDED_MAX: Final = 100_000
 """The backtracking engine unrolls counted repetitions."""
@@ -155,7 +155,7 @@ class Deadline:
     """The CPU time that backtracking may still take on the document at hand."""
 
     def __init__(self) -> None:
-        self._left_s = SECONDS_MAX
+        self._left_s: float = SECONDS_MAX
         self.is_over = False
 
     def reset(self) -> None:

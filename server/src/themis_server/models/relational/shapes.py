@@ -39,7 +39,7 @@ _RULES: Final = {
     _BACKTRACKING: "pattern",
 }
 _MESSAGE_MAX: Final = 300
-_NAME_MAX: Final = 256
+NAME_MAX: Final = 256
 """`patternProperties` cannot be given a deadline. Where they backtrack, names and steps are limited instead."""
 _STEPS_MAX: Final = 100_000
 
@@ -147,7 +147,7 @@ class Shape:
         if self._hidden:
             document = {name: value for name, value in document.items() if name not in self._hidden}
         if self._has_long_name(document):
-            why = f"with lookarounds or backreferences in patternProperties, a name has at most {_NAME_MAX} characters"
+            why = f"with lookarounds or backreferences in patternProperties, a name has at most {NAME_MAX} characters"
             yield Violation("", "", "patternProperties", why)
             return
         self.begin_document()
@@ -184,7 +184,7 @@ class Shape:
     def _has_long_name(self, document: Any) -> bool:
         pending = [document] if self._names_backtrack else []
         for value in pending:
-            if isinstance(value, dict) and any(len(name) > _NAME_MAX for name in value):
+            if isinstance(value, dict) and any(len(name) > NAME_MAX for name in value):
                 return True
             pending += value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
         return False
