@@ -41,7 +41,7 @@ def test_any_node_takes_points_and_finds_those_of_all(cluster: Cluster) -> None:
         (one,) = ask(cluster, node, tags={"host": "h07"}, aggregates=["sum", "count"])
         assert one["values"] == {"n_sum": [7 * 30 + sum(range(30))], "n_count": [30]}
         later = {"from": START + 10**10, "to": START + 10**10 + 2, "every": "1ms", "fill": "previous"}
-        carried = ask(cluster, node, aggregates=["last", "increase"], **later)
+        carried = ask(cluster, node, "cpu", aggregates=["last", "increase"], **later)
         assert [series["values"] for series in carried] == [
             {"n_last": [number + 29] * 2, "n_increase": [1, 1]} for number in range(len(HOSTS))
         ]
