@@ -23,10 +23,12 @@ def test_any_node_takes_any_write_and_any_read(cluster: Cluster) -> None:
     for number, name in enumerate(names):
         answers = [cluster.get(node, name) for node in cluster.nodes]
         assert [answer.json() for answer in answers] == [{"n": number}] * 3
-        assert (
-            len({answer.headers["Themis-Node"] for answer in answers}) == 1
-        )  # a strong read is the leader's to answer
         assert {answer.headers["Themis-Role"] for answer in answers} == {"leader"}
+    # A leader may change between two reads.
+    until(
+        lambda: all(len({cluster.get(n, name).headers["Themis-Node"] for n in cluster.nodes}) == 1 for name in names),
+        "one node to answer the strong reads of each entity",
+    )
 
 
 def test_a_batch_and_a_listing_span_all_nodes(cluster: Cluster) -> None:

@@ -88,16 +88,18 @@ def test_a_query_whose_client_has_gone_ends(shop: Asking) -> None:
 
 def test_a_query_says_when_its_process_was_killed(shop: Asking) -> None:
     shop.work()
-    before = set(shop.workers())
+    other = shop.in_background("RETURN SLEEP(60)", query_id="other")
     running = shop.in_background(ENDLESS, query_id="shot")
-    wait_for(lambda: shop.state_of("shot") == "running", "the query to run")
+    wait_for(lambda: shop.state_of("shot") == shop.state_of("other") == "running", "both queries to run")
+    wait_for(lambda: len(shop.workers()) >= 2, "both to have a process")
     busy = _busy(shop.workers())
     os.kill(busy, signal.SIGKILL)
     reply = running.reply()
     assert reply.code == "not_ready", "it had written nothing, so it may be asked again"
     shop.work()
     assert busy not in shop.workers()
-    assert before - {busy} <= set(shop.workers()), "the others were not disturbed"
+    assert shop.stop("other")
+    assert other.reply().code == "query_stopped", "it was not disturbed until then"
 
 
 def _busy(pids: Iterable[int]) -> int:
