@@ -87,9 +87,8 @@ def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
 
 
 def _anonymous_file() -> IO[bytes]:
-    if hasattr(os, "memfd_create"):  # in memory: a key does not belong on another disk
-        return os.fdopen(os.memfd_create("pem"), "w+b")
-    return tempfile.TemporaryFile()
+    # In memory where the system can: a key does not belong on another disk.
+    return os.fdopen(os.memfd_create("pem"), "w+b") if hasattr(os, "memfd_create") else tempfile.TemporaryFile()
 
 
 def _read(file: PemFile, wanted: str) -> bytes:

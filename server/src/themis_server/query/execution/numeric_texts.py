@@ -32,7 +32,7 @@ def check_sorting(run: Run, values: list[Any]) -> None:
     check_ordering(run, next((one for one in values if one.__class__ is str and is_numeric_text(one)), None), number)
 
 
-def _warn(run: Run, text: str, number: float) -> None:
+def _warn(run: Run, text: str, number: object) -> None:
     run.warn(
         Number.INVALID_ARITHMETIC_VALUE,
         f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against the number {number}, and every string is greater '
