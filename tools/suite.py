@@ -1,9 +1,7 @@
 """Running the parts of the test suite, and adding up what they counted.
 
-What a part does is written in tox.ini, so that `tox -e NAME` does the same; this program adds the fixed order, the
-times and the sums. Parts that start real processes wait a lot, for elections and time-outs. What they leave of the
-machine goes to the patient parts: those that measure no time run beside the others, one after the other, at the lowest
-priority.
+What a part does is written in tox.ini, so that `tox -e NAME` does the same; this program runs them side by side
+(`scheduling.py`), and adds the times and the sums.
 """
 
 from __future__ import annotations
@@ -14,7 +12,6 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
@@ -23,72 +20,46 @@ from tools import bootstrap, programs, reports, sdks, tree
 from tools.machine import Need
 from tools.programs import Program
 from tools.progress import seconds
+from tools.scheduling import Part, Timing, overlapped
 from tools.sdks import Sdk
 
+# Linux shares a core among sessions first, and `nice` counts only within one.
+_LOW_PRIORITY = ("sh", "-c", 'echo 10 2>/dev/null >/proc/self/autogroup; exec nice -n 10 "$@"', "sh")
+_BOTH: tuple[Sdk, ...] = ("javascript", "java")
+_TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
 
-@dataclass(frozen=True, slots=True)
-class Part:
-    """One part of the suite: an environment of tox.ini and what it checks."""
-
-    name: str
-    about: str
-    sdks: tuple[Sdk, ...] = ()
-    """Which SDKs have to be built for it."""
-    programs: tuple[Program, ...] = ()
-    """Which programs of the system it uses, and skips tests without."""
-    patient: bool = False
-    """It measures no time and has no short time limits, so it may take as long as it likes."""
-
-
-# Of a session of its own, because Linux shares a core among sessions first: `nice` counts only within one.
-_PATIENTLY = ("sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"', "sh")
-
-# The quick ones that find most mistakes come first.
+# In the order in which they start. Long parts come early, so that none runs alone at the end.
 PARTS = (
-    Part("lint", "format, lint, layers, tree rules: Python and Rust", patient=True),
-    Part("types", "mypy --strict, and pyright for the SDK", patient=True),
-    Part("gen-check", "generated code equals what spec/ says", patient=True),
-    Part("unit", "pure code, one file a module", programs=("promtool", "strace", "wrk")),
-    # Built for it are those whose generated code it compiles.
-    Part("spec", "the API description, its vectors, its compatibility", ("javascript", "java"), patient=True),
-    Part("sdk-javascript", "themis-js: lint, types, tests, the package as its users get it", ("javascript",)),
-    Part("sdk-java", "themis-java: lint, format, javadoc, tests, the package as its users get it", ("java",)),
-    Part("conformance", "the conformance runner itself, its cases, a fourth language; the server judged by them"),
-    Part("conformance-python", "themis-python judged by the conformance suite"),
-    Part("conformance-javascript", "themis-js judged by the conformance suite", ("javascript",)),
-    Part("conformance-java", "themis-java judged by the conformance suite", ("java",)),
-    Part(
-        "integration",
-        "real server processes: HTTP, SDK, crashes, fuzzing, the demo",
-        programs=("promtool", "strace", "wrk"),
-    ),
+    Part("failover", "a leader's death and a full disk, against the clock", timing=Timing.STRICT),
+    Part("lint", "format, lint, layers, tree rules: Python and Rust", timing=Timing.NONE),
+    Part("types", "mypy --strict, and pyright for the SDK", timing=Timing.NONE),
+    Part("gen-check", "generated code equals what spec/ says", timing=Timing.NONE),
+    Part("sdk-java", "themis-java: lint, format, javadoc, tests, its package", ("java",), rebuilds=True),
+    Part("sdk-javascript", "themis-js: lint, types, tests, its package", ("javascript",), rebuilds=True),
     Part(
         "cluster",
-        "real nodes in clusters: failover, joining, snapshots, upgrades, etcd, faults, all SDKs' samples",
-        # What their samples write while a leader is killed.
-        ("javascript", "java"),
+        "real nodes in clusters: joining, snapshots, upgrades, etcd, faults, all SDKs' samples",
+        _BOTH,  # what their samples write while a leader is killed
         programs=("etcd", "faketime", "ip", "nft", "strace"),
     ),
-    Part("integrations", "the connectors to LangChain and LlamaIndex, by the tests of those, on a real node"),
-    Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
-    Part("console", "the web console: lint, types, unit tests, sizes; built again, the same bytes", patient=True),
+    Part("unit", "pure code, one file a module", programs=_TOOLS),
+    Part("integration", "real server processes: HTTP, SDK, crashes, fuzzing, the demo", programs=_TOOLS),
     Part("console-browser", "the web console in headless Chromium against real clusters", programs=("chromium",)),
-    Part(
-        "package",
-        "what users install: built, installed into empty environments, at work there",
-        ("javascript", "java"),
-        patient=True,
-    ),
-    Part("samples", "every sample program runs, in all languages", ("javascript", "java")),
-    Part("mutants", "faults planted in the SDKs and the server, each caught by a case", ("javascript", "java")),
+    Part("mutants", "faults planted in the SDKs and the server, each caught by a case", _BOTH),
+    Part("conformance-java", "themis-java judged by the conformance suite", ("java",)),
+    Part("conformance-python", "themis-python judged by the conformance suite"),
+    Part("conformance-javascript", "themis-js judged by the conformance suite", ("javascript",)),
+    Part("conformance", "the conformance runner itself, its cases, a fourth language; the server judged by them"),
+    Part("integrations", "the connectors to LangChain and LlamaIndex, by the tests of those, on a real node"),
     Part("simulation", "the simulator itself; faults planted in simulated clusters are found"),
-    Part("simulation-seeds", "1,000 seeded clusters on simulated clocks, networks and disks", patient=True),
-    Part(
-        "docs",
-        "the documentation builds without a warning; every public name is documented",
-        ("javascript", "java"),
-        patient=True,
-    ),
+    Part("samples", "every sample program runs, in all languages", _BOTH),
+    Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
+    Part("console", "the web console: lint, types, unit tests, sizes; built again, the same bytes", timing=Timing.NONE),
+    Part("simulation-seeds", "1,000 seeded clusters on simulated clocks, networks and disks", timing=Timing.NONE),
+    Part("package", "what users install: built, installed and run in empty environments", _BOTH, timing=Timing.NONE),
+    # Built for it are those whose generated code it compiles.
+    Part("spec", "the API description, its vectors, its compatibility", _BOTH, timing=Timing.NONE),
+    Part("docs", "the documentation builds without a warning and has every public name", _BOTH, timing=Timing.NONE),
 )
 
 
@@ -97,8 +68,8 @@ def needs(names: Sequence[str]) -> set[Need]:
     return sdks.needs(sdk for part in PARTS if part.name in names for sdk in part.sdks)
 
 
-_beside: list[subprocess.Popen[bytes]] = []
-"""What runs beside the others at the moment."""
+_running: set[subprocess.Popen[bytes]] = set()
+"""The parts that run in sessions of their own, which hear nothing of Ctrl-C."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,17 +101,13 @@ def run_suite(names: Sequence[str], passed_on: Sequence[str]) -> int:
     begun_s = time.monotonic()
     chosen = [part for part in PARTS if part.name in names]
     programs.install(program for part in chosen for program in part.programs)
-    beside = [] if all(part.patient for part in chosen) else [part for part in chosen if part.patient]
-    with ThreadPoolExecutor(1) as executor:
-        patient = [executor.submit(_run_beside, part, passed_on) for part in beside]
-        try:
-            results = [_run(part, passed_on) for part in chosen if part not in beside]
-            results += [ended.result() for ended in patient]
-        except BaseException:  # Ctrl-C, of which a session of its own hears nothing
-            executor.shutdown(wait=False, cancel_futures=True)
-            for process in _beside:
-                os.killpg(process.pid, signal.SIGTERM)
-            raise
+    try:
+        run = _run if len(chosen) == 1 else _run_captured
+        results = list(overlapped(chosen, lambda part: run(part, passed_on)))
+    except BaseException:
+        for process in list(_running):
+            os.killpg(process.pid, signal.SIGTERM)
+        raise
     results.sort(key=lambda result: [part.name for part in chosen].index(result.name))
     for result in results:
         if result.failed:
@@ -207,13 +174,14 @@ def _run(part: Part, passed_on: Sequence[str]) -> Result:
     return result
 
 
-def _run_beside(part: Part, passed_on: Sequence[str]) -> Result:
-    """Run a part at the lowest priority, and print all it said when it has ended."""
-    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as said:
-        result = _measured(part, passed_on, said)
-        said.seek(0)
-        verdict = f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}, beside the others"
-        print(f"\n=== {part.name}: {part.about}\n{said.read()}{verdict}", flush=True)
+def _run_captured(part: Part, passed_on: Sequence[str]) -> Result:
+    """Run a part beside others, and print its output when it has ended."""
+    print(f"--- {part.name} has started", flush=True)
+    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="replace") as output:
+        result = _measured(part, passed_on, output)
+        output.seek(0)
+        verdict = f"=== {part.name}: {result.verdict} in {seconds(result.took_s)}"
+        print(f"\n=== {part.name}: {part.about}\n{output.read()}{verdict}", flush=True)
     return result
 
 
@@ -229,7 +197,7 @@ def _measured(part: Part, passed_on: Sequence[str], output: IO[str] | None) -> R
 def _execute(part: Part, passed_on: Sequence[str], output: IO[str] | None = None) -> int:
     """Build what a part needs and run it; returns its exit status. What cannot be built fails this part alone.
 
-    With `output` it runs at the lowest priority, and all it says goes there.
+    With `output` it runs beside others, and all it prints goes there.
     """
     try:
         sdks.ensure(part.sdks)
@@ -243,7 +211,7 @@ def _execute(part: Part, passed_on: Sequence[str], output: IO[str] | None = None
             command, cwd=tree.ROOT, env=bootstrap.environment(), stdin=subprocess.DEVNULL, check=False
         ).returncode
     with subprocess.Popen(
-        [*_PATIENTLY, *command],
+        [*(_LOW_PRIORITY if part.timing is Timing.NONE else ()), *command],
         cwd=tree.ROOT,
         env=bootstrap.environment(),
         stdin=subprocess.DEVNULL,
@@ -251,8 +219,8 @@ def _execute(part: Part, passed_on: Sequence[str], output: IO[str] | None = None
         stderr=subprocess.STDOUT,
         start_new_session=True,
     ) as process:
-        _beside[:] = [process]
+        _running.add(process)
         try:
             return process.wait()
         finally:
-            _beside.clear()
+            _running.discard(process)

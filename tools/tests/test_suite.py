@@ -156,7 +156,7 @@ def test_arguments_passed_on_leave_each_part_its_commands() -> None:
     assert all(commands().values())
 
 
-def test_patient_parts_run_beside_the_others_and_count_like_them(
+def test_parts_run_side_by_side_and_all_count(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     together = threading.Barrier(2, timeout=10)
@@ -164,7 +164,7 @@ def test_patient_parts_run_beside_the_others_and_count_like_them(
     def execute(part: suite.Part, _passed_on: object, output: IO[str] | None = None) -> int:
         together.wait()  # each waits until the other runs
         print(f"{part.name} speaks", file=output)
-        return 1 if part.patient else 0
+        return 1 if part.name == "gen-check" else 0
 
     monkeypatch.setattr(suite, "_execute", execute)
 
