@@ -453,7 +453,7 @@ _STRUCTURED = [
     for case in (
         Case(operation, "invalid_json", _fixed(json.dumps(body).encode()[:-1], at)),
         Case(operation, "invalid_body", _fixed({**body, "nonsense": 1}, at)),
-        Case(operation, "body_too_large", _fixed(json.dumps(body).encode() + b" " * (9 * MIB), at)),
+        Case(operation, "body_too_large", _fixed(json.dumps(body).encode() + b" " * (16 * MIB), at)),
     )
 ]
 

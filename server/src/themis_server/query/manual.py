@@ -220,7 +220,7 @@ From the strongest to the weakest; those of a line are equally strong.
 | `a * b` `a / b` `a % b` | `/` gives fractions; by zero it gives null and a warning |
 | `a + b` `a - b` | `+` joins texts: `"a" + 1` is `"a1"` |
 | `a .. b` | the integers from `a` to `b` |
-| `a < b` `<=` `>` `>=` | any two values can be compared: null < false < true < numbers < texts < arrays < objects; a numeric string against a number gives a warning |
+| `a < b` `<=` `>` `>=` | any two values can be compared: null < false < true < numbers < texts < arrays < objects |
 | `a IN b` `NOT IN` | whether an array has a member |
 | `a == b` `!=` `LIKE` `NOT LIKE` `=~` `!~` | `LIKE` knows `%` and `_`, `=~` regular expressions; case matters |
 | `a ALL == b` `ANY` `NONE` `AT LEAST (n)` | comparisons with the members of an array |
@@ -228,6 +228,9 @@ From the strongest to the weakest; those of a line are equally strong.
 | `a ? b : c` `a ?: b` | |
 
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
+
+Order goes by type first, so `"9.99" > 100` is true. A query that orders a numeric string against a number, in a
+comparison or a `SORT`, gets a warning: use `TO_NUMBER`, or store numbers.
 
 Integers are exact from -2^63 to 2^64-1, as in documents; beyond that they are floats.
 
