@@ -190,5 +190,12 @@ def test_booleans_among_fractions_stay_booleans() -> None:
 
 
 def test_pairs_in_a_frame_stay_pairs() -> None:
-    frame = to_pandas([{"n": 1}]).assign(way=[[(1, 2), (1, 3)]])
+    frame = pd.DataFrame({"n": [1], "way": [[(1, 2), (1, 3)]]})
     assert list(documents(frame)) == [{"n": 1, "way": [[1, 2], [1, 3]]}]
+
+
+def test_a_decimal_that_is_rounded_is_warned_of() -> None:
+    with pytest.warns(UserWarning, match="price: 0.12345678901234567890 is rounded"):
+        assert list(documents(pa.table({"price": [Decimal("0.12345678901234567890")]}))) == [
+            {"price": 0.12345678901234568}
+        ]

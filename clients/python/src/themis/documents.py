@@ -18,7 +18,7 @@ from themis.formats import ValueFormats
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey
 
-__all__ = ["check_same", "named", "primary_key_of", "without_names"]
+__all__ = ["check_same", "joined_key", "named", "primary_key_of", "without_names"]
 
 _NAMES: Final = ("_key", "_id", "_rev")
 _raw_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -77,6 +77,11 @@ def primary_key_of(encoded: msgspec.Raw, schema: CollectionSchema) -> str | None
         if value.__class__ not in (str, int):
             return None
         parts.append(str(value))
+    return joined_key(parts)
+
+
+def joined_key(parts: list[str]) -> str:
+    """The key of a row, from the values of its primary key."""
     if len(parts) > 1:
         parts = [part.replace("%", "%25").replace(",", "%2C") for part in parts]
     return ",".join(parts)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterator
 from datetime import datetime
 from typing import Any, Protocol, runtime_checkable
 
 from themis.arrays import as_builtin
-from themis.files.arrow import documents_of, plain
+from themis.files.arrow import Report, documents_of, plain
 from themis.files.piece import ROWS, is_list, is_object
 from themis.frames import load
 
@@ -24,20 +25,30 @@ class Frame(Protocol):
 
 
 def documents(frame: Frame, *, sortable: bool = False) -> Iterator[dict[str, Any]]:
-    """The rows of a frame; `sortable`: for a client that writes datetimes so."""
+    """The rows of a frame; `sortable`: for a client that writes datetimes so.
+
+    Warns once of each kind of value that JSON cannot hold as it is.
+    """
+    reported: set[str] = set()
+
+    def report(kind: str, sentence: str) -> None:
+        if kind not in reported:
+            reported.add(kind)
+            warnings.warn(sentence, stacklevel=1)
+
     read = _of_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _of_arrow
-    return read(frame, sortable)
+    return read(frame, report, sortable)
 
 
-def _of_arrow(frame: Frame, sortable: bool) -> Iterator[dict[str, Any]]:
+def _of_arrow(frame: Frame, report: Report, sortable: bool) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
     for batch in reader:
         for start in range(0, batch.num_rows, ROWS):
-            yield from documents_of(pyarrow, batch.slice(start, ROWS), sortable=sortable)
+            yield from documents_of(pyarrow, batch.slice(start, ROWS), report, sortable=sortable)
 
 
-def _of_pandas(frame: Any, sortable: bool) -> Iterator[dict[str, Any]]:
+def _of_pandas(frame: Any, report: Report, sortable: bool) -> Iterator[dict[str, Any]]:
     """Not by way of Arrow, which takes no column of several types."""
     nothing = load("pandas").NA
     if any(name is not None for name in frame.index.names):
@@ -50,13 +61,13 @@ def _of_pandas(frame: Any, sortable: bool) -> Iterator[dict[str, Any]]:
     def convert(value: Any) -> Any:
         """Datetimes that are to sort are left to the client's encoder."""
         if not sortable:
-            return plain(value)
+            return plain(value, report)
         value = as_builtin(value)
         if is_object(value):
             return {name: convert(member) for name, member in value.items()}
         if is_list(value):
             return [convert(member) for member in value]
-        return value if isinstance(value, datetime) else plain(value)
+        return value if isinstance(value, datetime) else plain(value, report)
 
     for start in range(0, len(frame), ROWS):
         for row in frame.iloc[start : start + ROWS].to_dict("records"):

@@ -286,6 +286,10 @@ def test_types_of_mongodb_are_found_in_any_order_and_keep_their_parts(csv: Any) 
     assert read(csv(json.dumps(record))) == [{"r": "users/7", "t": "1970-01-01T00:01:00.000000002Z"}]
 
 
+def test_json_may_stand_between_comments_and_fences(csv: Any) -> None:
+    assert read(csv('```json\n// of today\n[{"a": "//b"}]\n```', "a.json")) == [{"a": "//b"}]
+
+
 def test_nothing_behind_a_json_array_is_dropped(csv: Any) -> None:
     assert read(csv('[{"a": 1}]\n[]\n[{"a": 2}]\n{"a": 3}', "a.json")) == [{"a": 1}, {"a": 2}, {"a": 3}]
 

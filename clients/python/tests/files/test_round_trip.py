@@ -109,7 +109,11 @@ PLAIN = [
 
 
 def test_other_readers_see_ordinary_tables() -> None:
-    cells = [list(PLAIN[0]), ["2025,10", "10115", 0.1 + 0.2, "a\nb", '{"x":1}'], ["7", "01067", 2, "true", '{"y":"z"}']]
+    cells: list[list[Any]] = [
+        list(PLAIN[0]),
+        ["2025,10", "10115", 0.1 + 0.2, "a\nb", '{"x":1}'],
+        ["7", "01067", 2, "true", '{"y":"z"}'],
+    ]
     text = written(PLAIN, "csv")[0].decode()
     assert list(csv.reader(io.StringIO(text, newline=""))) == [list(map(str, row)) for row in cells]
     sheet = openpyxl.load_workbook(io.BytesIO(written(PLAIN, "xlsx")[0])).active

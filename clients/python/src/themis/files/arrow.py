@@ -16,7 +16,7 @@ from themis.files.column_types import JSON, NULLS, SPARSE, flags_of
 from themis.files.dates import from_nanoseconds
 from themis.files.piece import is_list, is_object
 
-__all__ = ["documents_of", "plain"]
+__all__ = ["Report", "documents_of", "plain"]
 
 Report: TypeAlias = Callable[[str, str], None]
 """Told of each value that is changed: the kind of change, and a sentence about this value."""
@@ -25,13 +25,7 @@ _NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 _INTEGERS: Final = range(-(1 << 63), 1 << 64)
 
 
-def _unreported(kind: str, sentence: str) -> None:
-    """For callers that have nobody to tell."""
-
-
-def documents_of(
-    pyarrow: Any, batch: Any, report: Report = _unreported, *, sortable: bool = False
-) -> list[dict[str, Any]]:
+def documents_of(pyarrow: Any, batch: Any, report: Report, *, sortable: bool = False) -> list[dict[str, Any]]:
     """The rows of a batch, each without what is null in it; `sortable`: with timestamps of a fixed width."""
     documents: list[dict[str, Any]] = [{} for _ in range(batch.num_rows)]
     for field, column in zip(batch.schema, batch.columns, strict=True):
@@ -124,13 +118,13 @@ def _mapping(entries: list[dict[str, Any]]) -> Any:
     return found if len(found) == len(pairs) else pairs
 
 
-def plain(value: Any, report: Report = _unreported) -> Any:
+def plain(value: Any, report: Report) -> Any:
     """A value as JSON has it."""
     if isinstance(value, str | int):
         return value
     if isinstance(value, float):
         if math.isinf(value):
-            report("infinite", f"{value} is left out, as JSON has no infinities")
+            report("infinite", f"{value} is stored as no value, as JSON has no infinities")
         return value if math.isfinite(value) else None
     if isinstance(value, datetime):
         if value != value:  # NaT of pandas
@@ -173,5 +167,5 @@ def _decimal(value: Decimal, report: Report) -> int | float | None:
         return int(value)
     rounded = float(value)
     if Decimal(repr(rounded)) != value:
-        report("rounded", f"{value} is rounded to {rounded!r}, as are others; --type COLUMN=text keeps all digits")
+        report("rounded", f"{value} is rounded to {rounded!r}, as are others; as texts they keep all digits")
     return rounded

@@ -25,7 +25,8 @@ __all__ = ["JsonRows"]
 _RECORD_CHARS_MAX: Final = 64 << 20
 _PIECE_CHARS_MAX: Final = 4 << 20
 _SAMPLE: Final = 1000
-_BLANKS: Final = re.compile(r"[ \t\r\n\x1e\ufeff]*")
+_BLANKS: Final = re.compile(r"(?:[ \t\r\n\x1e\ufeff]+|(?://|```)[^\r\n]*)*+")
+"""What may stand between records: blanks, comment lines, and the fences of Markdown."""
 _NEXT_LINE: Final = re.compile(r"\n(?=[ \t]*[{\[])")
 _CUT_OFF_CHARS: Final = 16
 """An error so near to the end of what was read may be gone with the next piece."""

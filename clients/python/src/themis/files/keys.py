@@ -11,6 +11,7 @@ from uuid import UUID
 
 import msgspec
 
+from themis.documents import joined_key
 from themis.files.series import is_point
 
 __all__ = ["Ends", "Keys", "Nameless"]
@@ -65,12 +66,7 @@ class Keys:
         if not self._columns and document.get("_key") is not None:
             return _text(document["_key"], "_key")
         if self._columns or (self._primary_key and all(column in document for column in self._primary_key)):
-            values = [_text(document.get(column), column) for column in self._primary_key]
-            return (
-                ",".join([value.replace("%", "%25").replace(",", "%2C") for value in values])
-                if len(values) > 1
-                else values[0]
-            )
+            return joined_key([_text(document.get(column), column) for column in self._primary_key])
         return None if document.get("_id") is None else _text(document["_id"], "_id")
 
     def _uuid(self, row: bytes) -> str:

@@ -117,7 +117,7 @@ class Parquet:
     def _report(self, kind: str, sentence: str) -> None:
         if kind not in self._reported:
             self._reported.add(kind)
-            self.notes.append(sentence)
+            self.notes.append(f"{sentence} (--type COLUMN=text)" if kind.endswith("rounded") else sentence)
 
 
 def _opaque(field: Any) -> str:

@@ -18,6 +18,7 @@ _EXAMPLE_CHARS: Final = 200
 _TEXT_CHARS: Final = 1000
 _FLAGS: Final = (
     (re.compile(r"; --type .*=text keeps"), "; the type text keeps"),
+    (re.compile(r"\(--type COLUMN=text\)$"), "(the type text)"),
     (re.compile(r"; --(encoding|records)(?: NAME)? "), r"; the option \1 "),
     (re.compile(r"without --table$"), "without the option table"),
     (re.compile(r"; --edge "), "; "),
