@@ -158,6 +158,9 @@ test("a spreadsheet's file is asked about, previewed and imported", async ({ use
   });
   await user.press("Open our_customers");
   await expect(user.rows("Documents")).toHaveCount(3);
+  await user.press("Export");
+  expect(await user.download("Download all rows")).toContain("01067,Jürgen,1990-01-02,1234.5");
+  await user.sees("CSV writes null like a missing attribute");
 });
 
 test("a file of several parts arrives whole, and its rejected rows come back", async ({ user, cluster, namespace }) => {

@@ -1,4 +1,4 @@
-import { Button } from "@mui/material";
+import { Alert, Button } from "@mui/material";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { address, call } from "@/api/call";
@@ -19,23 +19,25 @@ const FORMATS = {
 type Format = keyof typeof FORMATS;
 
 interface Props extends Closable {
-    question: Question;
+    /** A query, or a whole collection. */
+    source: Question | { namespace: string; collection: string };
     name: string;
     /** What the page has: the only way to the rows of a query that writes. */
     loaded?: unknown[];
 }
 
-export function ExportDialog({ question, name, loaded, onClose }: Props) {
+export function ExportDialog({ source, name, loaded, onClose }: Props) {
     const [format, setFormat] = useState<Format>("CSV");
-    const { mutate, isPending, error } = useMutation({
-        mutationFn: () =>
-            call("post", "/query/exports", {
-                body: { ...requestOf(question), ...FORMATS[format], file_name: `${name}.${FORMATS[format].format}` },
-                deadlineMs: 120_000,
-            }),
-        onSuccess: ({ path }) => {
+    const { mutate, isPending, error, data } = useMutation({
+        mutationFn: async (): Promise<{ path: string; notes?: string[] }> => {
+            const body = { ...FORMATS[format], file_name: `${name}.${FORMATS[format].format}` };
+            return "collection" in source
+                ? call("post", "/namespaces/{namespace}/collections/{collection}/exports", { path: source, body })
+                : call("post", "/query/exports", { body: { ...requestOf(source), ...body }, deadlineMs: 120_000 });
+        },
+        onSuccess: ({ path, notes }) => {
             download(address(path).href);
-            onClose();
+            if (!notes?.length) onClose();
         },
     });
     return (
@@ -61,6 +63,11 @@ export function ExportDialog({ question, name, loaded, onClose }: Props) {
                     Save only the loaded rows, as JSON
                 </Button>
             )}
+            {data?.notes?.map((note) => (
+                <Alert key={note} severity="info">
+                    {note}
+                </Alert>
+            ))}
             <Failure error={error} />
         </Sheet>
     );

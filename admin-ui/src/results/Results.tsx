@@ -85,7 +85,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                 reads
                 dialog={(close) => (
                     <ExportDialog
-                        question={result.question}
+                        source={result.question}
                         name={catalogueName(tab.title) || "rows"}
                         loaded={result.rows}
                         onClose={close}

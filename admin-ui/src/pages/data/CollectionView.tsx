@@ -19,7 +19,6 @@ const SECTIONS = [
     ["Indexes", Indexes],
     ["Schema", Schema],
 ] as const;
-const ALL_DOCUMENTS = 'FOR d IN @@collection RETURN UNSET(d, "_id", "_rev")';
 
 export function CollectionView({
     place,
@@ -33,7 +32,6 @@ export function CollectionView({
     const { namespace, collection } = place;
     const model = useQuery(collectionsQuery(namespace)).data?.find(({ name }) => name === collection)?.model;
     const [chosen, Section] = SECTIONS.find(([title]) => title.toLowerCase() === section) ?? SECTIONS[0];
-    const question = { namespace, query: ALL_DOCUMENTS, typed: { "@collection": collection } };
     return (
         <Stack spacing={1}>
             <Row data-pane tabIndex={-1}>
@@ -47,10 +45,7 @@ export function CollectionView({
                 <Row>
                     <Button onClick={() => void browse(place)}>Ask in AQL</Button>
                     <Button href={href("data", namespace, "+import", collection)}>Import</Button>
-                    <Opens
-                        reads
-                        dialog={(close) => <ExportDialog question={question} name={collection} onClose={close} />}
-                    >
+                    <Opens reads dialog={(close) => <ExportDialog source={place} name={collection} onClose={close} />}>
                         Export
                     </Opens>
                     <Opens color="error" dialog={(close) => <DropCollection place={place} onClose={close} />}>

@@ -66,6 +66,12 @@ export function StoringOptions({ columns, options, set }: SettingsProps & { colu
                 options={DUPLICATES}
                 onChange={(way) => set("on_duplicate", way)}
             />
+            <Choice
+                label="Model of a new collection"
+                value={options.model ?? ""}
+                options={["", "document", "relational", "graph", "vector", "timeseries"]}
+                onChange={(model) => set("model", model)}
+            />
             <Tiles least={130}>
                 <Settled
                     label="Edges from"
