@@ -48,13 +48,12 @@ _OF_AGENTS = ("writeLines", "writeLinesV1")
 
 
 def test_every_write_takes_an_idempotency_key_and_may_be_a_replay(spec: Spec) -> None:
-    """But for queries, which may have been carried out in part, and the lines of agents. A download is no write."""
+    """But for the lines of agents, and what concerns queries without running one that writes. A download is no write."""
     for operation in spec.api.operations:
         takes_key = "Idempotency-Key" in [parameter.name for parameter in operation.parameters]
         writes = not operation.idempotent and operation.method != "GET"
-        assert takes_key == (writes and operation.tag != QUERIES and operation.operation_id not in _OF_AGENTS), (
-            operation.operation_id
-        )
+        writes = writes and (operation.tag != QUERIES or operation.operation_id == "queryAql")
+        assert takes_key == (writes and operation.operation_id not in _OF_AGENTS), operation.operation_id
         replayed = any(header.name == "Idempotency-Replayed" for header in operation.success.headers)
         assert replayed == takes_key, operation.operation_id
 
