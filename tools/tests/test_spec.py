@@ -48,7 +48,7 @@ _OF_AGENTS = ("writeLines", "writeLinesV1")
 
 
 def test_every_write_takes_an_idempotency_key_and_may_be_a_replay(spec: Spec) -> None:
-    """But for the lines of agents, and what concerns queries without running one that writes. A download is no write."""
+    """But for the lines of agents, and operations on queries other than running one. A download is no write."""
     for operation in spec.api.operations:
         takes_key = "Idempotency-Key" in [parameter.name for parameter in operation.parameters]
         writes = not operation.idempotent and operation.method != "GET"
