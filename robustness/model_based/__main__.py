@@ -1,0 +1,33 @@
+"""Random writes and queries on real nodes, judged by a model in plain Python."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+
+from robustness.model_based.coverage import PLANTED_FAULTS
+from robustness.model_based.run import LENGTHS, Failure, Options, run
+from tools.cluster.state import ClusterError
+
+
+def main() -> int:
+    """Run one seed; returns the exit status."""
+    parser = argparse.ArgumentParser(prog="python -m robustness.model_based", description=__doc__)
+    parser.add_argument("--seed", metavar="N", type=int, default=1, help="decides all requests (default: 1)")
+    parser.add_argument("--nodes", type=int, choices=(1, 3), default=1, help="size of the cluster (default: 1)")
+    parser.add_argument("--length", choices=LENGTHS, default="short", help="how much is done (default: short)")
+    server = parser.add_mutually_exclusive_group()
+    server.add_argument("--program", type=Path, help="another themis-server to test; coverage is then not measured")
+    server.add_argument("--plant", choices=PLANTED_FAULTS, help="plant a fault in the nodes, which must be found")
+    given = parser.parse_args()
+    try:
+        print(run(Options(given.seed, given.nodes, given.length, given.program, given.plant)))
+    except (Failure, ClusterError) as failure:
+        print(failure, file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

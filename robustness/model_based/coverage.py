@@ -1,0 +1,139 @@
+"""The fast paths and caches that a run has to reach, and the evidence from the nodes that it has.
+
+There are three kinds of evidence: a probe on a function of the server that has returned something (probes/), a counter
+in `/metrics`, and the rules in the profile of a query that was judged.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any, Final, Literal, NamedTuple
+
+from tools import tree
+
+
+class FastPath(NamedTuple):
+    """A path of the server.
+
+    Attributes:
+        evidence: The function, the metric or the rule that shows it.
+        family: The family of queries that is run again while it was not reached.
+        nodes: On how many nodes it exists; None: on any number.
+    """
+
+    name: str
+    kind: Literal["probe", "metric", "rule"]
+    evidence: str
+    family: str
+    nodes: Literal["one", "several"] | None = None
+
+
+def _probe(name: str, function: str, family: str, nodes: Literal["one", "several"] | None = None) -> FastPath:
+    return FastPath(name, "probe", f"themis_server.{function}", family, nodes)
+
+
+def _rule(name: str, family: str, nodes: Literal["one", "several"] | None = None) -> FastPath:
+    return FastPath(f"rule {name}", "rule", name, family, nodes)
+
+
+PATHS: Final = (
+    FastPath("inline execution", "metric", 'themis_queries_total{end="brief"}', "by_key"),
+    FastPath("result cache", "metric", 'themis_queries_total{end="remembered"}', "grouping"),
+    FastPath("entity cache", "metric", "themis_entity_cache_hits_total", "by_key"),
+    _probe("key look-up without a plan", "gateway.queries.lookups:Lookups._by_key", "by_key", "one"),
+    _probe("index look-up without a plan", "gateway.queries.lookups:Lookups._by_index", "by_value", "one"),
+    _probe("inline index look-up", "gateway.queries.reads:Reads.found_now", "by_value"),
+    _probe("index look-up", "worker.indexes:IndexView.found", "by_index"),
+    _probe("covering index", "worker.indexes:IndexView.excerpts", "covered"),
+    _probe("top-k by index", "worker.indexes:IndexView.in_order", "top_by_index"),
+    _probe("hash join", "query.execution.joining:Joined.__call__", "join"),
+    _probe("column file", "worker.columns:CurrentColumns.pieces", "columns"),
+    _probe("distributed fragments", "query.execution.gathering:gathered", "scan", "several"),
+    _probe("edges by scan", "query.graph.edges:EdgesInMemory.around", "traversal"),
+    _probe("edges by index", "query.graph.indexed_edges:EdgesByIndex.around", "traversal"),
+    _probe("adjacency cache", "query.graph.kept_edges:KeptEdges.around", "long_traversal"),
+    _probe("breadth-first search by arrays", "query.graph.levels:Levels.reached", "long_reachable"),
+    _probe("vector file", "worker.nearest:Nearest.pages", "nearest"),
+    _probe("inline vector search", "gateway.queries.matrices:Matrices.nearest", "nearest", "one"),
+    _probe("vector search without a plan", "gateway.queries.nearby:Nearby.rows", "vector_search", "one"),
+    _probe("text file", "worker.words:CurrentWords.pages", "text_search"),
+    _probe("text file, best first", "worker.words:CurrentWords._best", "best_texts"),
+    _probe("geo index", "query.execution.placed:around", "within_distance"),
+    _probe("geo index, nearest first", "query.execution.placed:nearest_places", "nearest_places"),
+    _probe("projection pushdown", "query.execution.documents:Fields.scan", "scan"),
+    _rule("ask-once", "uncorrelated"),
+    _rule("count-groups", "grouping"),
+    _rule("count-without-reading", "count"),
+    _rule("filter-before-joining", "join"),
+    _rule("filter-early", "join_three"),
+    _rule("first-by-index", "top_by_index"),
+    _rule("follow-by-index", "traversal"),
+    _rule("join-by-value", "join"),
+    _rule("largest-first", "join", "one"),
+    _rule("look-up-by-index", "by_index"),
+    _rule("look-up-by-key", "by_key"),
+    _rule("look-up-by-place", "within_distance"),
+    _rule("match-before-joining", "join"),
+    _rule("nearest-first", "nearest"),
+    _rule("nearest-places-first", "nearest_places"),
+    _rule("run-at-the-data", "scan", "several"),
+    _rule("search-by-words", "text_search"),
+    _rule("sort-for-limit", "top_by_index"),
+    _rule("sort-without-constants", "running"),
+)
+OTHER_RULES: Final = frozenset({"change-by-key", "read-used-attributes"})
+"""The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
+
+PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "stale-files": {"themis_server.gateway.queries.columns:_Known.changed": []},
+    "incomplete-index": {"themis_server.worker.indexes:IndexView.keys_found": []},
+}
+"""Faults that the tester must find: functions of the server, with what they return instead."""
+
+
+class Coverage:
+    """Collects the evidence of one run."""
+
+    def __init__(self, directory: Path, nodes: int) -> None:
+        self._directory = directory
+        self._hits = directory / "hits"
+        self._paths = [path for path in PATHS if path.nodes in (None, "one" if nodes == 1 else "several")]
+        self._seen: set[str] = set()
+
+    def instrumented_server(self, planted: str | None) -> Path:
+        """Write a program that runs this tree's server with the probes, and with a fault if one is named."""
+        self._hits.touch()
+        settings, program = self._directory / "probes.json", self._directory / "themis-server"
+        probes = [path.evidence for path in PATHS if path.kind == "probe"]
+        faults = PLANTED_FAULTS[planted] if planted else {}
+        settings.write_text(json.dumps({"hits": str(self._hits), "probes": probes, "faults": faults}), encoding="utf-8")
+        variables = (f"PYTHONPATH={Path(__file__).parent / 'probes'}", f"ROBUSTNESS_PROBES={settings}")
+        command = shlex.join(["env", *variables, str(tree.VENV / "bin" / "themis-server")])
+        program.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
+        program.chmod(0o755)
+        return program
+
+    def add_rules(self, rules: Iterable[str]) -> None:
+        """Note the rules in a profile."""
+        self._seen.update(rules)
+
+    def add_metrics(self, exposition: str) -> None:
+        """Note the counters of a node that are above zero."""
+        self._seen.update(name for name, value in re.findall(r"(?m)^(themis_\S+) (\S+)$", exposition) if float(value))
+
+    def missing(self) -> list[FastPath]:
+        """Return the paths for which there is no evidence so far."""
+        seen = self._seen.union(self._hits.read_text(encoding="utf-8").split())
+        return [path for path in self._paths if path.evidence not in seen]
+
+    def report(self) -> str:
+        """Return a line for each path."""
+        missing = self.missing()
+        return "\n".join(
+            f"{'NOT REACHED' if path in missing else 'reached':<12}{path.name:<32}{path.kind} {path.evidence}"
+            for path in self._paths
+        )

@@ -1,0 +1,72 @@
+"""The families of queries: a shape, and the collections that it is run on."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Final, NamedTuple
+
+from robustness.model_based import pipelines, queries, searches
+from robustness.model_based.builder import Builder, Query
+from robustness.model_based.data import ITEMS, LABELS, LARGE, LINKS, NOTES, ROADS, TABLE, VECTORS, Collection
+
+
+class Family(NamedTuple):
+    """A shape of queries, the collections of which one is taken, and how often it occurs in a round."""
+
+    build: Callable[[Builder], Query]
+    collections: tuple[Collection, ...]
+    weight: int = 1
+
+
+_SMALL: Final = (ITEMS, NOTES, LABELS)
+
+SMALL_FAMILIES: Final[Mapping[str, Family]] = {
+    "by_key": Family(queries.by_key, _SMALL, 2),
+    "by_keys": Family(queries.by_keys, _SMALL),
+    "by_primary_key": Family(queries.by_primary_key, (TABLE,)),
+    "batch_get": Family(queries.batch_get, _SMALL),
+    "by_value": Family(queries.by_value, (ITEMS,), 2),
+    "by_index": Family(queries.by_index, (ITEMS,), 5),
+    "covered": Family(queries.covered, (ITEMS,)),
+    "top_by_index": Family(queries.top_by_index, (ITEMS,), 4),
+    "scan": Family(queries.scan, _SMALL, 3),
+    "count": Family(queries.count, _SMALL),
+    "grouping": Family(queries.grouping, _SMALL, 3),
+    "running": Family(queries.running, (ITEMS, NOTES)),
+    "join": Family(queries.join, (ITEMS, NOTES, NOTES), 4),
+    "join_three": Family(queries.join_three, (ITEMS, NOTES)),
+    "correlated": Family(queries.correlated, (ITEMS, NOTES), 2),
+    "uncorrelated": Family(queries.uncorrelated, (ITEMS, NOTES)),
+    "unnesting": Family(queries.unnesting, (ITEMS, NOTES)),
+    "pipeline": Family(pipelines.pipeline, (ITEMS, NOTES), 5),
+    "traversal": Family(searches.traversal, (LINKS,), 2),
+    "reachable": Family(searches.reachable, (LINKS,)),
+    "edges_of_vertex": Family(searches.edges_of_vertex, (LINKS,)),
+    "shortest_path": Family(searches.shortest_path, (LINKS,)),
+    "k_shortest_paths": Family(searches.k_shortest_paths, (LINKS,)),
+    "all_paths": Family(searches.all_paths, (LINKS,)),
+    "nearest": Family(searches.nearest, (ITEMS, NOTES)),
+    "vector_search": Family(searches.vector_search, (ITEMS, NOTES)),
+    "within_distance": Family(searches.within_distance, (ITEMS,)),
+    "nearest_places": Family(searches.nearest_places, (ITEMS,)),
+    "text_search": Family(searches.text_search, (ITEMS, NOTES)),
+    "best_texts": Family(searches.best_texts, (ITEMS, NOTES)),
+}
+LARGE_FAMILIES: Final[Mapping[str, Family]] = {
+    "columns": Family(queries.columns, (LARGE,), 2),
+    "every_value": Family(queries.every_value, (LARGE,)),
+    "large_join": Family(queries.join, (LARGE,)),
+    "long_traversal": Family(searches.traversal, (ROADS,)),
+    "long_reachable": Family(searches.reachable, (ROADS,)),
+    "long_shortest_path": Family(searches.shortest_path, (ROADS,)),
+}
+LONG_RUN_FAMILIES: Final[Mapping[str, Family]] = {
+    "large_by_index": Family(queries.by_index, (LARGE,)),
+    "large_top_by_index": Family(queries.top_by_index, (LARGE,)),
+    "long_all_paths": Family(searches.all_paths, (ROADS,)),
+    "many_nearest": Family(searches.nearest, (VECTORS,)),
+    "many_vector_search": Family(searches.vector_search, (VECTORS,)),
+    "many_texts": Family(searches.text_search, (VECTORS,)),
+    "many_best_texts": Family(searches.best_texts, (VECTORS,)),
+}
+FAMILIES: Final = {**SMALL_FAMILIES, **LARGE_FAMILIES, **LONG_RUN_FAMILIES}

@@ -1,0 +1,64 @@
+"""The state of the model: documents by collection and key."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping
+
+from robustness.model_based.model.values import Document
+
+Changes = dict[str, Document | None]
+"""The new documents by key; None deletes one."""
+
+
+def content(document: Document) -> Document:
+    """Return a document as it is stored, without the attributes that queries add."""
+    return {name: value for name, value in document.items() if name not in ("_key", "_id", "_rev")}
+
+
+def as_queried(collection: str, key: str, document: Document) -> Document:
+    """Return a document as queries see it."""
+    return {**document, "_key": key, "_id": f"{collection}/{key}"}
+
+
+class Database:
+    """All collections. `version` grows with every change."""
+
+    def __init__(self, ids: Mapping[str, str]) -> None:
+        """Begin empty; `ids` has the `_id` of each URN that an edge may name."""
+        self._ids = ids
+        self._collections: defaultdict[str, dict[str, Document]] = defaultdict(dict)
+        self.version = 0
+
+    def documents(self, collection: str) -> Mapping[str, Document]:
+        """Return the documents of a collection by key, as queries see them."""
+        return self._collections[collection]
+
+    def stored(self, collection: str, key: str) -> Document | None:
+        """Return a document as it is stored."""
+        found = self._collections[collection].get(key)
+        return None if found is None else content(found)
+
+    def vertex(self, end: str) -> str:
+        """Return the `_id` that the end of an edge stands for."""
+        return self._ids.get(end, end)
+
+    def by_id(self, identifier: str) -> Document | None:
+        """Return the document with an `_id`."""
+        collection, _, key = identifier.partition("/")
+        return self._collections[collection].get(key)
+
+    def apply(self, collection: str, changes: Changes) -> None:
+        """Write and delete documents."""
+        self.version += 1
+        documents = self._collections[collection]
+        for key, document in changes.items():
+            if document is None:
+                documents.pop(key, None)
+            else:
+                documents[key] = as_queried(collection, key, document)
+
+    def drop(self, collection: str) -> None:
+        """Forget all documents of a collection."""
+        self.version += 1
+        self._collections[collection].clear()

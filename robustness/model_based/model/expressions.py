@@ -1,0 +1,169 @@
+"""Expressions of AQL. Each is its text together with the function that evaluates it, so no parser is needed."""
+
+from __future__ import annotations
+
+import json
+import operator
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Final, NamedTuple
+
+from robustness.model_based.model.values import calculated, is_true, order_key, type_name
+
+Row = Mapping[str, Any]
+"""The values of the variables, by name."""
+
+COMPARISONS: Final[Mapping[str, Callable[[Any, Any], bool]]] = {
+    "==": operator.eq,
+    "!=": operator.ne,
+    "<": operator.lt,
+    "<=": operator.le,
+    ">": operator.gt,
+    ">=": operator.ge,
+}
+_QUANTIFIERS: Final[Mapping[str, Callable[[list[bool]], bool]]] = {
+    "ANY": any,
+    "ALL": all,
+    "NONE": lambda results: not any(results),
+}
+_FUNCTIONS: Final[Mapping[str, Callable[..., Any]]] = {
+    "FIRST": lambda array: array[0] if array else None,
+    "HAS": lambda value, name: isinstance(value, dict) and name in value,
+    "IN_RANGE": lambda value, low, high, has_low, has_high: (
+        COMPARISONS["<=" if has_low else "<"](order_key(low), order_key(value))
+        and COMPARISONS["<=" if has_high else "<"](order_key(value), order_key(high))
+    ),
+    "IS_NULL": lambda value: value is None,
+    "IS_NUMBER": lambda value: type_name(value) == "number",
+    "KEEP": lambda document, *names: {name: document[name] for name in names if name in document},
+    "LENGTH": len,
+    "NOT_NULL": lambda value, other: other if value is None else value,
+    "TYPENAME": type_name,
+    "UNSET": lambda document, *names: {name: value for name, value in document.items() if name not in names},
+}
+
+
+class Expression(NamedTuple):
+    """An expression: its text, and its value in a row."""
+
+    text: str
+    evaluate: Callable[[Row], Any]
+
+
+def literal(value: Any) -> Expression:
+    """A value that is written into the text."""
+    return Expression(json.dumps(value, ensure_ascii=False), lambda _: value)
+
+
+def variable(name: str) -> Expression:
+    """The value of a variable."""
+    return Expression(name, operator.itemgetter(name))
+
+
+def attribute(of: Expression, path: str) -> Expression:
+    """`of.a.b`; a step such as `tags[*]` applies the rest of the path to each member."""
+    return Expression(f"{of.text}.{path}", _follower(of.evaluate, path))
+
+
+def _follower(start: Callable[[Any], Any], path: str) -> Callable[[Any], Any]:
+    if not path:
+        return start
+    step, _, rest = path.partition(".")
+    name = step.removesuffix("[*]")
+
+    def member(row: Any) -> Any:
+        value = start(row)
+        return value.get(name) if isinstance(value, dict) else None
+
+    if name == step:
+        return _follower(member, rest)
+    each = _follower(lambda value: value, rest)
+    return lambda row: list(map(each, array)) if isinstance(array := member(row), list) else []
+
+
+def field(name: str, path: str) -> Expression:
+    """An attribute of a variable."""
+    return attribute(variable(name), path)
+
+
+def compare(left: Expression, comparison: str, right: Expression) -> Expression:
+    """`left < right` and the like."""
+    holds, one, other = COMPARISONS[comparison], left.evaluate, right.evaluate
+    text = f"({left.text} {comparison} {right.text})"
+    return Expression(text, lambda row: holds(order_key(one(row)), order_key(other(row))))
+
+
+def arithmetic(left: Expression, sign: str, right: Expression) -> Expression:
+    """`left + right`, - or *, of numbers or null."""
+    operation = {"+": operator.add, "-": operator.sub, "*": operator.mul}[sign]
+    text = f"({left.text} {sign} {right.text})"
+    return Expression(text, lambda row: calculated(operation, left.evaluate(row), right.evaluate(row)))
+
+
+def member_of(value: Expression, array: Expression, *, negated: bool = False) -> Expression:
+    """`value IN array`, or NOT IN."""
+
+    def evaluate(row: Row) -> bool:
+        members = array.evaluate(row)
+        return (isinstance(members, list) and order_key(value.evaluate(row)) in map(order_key, members)) != negated
+
+    return Expression(f"({value.text} {'NOT IN' if negated else 'IN'} {array.text})", evaluate)
+
+
+def quantified(array: Expression, quantifier: str, comparison: str, value: Expression) -> Expression:
+    """`array ANY == value` and the like."""
+
+    def evaluate(row: Row) -> bool:
+        members, wanted = array.evaluate(row), order_key(value.evaluate(row))
+        return isinstance(members, list) and _QUANTIFIERS[quantifier](
+            [COMPARISONS[comparison](order_key(member), wanted) for member in members]
+        )
+
+    return Expression(f"({array.text} {quantifier} {comparison} {value.text})", evaluate)
+
+
+def both(left: Expression, right: Expression) -> Expression:
+    """`left && right`."""
+    return Expression(
+        f"({left.text} && {right.text})",
+        lambda row: right.evaluate(row) if is_true(first := left.evaluate(row)) else first,
+    )
+
+
+def either(left: Expression, right: Expression) -> Expression:
+    """`left || right`."""
+    return Expression(
+        f"({left.text} || {right.text})",
+        lambda row: first if is_true(first := left.evaluate(row)) else right.evaluate(row),
+    )
+
+
+def negation(condition: Expression) -> Expression:
+    """`!condition`."""
+    return Expression(f"(!{condition.text})", lambda row: not is_true(condition.evaluate(row)))
+
+
+def ternary(condition: Expression, then: Expression, otherwise: Expression) -> Expression:
+    """`condition ? then : otherwise`."""
+    return Expression(
+        f"({condition.text} ? {then.text} : {otherwise.text})",
+        lambda row: (then if is_true(condition.evaluate(row)) else otherwise).evaluate(row),
+    )
+
+
+def call(name: str, *arguments: Expression, function: Callable[..., Any] | None = None) -> Expression:
+    """A call of one of the functions above, or of the one that is given."""
+    apply = function or _FUNCTIONS[name]
+    text = f"{name}({', '.join(argument.text for argument in arguments)})"
+    return Expression(text, lambda row: apply(*[argument.evaluate(row) for argument in arguments]))
+
+
+def array_of(members: Sequence[Expression]) -> Expression:
+    """`[a, b]`."""
+    text = f"[{', '.join(member.text for member in members)}]"
+    return Expression(text, lambda row: [member.evaluate(row) for member in members])
+
+
+def object_of(members: Mapping[str, Expression]) -> Expression:
+    """`{a: b}`."""
+    text = "{" + ", ".join(f"{name}: {member.text}" for name, member in members.items()) + "}"
+    return Expression(text, lambda row: {name: member.evaluate(row) for name, member in members.items()})

@@ -1,0 +1,83 @@
+"""The nodes of a run, of which at most one is killed or paused at a time."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final, Literal
+
+from robustness.ask import ask
+from robustness.cluster import Cluster, Node
+from robustness.model_based.coverage import Coverage
+from robustness.undo import Undo
+from tools import ports
+from tools.cluster import forming
+
+Fault = Literal["kill", "pause", "stop"]
+
+_SHARDS: Final = 6
+_METRICS_TIMEOUT_S: Final = 30.0
+_SETTINGS: Final = {"query.runtime_max_s": "120"}
+"""Time is not what is judged, and the machine may be busy."""
+
+
+class Nodes:
+    """A cluster, and which of its nodes is down."""
+
+    def __init__(self, cluster: Cluster, coverage: Coverage) -> None:
+        self.all = list(cluster.nodes.values())
+        self._cluster = cluster
+        self._coverage = coverage
+        self._down: Node | None = None
+
+    def endpoint(self, number: int) -> str:
+        """Return the URL of the node with a number, or of the next one if that is down."""
+        node = self.all[number % len(self.all)]
+        return (self.all[(number + 1) % len(self.all)] if node is self._down else node).endpoint
+
+    def read_metrics(self) -> None:
+        """Add the counters of the running nodes to the coverage: they are lost when a node ends."""
+        for node in self.all:
+            if node is not self._down:
+                self._coverage.add_metrics(ask(node.endpoint, "/metrics", _METRICS_TIMEOUT_S)[1].decode())
+
+    def take_down(self, number: int, fault: Fault) -> None:
+        """Kill, pause or stop a node."""
+        assert self._down is None
+        node = self._down = self.all[number % len(self.all)]
+        if fault == "kill":
+            node.kill()
+        elif fault == "pause":
+            node.pause()
+        else:
+            node.stop()
+
+    def heal(self) -> None:
+        """Bring back the node that is down, if any, and wait until every shard has a leader."""
+        if self._down is not None:
+            if self._down.running:
+                self._down.resume()
+            else:
+                self._down.start()
+            self._down = None
+        self._cluster.wait_settled()
+
+    def logs(self) -> dict[str, str]:
+        """Return all that each node has logged."""
+        return {node.id: node.said(0) for node in self.all}
+
+
+@contextlib.contextmanager
+def started(directory: Path, count: int, program: Path, coverage: Coverage, *, lease_reads: bool) -> Iterator[Nodes]:
+    """Form a cluster, and kill its nodes afterwards."""
+    plan = forming.Plan(
+        directory=directory,
+        nodes=count,
+        shards=_SHARDS,
+        base_port=ports.block(),
+        settings=_SETTINGS | {"raft.lease_reads": str(lease_reads).lower()},
+        program=str(program),
+    )
+    with Undo() as undo:
+        yield Nodes(Cluster(forming.form(plan, lambda _: None), undo, disposable=True), coverage)

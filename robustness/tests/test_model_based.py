@@ -1,0 +1,29 @@
+"""The model-based tester on real nodes: they agree with the model, and nodes that are wrong are found out."""
+
+from __future__ import annotations
+
+import pytest
+
+from robustness.model_based.coverage import PLANTED_FAULTS
+from robustness.model_based.run import Failure, Options, run
+from tools import matrices
+
+SEED = 1
+
+
+@pytest.mark.timeout(1500)
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_nodes_agree_with_the_model_on_every_fast_path(nodes: int) -> None:
+    report = run(Options(SEED, nodes, "short" if matrices.is_sampled() else "long"))
+    print(report)
+    assert "column file" in report
+    assert "fault kill" in report
+
+
+@pytest.mark.parametrize("fault", matrices.sample(list(PLANTED_FAULTS)))
+def test_a_planted_fault_is_reported_with_the_command_that_replays_it(fault: str) -> None:
+    with pytest.raises(Failure, match="wrong answer") as failure:
+        run(Options(SEED, length="small", planted=fault))
+    text = str(failure.value)
+    assert all(f"\n  {part}: " in text for part in ("request", "server", "model"))
+    assert text.endswith(f"python -m robustness.model_based --seed {SEED} --nodes 1 --length small --plant {fault}")
