@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
@@ -45,7 +46,7 @@ class Builder:
         self.collection = collection
         self.shape = shape
         self.values = values
-        self.params: dict[str, Any] = {}
+        self._params: dict[str, Any] = {}
 
     def chance(self, probability: float) -> bool:
         """Decide something about the shape."""
@@ -53,8 +54,8 @@ class Builder:
 
     def parameter(self, value: Any) -> Expression:
         """Return a bind parameter."""
-        name = f"p{len(self.params)}"
-        self.params[name] = value
+        name = f"p{len(self._params)}"
+        self._params[name] = value
         return Expression(f"@{name}", lambda _: value)
 
     def constant(self, draw: Callable[[Random], Any]) -> Expression:
@@ -170,9 +171,13 @@ class Builder:
         offset = self.shape.choice((0, 0, 0, 1, 7, 260))
         return slice(offset, offset + self.shape.choice(_LIMITS))
 
+    def body(self, text: str) -> dict[str, Any]:
+        """Return a text with the parameters that it uses; the server refuses others."""
+        return {"query": text, "params": {name: self._params[name] for name in re.findall(r"@(p\d+)", text)}}
+
     def aql(self, text: str, expected: Callable[[], Expected], *, is_limited: bool = False) -> Query:
-        """Return a query with the parameters that were made for it."""
-        return Query(AQL, {"query": text, "params": self.params}, expected, is_limited=is_limited)
+        """Return a query in AQL."""
+        return Query(AQL, self.body(text), expected, is_limited=is_limited)
 
     def select(
         self,

@@ -43,7 +43,7 @@ class Length(NamedTuple):
 LENGTHS: Final = {
     "small": Length(3, {}),
     "short": Length(2, LARGE_FAMILIES, 2),
-    "long": Length(12, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 3),
+    "long": Length(10, {**LARGE_FAMILIES, **LONG_RUN_FAMILIES}, 4),
 }
 """`small` has no large collections, so it cannot reach every path."""
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -223,8 +222,7 @@ class Writes:
         return self._aql(f"{clauses.text_of(body)} {change} RETURN [OLD, {new_text}]", rows)
 
     def _aql(self, text: str, rows: Sequence[Any] = ()) -> Write:
-        used = {name: value for name, value in self._build.params.items() if re.search(rf"@{name}\b", text)}
-        request = Request("POST", AQL, {"query": text, "params": used})
+        request = Request("POST", AQL, self._build.body(text))
         return Write(self._collection, request, self._changes, expected=Rows([rows]))
 
     # What all kinds share
