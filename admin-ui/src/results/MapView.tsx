@@ -9,7 +9,7 @@ import { usePage } from "@/ui/Pager";
 import { INK } from "@/ui/theme";
 import { count, counted } from "@/values/words";
 import type { Result } from "@/workspace/runs";
-import { captionOf, placeOf } from "./shapes";
+import { captionOf, partsOf, placeOf } from "./shapes";
 import { Stage } from "./Stage";
 import { ValueSheet } from "./ValueSheet";
 
@@ -33,17 +33,18 @@ const draw = geoPath(
 
 function Place({ geometry, caption, onClick }: { geometry: Geometry; caption: string; onClick: () => void }) {
     // A point is a line of no length with round ends, which keeps its size at every zoom.
-    return (
+    return partsOf(geometry).map((part, at) => (
         <path
-            d={draw(geometry) ?? ""}
-            strokeWidth={geometry.type.endsWith("Point") ? 7 : 2}
-            fill={geometry.type.endsWith("Polygon") ? INK.accent : "none"}
+            key={at}
+            d={draw(part) ?? ""}
+            strokeWidth={part.type.endsWith("Point") ? 7 : 2}
+            fill={part.type.endsWith("Polygon") ? INK.accent : "none"}
             vectorEffect="non-scaling-stroke"
             onClick={onClick}
         >
             <title>{caption}</title>
         </path>
-    );
+    ));
 }
 
 export default function MapView({ result }: { result: Result }) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { attributes, edgesOf, placeOf, scaleOf } from "./shapes";
+import { attributes, edgesOf, partsOf, placeOf, scaleOf } from "./shapes";
 
 test("columns are those of all rows, each with its scale", () => {
   const rows = [{ _key: "a", n: 1 }, { n: null, at: "2024-01-01T10:00:00Z" }, "bare"];
@@ -37,3 +37,12 @@ test.each([{ lat: 91, lon: 0 }, { lat: null, lon: 1 }, { type: "Polygon", coordi
     expect(placeOf(row)).toBeUndefined();
   },
 );
+
+test("collections and features are drawn part by part", () => {
+  const line = { type: "MultiPoint", coordinates: [POINT.coordinates] };
+  const both = { type: "GeometryCollection", geometries: [POINT, { type: "GeometryCollection", geometries: [line] }] };
+  const features = [both, null].map((geometry) => ({ type: "Feature", geometry }));
+  for (const row of [both, { shape: both }, { shape: { type: "FeatureCollection", features } }])
+    expect(partsOf(placeOf(row))).toEqual([POINT, line]);
+  expect(placeOf({ type: "GeometryCollection", geometries: [] })).toBeUndefined();
+});

@@ -80,6 +80,7 @@ export function within(edges: readonly Edge[], verticesMax: number): { edges: Ed
 }
 
 const NESTING = { Point: 0, MultiPoint: 1, LineString: 1, MultiLineString: 2, Polygon: 2, MultiPolygon: 3 };
+const CONTAINERS = { GeometryCollection: "geometries", Feature: "geometry", FeatureCollection: "features" };
 
 function areCoordinates(value: unknown, nesting: number): boolean {
   if (!Array.isArray(value) || value.length === 0) return false;
@@ -94,10 +95,18 @@ function isGeometry(value: unknown): value is Geometry {
   return typeof nesting === "number" && areCoordinates(member(value, "coordinates"), nesting);
 }
 
+/** The simple geometries in GeoJSON: collections and features may have several, and other values have none. */
+export function partsOf(value: unknown): Geometry[] {
+  const type = member(value, "type");
+  const inside = typeof type === "string" && member(CONTAINERS, type);
+  if (typeof inside === "string") return [member(value, inside)].flat().flatMap(partsOf);
+  return isGeometry(value) ? [value] : [];
+}
+
 /** Where a row is: by its latitude and longitude, or by GeoJSON, in itself or in a member. */
 export function placeOf(row: unknown): Geometry | undefined {
   if (!isObject(row)) return undefined;
-  return [row, ...Object.values(row).filter(isObject)]
+  const parts = [row, ...Object.values(row).filter(isObject)]
     .flatMap((object): unknown[] => {
       const named = (pattern: RegExp) => Object.entries(object).find(([name]) => pattern.test(name))?.[1];
       const pairs = [
@@ -105,9 +114,11 @@ export function placeOf(row: unknown): Geometry | undefined {
         named(/^(location|position|coordinates)$/i),
       ];
       if (typeof object.type === "string" && Object.hasOwn(NESTING, object.type)) return [object];
-      return pairs.map((coordinates) => ({ type: "Point", coordinates }));
+      return [object, ...pairs.map((coordinates) => ({ type: "Point", coordinates }))];
     })
-    .find(isGeometry);
+    .map(partsOf)
+    .find((found) => found.length > 0);
+  return parts && parts.length > 1 ? { type: "GeometryCollection", geometries: parts } : parts?.[0];
 }
 
 /** What to call a row: its first text. */
