@@ -168,7 +168,7 @@ class Shape:
     def accepts(self, pointer: str, value: Any) -> bool:
         """Whether a value conforms to a subschema."""
         if pointer not in self._parts:
-            self._parts[pointer] = self._compile({"$ref": uri_of(pointer)}, self._registry)
+            self._parts[pointer] = self._compile({"$ref": uri_of(self._schema, pointer)}, self._registry)
         return not self._has_long_name(value) and self._parts[pointer].is_valid(value)
 
     def matches(self, pattern: str, name: str) -> bool:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 
 import jsonschema_rs
 import orjson
 
-BASE: Final = "https://schema.invalid/"
+_BASE: Final = "https://schema.invalid/"
 """What a schema without an absolute `$id` is known by. Relative references need a hierarchical URI."""
 REFERENCES: Final = ("$ref", "$dynamicRef")
 _BY_NAME: Final = frozenset(
@@ -32,9 +32,15 @@ def pointer_of(path: Sequence[str | int]) -> str:
     return "".join([f"/{str(part).replace('~', '~0').replace('/', '~1')}" for part in path])
 
 
-def uri_of(pointer: str) -> str:
+def _base_of(schema: Mapping[str, Any]) -> str:
+    """Return the URI that the references of a schema are relative to."""
+    own = schema.get("$id")
+    return urljoin(_BASE, own).partition("#")[0] if isinstance(own, str) else _BASE
+
+
+def uri_of(schema: Mapping[str, Any], pointer: str) -> str:
     """Return how a subschema is referred to from outside of its schema."""
-    return f"{BASE}#{quote(pointer, safe='/$')}"
+    return f"{_base_of(schema)}#{quote(pointer, safe='/$')}"
 
 
 def copy_of(schema: Mapping[str, Any]) -> dict[str, Any]:
@@ -72,8 +78,10 @@ def references(schema: dict[str, Any]) -> Iterator[tuple[str, str, str]]:
 
 
 def registry_of(schema: dict[str, Any]) -> jsonschema_rs.Registry:
-    """Return a registry with a schema under `BASE`; every other document is empty in it."""
-    return jsonschema_rs.Registry([(BASE, schema)], draft=jsonschema_rs.Draft202012, retriever=lambda _uri: {})
+    """Return a registry with a schema under its URI; every other document is empty in it."""
+    base = _base_of(schema)
+    resource = schema | {"$id": base}  # a relative one would be resolved a second time
+    return jsonschema_rs.Registry([(base, resource)], draft=jsonschema_rs.Draft202012, retriever=lambda _uri: {})
 
 
 def _resolve(resolver: jsonschema_rs.Resolver, reference: str) -> str | bool:
@@ -98,11 +106,11 @@ def targets_of(schema: dict[str, Any]) -> dict[str, list[str]]:
     marked = copy_of(schema)
     for at, subschema in subschemas(marked):
         subschema[_PLACE] = at
-    root = registry_of(marked).resolver(BASE)
+    root = registry_of(marked).resolver(_base_of(schema))
     targets: dict[str, list[str]] = {}
     resolved: dict[tuple[str, str], str | bool] = {}
     for at, keyword, reference in found:
-        resolver = root.lookup(uri_of(at)).resolver
+        resolver = root.lookup(uri_of(schema, at)).resolver
         key = resolver.base_uri, reference
         if key not in resolved:
             resolved[key] = _resolve(resolver, reference)

@@ -95,6 +95,26 @@ def test_a_relative_reference_is_resolved_within_its_resource() -> None:
     assert _broken(shape, {"a": [1, "two"]}) == {("/a/1", "type")}
 
 
+@pytest.mark.parametrize(
+    ("root", "part", "reference"),
+    [
+        ("https://schemas.invalid/shop/order", "item", "item"),
+        ("https://schemas.invalid/shop/order#", "https://schemas.invalid/shop/item", "item"),
+        ("https://schemas.invalid/shop/order", "/parts/item", "../parts/item"),
+        ("https://schemas.invalid/shop/order", "item", "https://schemas.invalid/shop/item"),
+        ("https://schemas.invalid/shop/order", "item", "order#/$defs/n"),
+        ("shop/order.json", "item.json", "item.json"),
+    ],
+)
+def test_references_are_relative_to_the_id_of_the_schema(root: str, part: str, reference: str) -> None:
+    definitions = {"n": {"$id": part, "type": "integer"}}
+    shape = Shape({"$id": root, "properties": {"n": {"$ref": reference}}, "$defs": definitions})
+
+    assert shape.targets == {"/properties/n": ["/$defs/n"]}
+    assert [_broken(shape, {"n": n}) for n in (1, "one")] == [set(), {("/n", "type")}]
+    assert [shape.accepts("/properties/n", n) for n in (1, "one")] == [True, False]
+
+
 def test_data_in_a_schema_is_not_taken_for_keywords() -> None:
     data = {"$ref": "elsewhere.json", "pattern": "."}
 
