@@ -51,7 +51,7 @@ class SeriesNode(InProcess):
     async def retain(self, collection: str, days: int) -> None:
         """Set the retention of a collection."""
         options = msgspec.structs.replace(CollectionOptions(), points_retention_days=days)
-        await self.catalog.alter_collection("app", collection, options)
+        await self.catalog.alter_collection("app", collection, options, self.clock.unix_ms())
 
     async def pack(self) -> None:
         """Pack all rows into blocks, and apply retention, as the node would an hour from now."""

@@ -37,6 +37,7 @@ _COLLECTIONS = "/catalog/collections/"
 _INDEXES = "/catalog/indexes/"
 _DROPPING = "/catalog/dropping/"
 NEXT_ID = "/catalog/next_id"
+_DAY_MS = 86_400_000
 _SETTLE_S = 5.0
 _CONFLICT_SETTLE_S = 1.0
 _RETRY_S = 0.5
@@ -67,13 +68,15 @@ class NamespaceRecord(msgspec.Struct, frozen=True):
     created_ms: int
 
 
-class CollectionRecord(msgspec.Struct, frozen=True):
+class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
     id: int
     model: str
     options: CollectionOptions
     created_ms: int
+    points_expired_ms: int | None = None
+    """Up to when a retention that it had earlier may have removed points."""
 
 
 class Namespace(NamedTuple):
@@ -466,12 +469,16 @@ class Catalog:
         raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, f"the collection {prefix.collection!r} already exists")
 
     async def alter_collection(
-        self, namespace: str, name: str, options: CollectionOptions, alongside: Alongside = NOTHING
+        self, namespace: str, name: str, options: CollectionOptions, now_ms: int, alongside: Alongside = NOTHING
     ) -> Collection:
         """Replace a collection's options."""
         old = self.collection(namespace, name)
         key = f"{_COLLECTIONS}{namespace}/{name}"
-        record = msgspec.structs.replace(old.record, options=options)
+        expired_ms = old.record.points_expired_ms
+        if days := old.record.options.points_retention_days:
+            cutoff_ms = now_ms - days * _DAY_MS
+            expired_ms = cutoff_ms if expired_ms is None else max(expired_ms, cutoff_ms)
+        record = msgspec.structs.replace(old.record, options=options, points_expired_ms=expired_ms)
         await self.commit({key: old.revision}, [Put(key, msgspec.json.encode(record))], alongside)
         return self.collection(namespace, name)
 

@@ -12,10 +12,10 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.errors import ErrorCode
 from themis_server.gateway.series import surrounding
-from themis_server.gateway.series.appending import BeyondRetention, GivenSamples
+from themis_server.gateway.series.appending import BeyondRetention, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked
 from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.models.timeseries.given import samples
+from themis_server.models.timeseries.given import given, samples
 
 NOW = 20_089 * DAY_MS
 """Wednesday, 2025-01-01, where the clock of the node stands."""
@@ -72,6 +72,44 @@ async def test_a_window_that_retention_has_cut_into_replaces_nothing(node: Serie
     assert await downsample(node, "1w", "sum", "max") == 2
 
     assert await values(node, "kept") == [{"n_sum": [7, 13], "n_max": [1, 10]}]
+
+
+@pytest.mark.parametrize("later", [(0,), (100,), (6, 100, 0)])
+async def test_a_longer_retention_does_not_make_a_cut_window_whole(node: SeriesNode, later: tuple[int, ...]) -> None:
+    await node.write("raw", HOST, [NOW - day * DAY_MS for day in range(10)], n=[1] * 10)
+    await downsample(node, "1w", "sum")
+    await node.retain("raw", 4)
+    await node.pack()
+    for days in later:
+        await node.retain("raw", days)
+    await node.write("raw", HOST, [NOW + 1], n=[10])
+
+    await downsample(node, "1w", "sum")
+
+    assert await values(node, "kept") == [{"n_sum": [7, 13]}]
+
+
+async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> None:
+    written = {f"h{n}": {"all": [n, n], f"own{n // 2}": [None, str(n) if n % 2 else n]} for n in range(400)}
+    series = [GivenSeries({"host": host}, given([2, 1], "ms", columns)) for host, columns in written.items()]
+    await node.appending().append_given("app", "raw", series)
+    await node.write("raw", {"host": "h0"}, [1], own0=["again"])
+    written["h0"]["own0"] = [None, "again"]
+    expected = {host: {name: column[::-1] for name, column in columns.items()} for host, columns in written.items()}
+
+    assert {one["tags"]["host"]: one["values"] for one in await node.find("raw")} == expected
+    await node.pack()
+    assert {one["tags"]["host"]: one["values"] for one in await node.find("raw")} == expected
+
+
+async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(node: SeriesNode) -> None:
+    series = [GivenSeries({"host": str(n)}, given([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
+    await node.appending().append_given("app", "raw", series)
+
+    error = await refused(node.find("raw", aggregates=("sum",)), ErrorCode.INVALID_BODY)
+
+    assert "1,500 series have 1,500 different fields" in error.detail
+    assert await values(node, "raw", aggregates=("sum",), fields=("own7",)) == [{"own7_sum": [7]}]
 
 
 async def test_windows_longer_than_the_retention_cannot_be_kept_up_to_date(node: SeriesNode) -> None:

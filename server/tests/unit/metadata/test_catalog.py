@@ -103,7 +103,7 @@ async def test_a_name_is_unique_in_its_namespace_whatever_the_model(catalog: Cat
 
 async def test_options_decide_how_long_a_reader_may_keep_an_answer(catalog: Catalog) -> None:
     collection = await catalog.create_collection(USERS, CollectionOptions(), 5)
-    cached = await catalog.alter_collection("app", "users", CollectionOptions(cache_max_age_s=60))
+    cached = await catalog.alter_collection("app", "users", CollectionOptions(cache_max_age_s=60), 0)
 
     assert collection.cache_control == "private, no-cache"
     assert cached.cache_control == catalog.by_prefix[USERS.text].cache_control == "private, max-age=60"
@@ -127,7 +127,7 @@ async def test_of_two_alterations_at_once_one_is_told_of_the_conflict(catalog: C
     await catalog.create_collection(USERS, CollectionOptions(), 5)
 
     results = await asyncio.gather(
-        *[catalog.alter_collection("app", "users", CollectionOptions(description=text)) for text in "ab"],
+        *[catalog.alter_collection("app", "users", CollectionOptions(description=text), 0) for text in "ab"],
         return_exceptions=True,
     )
 

@@ -69,7 +69,7 @@ async def test_old_points_go_when_that_is_asked_for() -> None:
         await node.append(4)
         (collection,) = node.catalog.by_id.values()
         options = msgspec.structs.replace(CollectionOptions(), points_retention_days=2)
-        await node.catalog.alter_collection("app", "cpu", options)
+        await node.catalog.alter_collection("app", "cpu", options, node.clock.unix_ms())
 
         await Packing(node.replicas, node.catalog, node.state.snapshot).look(4 * DAY_MS)
 

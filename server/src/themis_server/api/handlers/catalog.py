@@ -185,7 +185,7 @@ class CatalogHandlers:
             options = _changed(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             answer = (200, _encode(_collection(changed)))
-            await self._catalog.alter_collection(namespace, name, options, remembered(answer))
+            await self._catalog.alter_collection(namespace, name, options, self._clock.unix_ms(), remembered(answer))
             return answer
 
         return await once(self._changes, call, raw, alter)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.reading import Reading
@@ -18,6 +19,8 @@ from themis_server.models.timeseries.steps import BadWindows, Every, every_from,
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.models.timeseries.windows import Aggregate, Windows, windows
 from themis_server.shard.reading import STRONG, Consistency
+
+MISSING_FIELDS_MAX: Final = 2_000_000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -77,11 +80,17 @@ def _answered(found: Sequence[Series], asked: Asked, every: Every) -> list[Serie
     columns = [(name, column) for one in series for name, column in one.points.fields.items()]
     if not columns:
         return []
+    fields = dict.fromkeys([name for name, _ in columns])
+    # Each series is answered with the columns of all. Those that are named are few.
+    if not asked.fields and len(series) * len(fields) - len(columns) > MISSING_FIELDS_MAX:
+        raise _unfit(
+            f"the {len(series):,} series have {len(fields):,} different fields, and together may lack at most "
+            f"{MISSING_FIELDS_MAX:,} of each other's: select fewer by fields or tags",
+            "/fields",
+        )
     numbers = {name for name, column in columns if numeric(column) is not None}
     every_pair = {
-        f"{field}_{function}": Aggregate(function, field)
-        for field in dict.fromkeys([name for name, _ in columns])
-        for function in asked.aggregates
+        f"{field}_{function}": Aggregate(function, field) for field in fields for function in asked.aggregates
     }
     # Fields without numbers are left out of averages, unless they were named or nothing else is there: that is refused.
     wanted = {

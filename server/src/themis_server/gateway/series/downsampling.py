@@ -23,7 +23,7 @@ from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.models.timeseries.aggregates import GROWTH
 from themis_server.models.timeseries.merging import some_of
 from themis_server.models.timeseries.points import Column, Points, Series
-from themis_server.models.timeseries.retention import retained_from
+from themis_server.models.timeseries.retention import complete_from
 from themis_server.models.timeseries.steps import BadWindows, every_from, window_start
 from themis_server.models.timeseries.tags import InvalidTags, named
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, iso_text
@@ -61,8 +61,8 @@ class Downsampling:
         found, _ = await self._asking.ask(replace(asked, start=start, end=end))
         windows = await asyncio.to_thread(_with_text_tags, found, asked.by)
         # Looked at after the reading: whatever retention has removed meanwhile is before this time.
-        days = (await self._router.named(asked.namespace, asked.collection)).record.options.points_retention_days
-        earliest = retained_from(days, self._clock.unix_ms())
+        source = (await self._router.named(asked.namespace, asked.collection)).record
+        earliest = complete_from(source.options.points_retention_days, source.points_expired_ms, self._clock.unix_ms())
         first = min([int(series.points.times[0]) for series in windows.values()], default=earliest)
         if first >= earliest:
             return await self._append(asked.namespace, into, windows.values())
@@ -70,9 +70,9 @@ class Downsampling:
         new, is_any_kept = await asyncio.to_thread(_without_kept, windows, kept)
         if is_any_kept and last_window < earliest:
             raise _invalid(
-                f"the window of {iso_text(last_window)} cannot be brought up to date, as {asked.collection!r} keeps "
-                f"points only from {iso_text(earliest)} on; downsample to windows shorter than its "
-                f"points_retention_days ({days}), and make the longer ones of those",
+                f"the window of {iso_text(last_window)} cannot be brought up to date, as the retention of "
+                f"{asked.collection!r} has left points only from {iso_text(earliest)} on; downsample to windows that "
+                "are shorter than what it keeps, and make the longer ones of those",
                 "/every",
             )
         return await self._append(asked.namespace, into, new)

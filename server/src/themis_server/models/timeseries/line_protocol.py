@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Final, Literal
 
 from themis_server.models.timeseries.arrived import Arrived
-from themis_server.models.timeseries.line_values import BadLine, Lines, split_line, split_series, to_series
+from themis_server.models.timeseries.line_values import BadLine, CellBudget, Lines, split_line, split_series, to_series
 
 Precision = Literal["ns", "us", "ms", "s", "m", "h"]
 
@@ -101,10 +101,10 @@ def parse(body: bytes, now: int, precision: Precision = "ns") -> Parsed:
         lines.numbers.append(number)
         lines.fields.append(fields)
         lines.times.append(time)
-    scale = SCALES[precision]
+    scale, budget = SCALES[precision], CellBudget()
     for measurement, series in _by_measurement(found, parsed).items():
         parsed.series[measurement] = arrived = []
-        for one, lines, wrong in to_series(series, now - now % scale, scale):
+        for one, lines, wrong in to_series(series, now - now % scale, scale, budget):
             for index, reason in wrong:
                 line = f"{measurement} {lines.fields[index]} {lines.times[index]}".rstrip()
                 parsed.refuse(lines.numbers[index], line, reason)

@@ -37,6 +37,9 @@ _SHORT: Final = 1000
 """Characters of a series that are few enough for its tags."""
 FIELDS_MAX: Final = 1000
 FIELD_CHARACTERS_MAX: Final = 256
+_SPARSE: Final = 32
+"""Lines that have on average less than one in so many of their series' fields are sparse."""
+SPARSE_CELLS_MAX: Final = 2_000_000
 _KINDS: Final = {bool: "a boolean", int: "a number", float: "a number", str: "a text"}
 _ALL_BUT_SEPARATORS: Final = bytes(byte for byte in range(256) if byte not in b"=,")
 
@@ -60,6 +63,25 @@ class Lines:
         self.numbers = [number for number, _, _ in rows]
         self.fields = [fields for _, fields, _ in rows]
         self.times = [time for _, _, time in rows]
+
+
+class CellBudget:
+    """Limits the memory of one request: a series takes a cell for each line and field, with a value or without."""
+
+    def __init__(self) -> None:
+        self._sparse_cells = 0
+
+    def take(self, lines: int, fields: int, values: int) -> None:
+        """Account for a series; raises `BadLine` if it is sparse and does not fit."""
+        cells = lines * fields
+        if cells <= _SPARSE * values:
+            return
+        if self._sparse_cells + cells > SPARSE_CELLS_MAX:
+            raise BadLine(
+                f"its series has {fields:,} different fields in {lines:,} lines, and such sparse series may have "
+                f"{SPARSE_CELLS_MAX:,} lines times fields in a request: use a tag for what differs, or send fewer lines"
+            )
+        self._sparse_cells += cells
 
 
 def split_line(line: str) -> tuple[str, str, str] | None:
@@ -111,19 +133,19 @@ def split_series(key: str) -> tuple[str, dict[str, str]]:
 
 
 def to_series(
-    series: Sequence[tuple[Mapping[str, str], Lines]], now: int, scale: int
+    series: Sequence[tuple[Mapping[str, str], Lines]], now: int, scale: int, budget: CellBudget
 ) -> Iterator[tuple[Arrived, Lines, list[tuple[int, str]]]]:
     """Yield the points of each series of a measurement, its lines, and which of them (by index) are wrong, and why."""
     start = lines_in = 0
     for end, (_, lines) in enumerate(series, 1):
         lines_in += len(lines.numbers)
         if lines_in >= _LINES_AT_ONCE or end == len(series):
-            yield from _some_series(series[start:end], now, scale)
+            yield from _some_series(series[start:end], now, scale, budget)
             start, lines_in = end, 0
 
 
 def _some_series(
-    series: Sequence[tuple[Mapping[str, str], Lines]], now: int, scale: int
+    series: Sequence[tuple[Mapping[str, str], Lines]], now: int, scale: int, budget: CellBudget
 ) -> Iterator[tuple[Arrived, Lines, list[tuple[int, str]]]]:
     whole = _at_once(
         [time for _, lines in series for time in lines.times],
@@ -133,12 +155,12 @@ def _some_series(
     )
     if whole is None and len(series) > 1:
         for one in series:
-            yield from _some_series([one], now, scale)
+            yield from _some_series([one], now, scale, budget)
         return
     end = 0
     for tags, lines in series:
         if whole is None:
-            points, wrong = _one_by_one(lines, now, scale)
+            points, wrong = _one_by_one(lines, now, scale, budget)
             yield Arrived(tags, points), lines, wrong
             continue
         start, end = end, end + len(lines.times)
@@ -157,7 +179,9 @@ def _at_once(times: Sequence[str], rows: Sequence[str], now: int, scale: int) ->
     parts = joined.replace("=", ",").split(",")
     count = rows[0].count("=")
     names = parts[: 2 * count : 2]
-    if "" in names or (len(rows) > 1 and parts[::2] != names * len(rows)) or len({*names}) < count or not _fit(names):
+    if len(parts) != 2 * count * len(rows) or (len(rows) > 1 and parts[::2] != names * len(rows)):
+        return None
+    if "" in names or len({*names}) < count or not _fit(names):
         return None
     fields: list[tuple[str, int]] = []
     values: list[list[Any]] = []
@@ -195,7 +219,7 @@ def _numbers(texts: Sequence[str]) -> tuple[int, list[Any]] | None:
     return (Kind.FLOAT, values) if min(values) > -_INFINITY and max(values) < _INFINITY else None
 
 
-def _one_by_one(lines: Lines, now: int, scale: int) -> tuple[Given, list[tuple[int, str]]]:
+def _one_by_one(lines: Lines, now: int, scale: int, budget: CellBudget) -> tuple[Given, list[tuple[int, str]]]:
     times: list[int] = []
     wrong: list[tuple[int, str]] = []
     columns: dict[str, dict[int, Any]] = {}
@@ -213,6 +237,11 @@ def _one_by_one(lines: Lines, now: int, scale: int) -> tuple[Given, list[tuple[i
         for name, value in values.items():
             columns.setdefault(name, {})[len(times)] = value
         times.append(when)
+    try:
+        budget.take(len(times), len(columns), sum(map(len, columns.values())))
+    except BadLine as error:
+        reason = str(error)
+        return _given([], {}), [(index, reason) for index in range(len(lines.times))]
     return _given(times, columns), wrong
 
 
@@ -228,7 +257,7 @@ def _given(times: Sequence[int], columns: Mapping[str, Mapping[int, Any]]) -> Gi
             values, types = list(map(float, values)), {float}
         if len(values) < len(times):
             present[len(fields)] = [place in column for place in range(len(times))]
-            known, values = values, [values[0]] * len(times)
+            known, values = values, [type(values[0])()] * len(times)  # gaps are stored, so they are blank
             for place, value in zip(column, known, strict=True):
                 values[place] = value
         fields.append((name, KINDS_BY_TYPE[types.pop()]))

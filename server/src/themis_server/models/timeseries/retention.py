@@ -16,6 +16,12 @@ def retained_from(days: int, now_ms: int) -> int:
     return start_of(bucket_of(now_ms * _NS_PER_MS - days * DAY_NS)) if days else TIME_MIN
 
 
+def complete_from(days: int, expired_ms: int | None, now_ms: int) -> int:
+    """Return from when on neither the retention of `days` nor an earlier one, up to `expired_ms`, removed points."""
+    earlier = TIME_MIN if expired_ms is None else start_of(bucket_of(expired_ms * _NS_PER_MS))
+    return max(retained_from(days, now_ms), earlier)
+
+
 def retained(points: Given, earliest: int) -> Given:
     """Return the points from a time on."""
     if min(points.times, default=earliest) >= earliest:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
@@ -41,6 +41,8 @@ _FIRST_BUCKET: Final = 200_000
 """That of 1970-01-01. All that 64 bits can say in nanoseconds is between 1677 and 2262, and so above bucket 0."""
 _FORMAT: Final = 1
 _HEAD_BYTES: Final = 5
+_RARE: Final = 16
+"""A field that less than one in so many points have is not spread out over the points of all series."""
 
 
 class StoredColumn(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -174,8 +176,9 @@ def _by_bucket(
         yield first, _chunk(series, counts, times, columns)
         return
     buckets, owners = times // DAY_NS + _FIRST_BUCKET, np.repeat(series, counts)
-    for bucket in np.unique(buckets).tolist():
-        some = buckets == bucket
+    order = np.argsort(buckets, kind="stable")
+    distinct, starts = np.unique(buckets[order], return_index=True)
+    for bucket, some in zip(distinct.tolist(), np.split(order, starts[1:]), strict=False):
         runs, lengths = _runs(owners[some])
         cut = [(name, all_[some], None if has is None else has[some]) for name, all_, has in columns]
         yield bucket, _chunk(runs, lengths, times[some], cut)
@@ -337,26 +340,56 @@ def _split(
     order = np.argsort(owners.astype(np.int16) if len(series) < 1 << 15 else owners, kind="stable")
     owners, times = owners[order], times[order]
     ascend = ((times[1:] > times[:-1]) | (owners[1:] != owners[:-1])).all()
-    sorted_fields = {
-        name: {kind: _whole(kind, parts, order) for kind, parts in kinds.items()} for name, kinds in fields.items()
-    }
-    of_all = {name: values for name, kinds in sorted_fields.items() for values, has in kinds.values() if has.all()}
     starts = np.searchsorted(owners, np.arange(len(series) + 1)).tolist()
-    found: dict[bytes, Points] = {}
-    for uuid, start, end in zip(series, starts, starts[1:], strict=False):
-        if start == end:
-            continue
-        columns: dict[str, Column] = {}
-        for name, kinds in sorted_fields.items():
-            if name in of_all:
-                columns[name] = Column(of_all[name][start:end])
+    spans = {number: slice(*ends) for number, ends in enumerate(pairwise(starts)) if ends[0] < ends[1]}
+    places: NDArray[np.int64] | None = None
+    columns: dict[int, dict[str, Column]] = {number: {} for number in spans}
+    for name, kinds in fields.items():
+        by_owner: dict[int, list[tuple[NDArray[Any], NDArray[np.bool_]]]] = {}
+        for kind, parts in kinds.items():
+            if _RARE * sum([len(some) for _, some, _ in parts]) < len(order):
+                places = np.argsort(order) if places is None else places
+                for number, values, has in _rare(kind, parts, places, owners, spans):
+                    by_owner.setdefault(number, []).append((values, has))
                 continue
-            there = [(values[start:end], has[start:end]) for values, has in kinds.values() if has[start:end].any()]
-            if there:
-                columns[name] = _one(there)
-        points = Points(times[start:end], columns)
-        found[uuid] = points if ascend else in_order(points)
+            values, has = _whole(kind, parts, order)
+            is_everywhere = has.all()
+            for number, span in spans.items():
+                if is_everywhere:
+                    columns[number][name] = Column(values[span])
+                elif has[span].any():
+                    by_owner.setdefault(number, []).append((values[span], has[span]))
+        for number, there in by_owner.items():
+            columns[number][name] = _one(there)
+    found: dict[bytes, Points] = {}
+    for number, span in spans.items():
+        points = Points(times[span], columns[number])
+        found[series[number]] = points if ascend else in_order(points)
     return found
+
+
+def _rare(
+    kind: int,
+    parts: list[tuple[int, NDArray[Any], NDArray[np.bool_]]],
+    places: NDArray[np.int64],
+    owners: NDArray[np.int64],
+    spans: Mapping[int, slice],
+) -> Iterator[tuple[int, NDArray[Any], NDArray[np.bool_]]]:
+    """Yield each series that has a field, with its values and which points have it; other series cost nothing.
+
+    `places` says where each point stands in the order of `owners`, and `spans` where each series does.
+    """
+    where = np.concatenate([places[start : start + len(has)][has] for start, _, has in parts])
+    order = np.argsort(where)
+    where, known = where[order], np.concatenate([some[has] for _, some, has in parts])[order]
+    for number in np.unique(owners[where]).tolist():
+        if (span := spans.get(number)) is None:  # deleted
+            continue
+        low, high = np.searchsorted(where, [span.start, span.stop])
+        values, present = blank(kind, span.stop - span.start), np.zeros(span.stop - span.start, bool)
+        values[where[low:high] - span.start] = known[low:high]
+        present[where[low:high] - span.start] = True
+        yield number, values, present
 
 
 def _whole(

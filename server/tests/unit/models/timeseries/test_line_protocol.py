@@ -174,3 +174,19 @@ def test_whatever_is_written_by_the_rules_is_read(lines: list[tuple[str, dict[st
 def test_nothing_breaks_the_parser(body: bytes) -> None:
     parsed = parse(body, NOW)
     assert parsed.accepted + parsed.refused <= body.count(b"\n") + 1
+
+
+def test_sparse_series_share_a_limit_and_the_others_are_taken() -> None:
+    sparse = [f"m,host={host} f{n}=1 {n}" for host in "ab" for n in range(1100)]
+    alternating = [f"m,host=c f{n % 20}=1 {n}" for n in range(1100)]
+
+    parsed = parse("\n".join([*sparse, *alternating]).encode(), 0)
+
+    assert [one.tags["host"] for one in parsed.series["m"]] == ["a", "c"]
+    assert (parsed.accepted, parsed.refused) == (2200, 1100)
+    assert "1,100 different fields in 1,100 lines" in parsed.errors[0].reason
+
+
+def test_a_text_is_not_repeated_for_the_lines_that_lack_it() -> None:
+    (series,) = parse(b'm note="long" 1\nm n=1 2', 0).series["m"]
+    assert series.points.values[0] == ["long", ""]
