@@ -18,6 +18,7 @@ from themis_server.query.planning import Plan, Question, plan_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.statement import SEED_BITS, Statement, replayed
 from themis_server.query.store import Store, WritingStore
+from themis_server.query.vector_check import check_searches, checked_rows
 
 __all__ = ["Answer", "Explanation", "Question", "Stats", "answer", "explain"]
 
@@ -79,7 +80,13 @@ def answer(question: Question, store: Store, *, now_ms: int, random: Random) -> 
     measures = Measures(numbered(plan.block)) if question.profile else None
     program = partial(plan.program if measures is None else plan.measured(measures), run, question.params)
     changes_data = bool(plan.writes.collections)
-    rows = _written(plan, run, program, journal) if changes_data else program()
+    if changes_data:
+        check_searches(run, plan.vector_searches, question.params)
+        rows = _written(plan, run, program, journal)
+    elif plan.vector_searches:
+        rows = checked_rows(program, run, plan.vector_searches, question.params)
+    else:
+        rows = program()
     if measures is not None:
         told = partial(_explanation, plan, run, measures)
         return Answer(rows, run, run.stats, changes_data=changes_data, explain=told)

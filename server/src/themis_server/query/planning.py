@@ -25,6 +25,7 @@ from themis_server.query.plan.parameters import Parameters
 from themis_server.query.plan.rules import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimiser, switched_on
 from themis_server.query.plan.splitting import is_ranked, near_part, split
 from themis_server.query.plan.steps import Block
+from themis_server.query.plan.vector_searches import VectorSearch, vector_searches
 from themis_server.query.plan.writes import Writes, with_volatile_scans, writes_of
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
@@ -72,6 +73,8 @@ class Plan(NamedTuple):
     """Whether it is done so soon that a node may carry it out itself."""
     lookup: Lookup | None
     """The same as a look-up of one document, if it is no more than that."""
+    vector_searches: tuple[VectorSearch, ...]
+    """Those that are to be checked here; a part of a query sees too few documents for that."""
 
     def measured(self, measures: Measures) -> Program:
         """Return a program that tells what each step does."""
@@ -169,5 +172,6 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(whole) else None,
         brief,
         None if run.warnings else lookup_of(block, parameters.fixed),
+        () if question.is_part else vector_searches(whole),
     )
     return plan, parameters.fixed

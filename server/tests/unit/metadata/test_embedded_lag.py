@@ -4,13 +4,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
+from unittest.mock import AsyncMock
 
 import pytest
 
 from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.store_suite import taken
+from themis_server._generated.urn import UrnPrefix
+from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode
+from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.queries.graphs import GraphQuestions
+from themis_server.gateway.queries.vectors import VectorQuestions
 from themis_server.metadata import catalog as catalogs
 from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
 from themis_server.metadata.lastknown import InMemory, Remembering
@@ -148,7 +154,7 @@ async def test_a_node_whose_replica_lags_sees_its_own_changes(pair: tuple[Catalo
     _, lagging = pair
 
     created = await lagging.create_collection(USERS, CollectionOptions(), 5)
-    altered = await lagging.alter_collection("app", "users", CollectionOptions(description="people"))
+    altered = await lagging.alter_collection("app", "users", CollectionOptions(description="people"), 0)
 
     assert lagging.resolve(USERS) == altered
     assert altered.id == created.id
@@ -267,3 +273,25 @@ async def test_a_full_disk_keeps_no_node_from_stopping(group: LaggingGroup) -> N
     await asyncio.sleep(1)
 
     assert local.tried == 1, "the disk is closed after the flush"
+
+
+async def test_searches_in_all_collections_include_one_that_the_node_has_not_heard_of(
+    pair: tuple[Catalog, Catalog],
+) -> None:
+    leading, lagging = pair
+    await lagging.create_collection(USERS, CollectionOptions(), 5)
+    freshness = Freshness(lagging, lambda: False, SystemClock())
+    found = {"urn": "u", "score": 1.0}
+    queries, questions = AsyncMock(), AsyncMock()
+    queries.nearby.return_value, questions.rows.return_value = [found], ["users/b"]
+
+    await leading.create_collection(UrnPrefix("graph", "app", "knows"), CollectionOptions(), 6)
+    reached = await GraphQuestions(freshness, questions).reached(
+        "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
+    )
+    await leading.create_collection(UrnPrefix("vector", "app", "songs"), CollectionOptions(), 7)
+    nearest = await VectorQuestions(freshness, queries, questions).nearest(
+        [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
+    )
+
+    assert (reached, nearest) == (["users/b"], [found])

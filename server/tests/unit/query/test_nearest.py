@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from server.tests.unit.query.asking import SpreadStore, ask
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.answer import Question
+from themis_server.query.errors import Number, QueryError
 
 _NUMBERS = st.sampled_from([0, 1, -1, 0.5, 0.1, 3, 1e-9, 1 + 1e-9, 1e-77, 1e-300, -1e30, 1e300]) | st.floats(-5, 5)
 _VECTORS = st.lists(_NUMBERS, min_size=2, max_size=2)
@@ -36,7 +37,7 @@ def test_the_nearest_are_those_that_a_scan_finds(
     documents: list[dict[str, Any]], to: list[float], count: int, measure: str, where: str
 ) -> None:
     function, way = measure.split("|")
-    store = store_of(documents)
+    store = store_of([*documents, {"n": 2, "v": [1, 2]}] if function.startswith("APPROX") else documents)
     for text in (
         f"FOR d IN things {where} SORT {function}(d.v, @to) {way} LIMIT {count} RETURN d",
         f"FOR d IN things {where} LET s = {function}(@to, d.v) SORT s {way} LIMIT {count} RETURN [d._key, s]",
@@ -113,3 +114,43 @@ def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
     spread.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate([*_SONGS, *[{}] * 20])])
     spread.question = Question(text)
     assert ask(text, spread).rows == [_NEAR, _FAR]
+
+
+@pytest.mark.parametrize("places", [1, 3])
+@pytest.mark.parametrize(
+    ("steps", "problem"),
+    [
+        ("SORT APPROX_NEAR_L2(d.v, [1, 2, -3]) LIMIT 2", "has 3 dimensions, those in 'v' have"),
+        ("SORT APPROX_NEAR_COSINE([1, 2], d.w) DESC LIMIT 2", "no document of 'things' has a vector in 'w'"),
+        ("LET to = [1, 2, 3] FILTER APPROX_NEAR_L2(d.v, to) < 5", "has 3 dimensions"),
+        ("FILTER d.v.x != null SORT APPROX_NEAR_L2(d.v.x, [1, 2]) LIMIT 2", "has a vector in 'v.x'"),
+        ("SORT APPROX_NEAR_INNER_PRODUCT(d.v, null) DESC", "is no array of numbers"),
+        ("SORT APPROX_NEAR_L2(d.w, [1, 2]) LIMIT 1 REMOVE d IN things", "has a vector in 'w'"),
+    ],
+)
+def test_a_search_that_no_document_fits_is_an_error(steps: str, problem: str, places: int) -> None:
+    store = SpreadStore(places)
+    store.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate(_SONGS)])
+    store.question = Question(f"FOR d IN things {steps} RETURN 1")
+
+    with pytest.raises(QueryError, match=problem) as raised:
+        ask(store.question.text, store)
+
+    assert raised.value.number == Number.VECTOR_SEARCH_NOT_APPLIED
+
+
+@pytest.mark.parametrize("documents", [[], _SONGS])
+def test_a_search_that_merely_finds_nothing_is_no_error(documents: list[dict[str, Any]]) -> None:
+    text = "FOR d IN things FILTER d.n == 7 SORT APPROX_NEAR_L2(d.v, @to) LIMIT 2 RETURN d"
+    assert ask(text, store_of(documents), {"to": [1, 2]}).rows == []
+
+
+@pytest.mark.parametrize("condition", ["@all", "true && @all", "@all == true || 1 > 2"])
+@pytest.mark.parametrize(("is_met", "asked", "rows"), [(True, ["nearest of things"], [_NEAR]), (False, [], [])])
+def test_a_constant_condition_is_decided_first_and_leaves_the_plan_alone(
+    condition: str, is_met: bool, asked: list[str], rows: list[str]
+) -> None:
+    store = store_of(_SONGS)
+    text = f"FOR d IN things FILTER {condition} SORT L2_DISTANCE(d.v, [11, 11]) LIMIT 1 RETURN d._key"
+
+    assert (ask(text, store, {"all": is_met}).rows, store.asked) == (rows, asked)

@@ -100,7 +100,8 @@ class GraphQuestions:
         if name is not None:
             await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)
             return [name]
-        await self._freshness.found(lambda: catalog.namespace(namespace), namespace)
+        await self._freshness.confirm_all()
+        catalog.namespace(namespace)
         found = catalog.collections.get(namespace, {})
         return [name for name in sorted(found) if found[name].record.model == _OF_EDGES]
 

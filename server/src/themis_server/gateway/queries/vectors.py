@@ -14,6 +14,7 @@ from themis_server.gateway.queries.queries import Queries
 from themis_server.gateway.queries.questions import Questions
 from themis_server.gateway.queries.vector_filters import Condition, as_aql, parse
 from themis_server.metadata.catalog import Collection
+from themis_server.query.errors import Number
 from themis_server.query.execution.nearest import RECALL
 from themis_server.query.store import Near
 from themis_server.storage.analyzers import ANALYZERS
@@ -157,7 +158,12 @@ class VectorQuestions:
         filters, params = as_aql(conditions)
         measure, way, score = _MEASURES[near.metric]
         text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
-        return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
+        try:
+            return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
+        except ThemisServerError as error:
+            if error.fields.get("error_num") != Number.VECTOR_SEARCH_NOT_APPLIED:
+                raise
+            return []  # another collection may have such vectors: `_require_vectors` judges all together
 
     async def _worded(
         self, collection: Collection, near: Near, conditions: Sequence[Condition], words: Words
@@ -174,7 +180,8 @@ class VectorQuestions:
         catalog = self._freshness.catalog
         if name is not None:
             return [await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)]
-        await self._freshness.found(lambda: catalog.namespace(namespace), namespace)
+        await self._freshness.confirm_all()
+        catalog.namespace(namespace)
         collections = catalog.collections.get(namespace, {})
         found = [collections[name] for name in sorted(collections) if collections[name].record.model == _OF_VECTORS]
         if not found:

@@ -21,7 +21,7 @@ from themis_server.query.code.variables import Entity, Local
 from themis_server.query.execution.documents import SYSTEM, Documents, Fields, decoder
 from themis_server.query.execution.gathering import row_decoder
 from themis_server.query.execution.measuring import Measures
-from themis_server.query.plan.facts import conditions, has_writing_subquery, only_attribute
+from themis_server.query.plan.facts import conditions, has_writing_subquery, is_constant, only_attribute
 from themis_server.query.plan.rules.reading import conditions_behind
 from themis_server.query.plan.steps import (
     Around,
@@ -79,6 +79,8 @@ class BlockWriter:
         self._at = 0
         self._awaited = ""
         """The list that the next SORT fills, if whoever reads documents looks at how many it has."""
+        self._checked: list[Node] = []
+        """Constant conditions behind the first scan: they are evaluated once, before anything is read."""
         self._mine: list[int] = []
         """Variables that this block has made and that its later steps can use."""
         self._entities: dict[int, tuple[Entity, str]] = {}
@@ -120,7 +122,7 @@ class BlockWriter:
             case Search():
                 self._room()
                 search(self, step, self._needs)
-            case Keep(condition) if self._is_met(condition):
+            case Keep(condition) if self._is_met(condition) or condition in self._checked:
                 pass
             case Keep(condition):
                 self.read(condition)
@@ -273,6 +275,10 @@ class BlockWriter:
             source = f"({self._around(step.within, collection, read)} or {source})"
         elif step.within is not None:
             source = f"({self._within(step.within, collection, read, is_joined=bool(step.joined_by))} or {source})"
+        if not self._at:
+            self._checked = list(filter(is_constant, conditions_behind(self.steps, 0)))
+            if self._checked:
+                source = f"({source} if {' and '.join(map(write.truth, self._checked))} else ())"
         write.bindings[step.variable.id] = entity
         self._mine.append(step.variable.id)
         write.function.loop(f"for {entity.target()} in {source}")
@@ -409,7 +415,7 @@ class BlockWriter:
             return f"span({write.value(source.left)}, {write.value(source.right)})"
         if isinstance(source, Nested):
             return write.rows(source)
-        return f"array({write.value(source)}, {at})"
+        return f"array(run, {write.value(source)}, {at})"
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

@@ -24,7 +24,7 @@ _TEXTS: Final = frozenset({str})
 _NULLS: Final = frozenset({NoneType})
 
 
-def array(value: Any, at: int) -> list[Any]:
+def array(run: Run, value: Any, at: int) -> list[Any]:
     """Return the array that a FOR goes through.
 
     Raises:
@@ -34,7 +34,10 @@ def array(value: Any, at: int) -> list[Any]:
         return value
     kind = "null" if value is None else type(value).__name__
     names = {"bool": "a bool", "int": "a number", "float": "a number", "str": "a string", "dict": "an object"}
-    raise QueryError(Number.ARRAY_EXPECTED, f"FOR needs an array or a collection, this is {names.get(kind, kind)}", at)
+    detail = f"FOR needs an array or a collection, this is {names.get(kind, kind)}"
+    if value is None and run.warnings:  # a function that refuses its arguments gives null, and an error has no warnings
+        detail += f"; the last warning was: {run.warnings[-1][1]}"
+    raise QueryError(Number.ARRAY_EXPECTED, detail, at)
 
 
 def in_order(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:

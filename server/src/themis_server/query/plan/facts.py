@@ -70,6 +70,11 @@ def is_pure(node: Node) -> bool:
     return all(map(_is_pure_itself, nodes(node)))
 
 
+def is_constant(node: Node) -> bool:
+    """Whether an expression follows from literals and parameters alone."""
+    return is_pure(node) and not any(isinstance(found, Variable | Block) for found in nodes(node))
+
+
 def _is_pure_itself(node: Node) -> bool:
     if isinstance(node, Call):
         return FUNCTIONS[node.name].is_pure

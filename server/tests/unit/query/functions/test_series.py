@@ -5,7 +5,7 @@ import pytest
 from server.tests.unit.query.asking import ask
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import SeriesPoints
 
 
@@ -60,3 +60,8 @@ def test_without_limits_all_points_are_asked_for(store: MemoryStore) -> None:
 def test_what_cannot_be_is_null_with_a_warning(store: MemoryStore, arguments: str) -> None:
     told = ask(f"RETURN POINTS({arguments})", store)
     assert (told.rows, told.warnings) == ([None], [Number.FUNCTION_ARGUMENT_TYPE_MISMATCH])
+
+
+def test_a_loop_over_points_says_which_option_is_wrong(store: MemoryStore) -> None:
+    with pytest.raises(QueryError, match=r"POINTS: .*`step`"):
+        ask("FOR p IN POINTS(cpu, 1, 2, null, {step: '5m'}) RETURN p", store)

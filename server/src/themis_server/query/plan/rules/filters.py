@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from themis_server.query.plan.facts import has_writing_subquery, is_pure, made_by, used_in
+from themis_server.query.plan.facts import has_writing_subquery, is_constant, is_pure, made_by, used_in
 from themis_server.query.plan.steps import Compute, Each, Keep, Scan, Search, Sort, Step
 from themis_server.query.tree import Binary, Node
 
@@ -23,7 +23,9 @@ def filter_early(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
             at = len(placed)
             if is_pure(condition):
                 used = used_in(condition)
-                while at and _may_pass(placed[at - 1], used):
+                # The rules that choose how to read, and the split of a plan, need the scan to stay first.
+                top = int(not is_nested and isinstance(steps[0], Scan) and is_constant(condition))
+                while at > top and _may_pass(placed[at - 1], used):
                     at -= 1
                 # Behind the conditions that stand there already: they may guard this one.
                 while at < len(placed) and isinstance(placed[at], Keep):
