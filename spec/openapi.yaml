@@ -1962,6 +1962,16 @@ paths:
           description: Taken and not used.
           schema: {type: string}
           example: 5s
+        - name: u
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: telegraf
+        - name: p
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: secret
       responses:
         '200':
           description: The node is there; with `verbose`.
@@ -1973,6 +1983,172 @@ paths:
                   value: {version: 1.8.10}
         '204':
           description: The node is there.
+  /health:
+    get:
+      operationId: getInfluxdbHealth
+      tags: [Agents]
+      summary: Answer the health check of a client of InfluxDB.
+      description: Says that the node is there, like pingInfluxdb. Load balancers ask getReady.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: public}
+      x-themis-errors: [$every]
+      responses:
+        '200':
+          description: The node is there.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/InfluxdbHealth'}
+              examples:
+                pass:
+                  value: {name: influxdb, status: pass, version: 1.8.10}
+  /query:
+    get:
+      operationId: showInfluxdbDatabases
+      tags: [Agents]
+      summary: Answer InfluxQL's SHOW DATABASES.
+      description: Lists the namespaces. Any other statement is refused.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: any_user}
+      x-themis-errors: [$every, $read]
+      parameters:
+        - name: q
+          in: query
+          description: The statement.
+          schema: {type: string}
+          example: SHOW DATABASES
+        - name: db
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: metrics
+        - name: rp
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: autogen
+        - name: u
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: telegraf
+        - name: p
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: secret
+        - name: epoch
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: ms
+        - name: params
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: '{}'
+        - name: pretty
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: 'true'
+        - name: chunked
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: 'false'
+      responses:
+        '200':
+          description: The result of the statement.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/InfluxdbResults'}
+              examples:
+                result:
+                  value: {results: [{statement_id: 0, series: [{name: databases, columns: [name], values: [[metrics]]}]}]}
+    post:
+      operationId: runInfluxdbStatement
+      tags: [Agents]
+      summary: Run InfluxQL's CREATE DATABASE or SHOW DATABASES.
+      description: |
+        `CREATE DATABASE name` creates the namespace unless it exists; agents send it when they start. Any other statement is refused.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready, no_leader, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      parameters:
+        - name: q
+          in: query
+          description: The statement.
+          schema: {type: string}
+          example: CREATE DATABASE metrics
+        - name: db
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: metrics
+        - name: rp
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: autogen
+        - name: u
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: telegraf
+        - name: p
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: secret
+        - name: epoch
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: ms
+        - name: params
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: '{}'
+        - name: pretty
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: 'true'
+        - name: chunked
+          in: query
+          description: Taken and not used.
+          schema: {type: string}
+          example: 'false'
+      requestBody:
+        description: A form with the statement as `q`, if the URL has none.
+        required: false
+        content:
+          application/x-www-form-urlencoded:
+            schema: {$ref: '#/components/schemas/InfluxdbForm'}
+            examples:
+              create:
+                value: q=CREATE+DATABASE+metrics
+          '*/*':
+            schema: {$ref: '#/components/schemas/InfluxdbForm'}
+            examples:
+              create:
+                value: q=CREATE+DATABASE+metrics
+      responses:
+        '200':
+          description: The result of the statement.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/InfluxdbResults'}
+              examples:
+                result:
+                  value: {results: [{statement_id: 0}]}
   /api/v1/write:
     post:
       operationId: prometheusWrite
@@ -4851,6 +5027,26 @@ components:
     Lines:
       type: string
       description: Lines of InfluxDB's line protocol.
+    InfluxdbHealth:
+      type: object
+      description: What InfluxDB answers to a health check.
+      required: [name, status, version]
+      properties:
+        name: {type: string, description: Always `influxdb`.}
+        status: {type: string, description: Always `pass`.}
+        version: {type: string, description: The release of InfluxDB whose write API is served.}
+    InfluxdbForm:
+      type: string
+      description: A URL-encoded form with a statement of InfluxQL as `q`.
+    InfluxdbResults:
+      type: object
+      description: What InfluxDB answers to a statement.
+      required: [results]
+      properties:
+        results:
+          type: array
+          description: One result.
+          items: {type: object, description: Its `statement_id` and any `series`., additionalProperties: {}}
     InfluxdbVersion:
       type: object
       description: What InfluxDB answers to a verbose ping.

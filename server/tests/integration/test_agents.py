@@ -10,7 +10,7 @@ from typing import Any
 import cramjam
 import httpx
 import pytest
-from influxdb_client import InfluxDBClient, Point, WriteOptions, WritePrecision
+from influxdb_client import HealthService, InfluxDBClient, Point, WriteOptions, WritePrecision
 from influxdb_client.client.write_api import SYNCHRONOUS
 from influxdb_client.rest import ApiException
 
@@ -161,3 +161,14 @@ def test_remote_read_takes_the_texts_of_a_document_for_labels(node: Node) -> Non
 
     (result,) = MESSAGES["ReadResponse"].FromString(bytes(cramjam.snappy.decompress_raw(answer.content))).results
     assert [(label.name, label.value) for label in result.timeseries[0].labels] == [("job", "a")]
+
+
+def test_a_client_checks_the_health_and_creates_its_database(node: Node) -> None:
+    with _client(node) as client:
+        assert HealthService(client.api_client).get_health().status == "pass"
+    spec = SpecClient(node.port)
+    form = {"Content-Type": "application/x-www-form-urlencoded"}
+    for _ in range(2):
+        spec.call("runInfluxdbStatement", b"q=CREATE+DATABASE+%22tele-graf%22", headers=form, expect=200)
+    (result,) = spec.call("showInfluxdbDatabases", query="q=SHOW+DATABASES", expect=200).json()["results"]
+    assert ["tele-graf"] in result["series"][0]["values"]

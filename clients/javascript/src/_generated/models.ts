@@ -1331,6 +1331,24 @@ export interface VectorMatches {
   readonly results: readonly VectorMatch[];
 }
 
+/** What InfluxDB answers to a health check. */
+export interface InfluxdbHealth {
+  /** Always `influxdb`. */
+  readonly name: string;
+
+  /** Always `pass`. */
+  readonly status: string;
+
+  /** The release of InfluxDB whose write API is served. */
+  readonly version: string;
+}
+
+/** What InfluxDB answers to a statement. */
+export interface InfluxdbResults {
+  /** One result. */
+  readonly results: readonly Record<string, unknown>[];
+}
+
 /** What InfluxDB answers to a verbose ping. */
 export interface InfluxdbVersion {
   /** The release of InfluxDB whose write API is served. */

@@ -83,6 +83,8 @@ __all__ = [
     "IndexOnNode",
     "IndexType",
     "IndexVerified",
+    "InfluxdbHealth",
+    "InfluxdbResults",
     "InfluxdbVersion",
     "ItemError",
     "JoinToken",
@@ -1330,6 +1332,26 @@ class VectorMatches(msgspec.Struct, kw_only=True, frozen=True):
 
     results: list[VectorMatch]
     """The nearest first."""
+
+
+class InfluxdbHealth(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """What InfluxDB answers to a health check."""
+
+    name: str
+    """Always `influxdb`."""
+
+    status: str
+    """Always `pass`."""
+
+    version: str
+    """The release of InfluxDB whose write API is served."""
+
+
+class InfluxdbResults(msgspec.Struct, kw_only=True, frozen=True):
+    """What InfluxDB answers to a statement."""
+
+    results: list[msgspec.Raw]
+    """One result."""
 
 
 class InfluxdbVersion(msgspec.Struct, kw_only=True, frozen=True, gc=False):

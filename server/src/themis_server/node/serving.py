@@ -21,6 +21,7 @@ from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
 from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
+from themis_server.api.handlers.influxql import InfluxqlHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved import SavedQueryHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
@@ -229,6 +230,7 @@ def serve(parts: Parts) -> Serving:
             appending, asking, Downsampling(router, asking, appending, clock), clock, strict_json=limits.strict_json
         ),
         AgentHandlers(appending, reading, clock, dropped),
+        InfluxqlHandlers(parts.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
         ClusterHandlers(me, config.node.cluster, operations, parts.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}

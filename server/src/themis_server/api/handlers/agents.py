@@ -61,6 +61,7 @@ class AgentHandlers:
             "writeLines": self.write_lines,
             "writeLinesV1": self.write_lines_v1,
             "pingInfluxdb": self.ping,
+            "getInfluxdbHealth": self.health,
             "prometheusWrite": self.prometheus_write,
             "prometheusRead": self.prometheus_read,
         }
@@ -72,15 +73,16 @@ class AgentHandlers:
             return Answer(200, b'{"version":"%b"}' % _INFLUXDB_VERSION.encode(), head)
         return Answer(204, head=head)
 
+    async def health(self, call: Call) -> Answer:
+        """Tell a client of InfluxDB 2 the same."""
+        call.query()
+        return Answer(200, b'{"name":"influxdb","status":"pass","version":"%b"}' % _INFLUXDB_VERSION.encode())
+
     async def write_lines(self, call: Call) -> Answer:
         """Append the points of lines, as version 2 of InfluxDB takes them."""
         query = call.query()
         database = str(query["bucket"]).partition("/")[0]  # InfluxDB 1.8 has buckets as database/retention-policy
-        try:
-            parse_prefix(f"urn:themis:{MODEL}:{database}:any:")
-        except InvalidUrn:
-            detail = f"bucket is {database[:64]!r}; it must be the name of a namespace, {_NAME_RULE}"
-            raise _for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="bucket")) from None
+        check_database(database, "bucket")
         return await self._write_lines(call, database, str(query["precision"]))
 
     async def write_lines_v1(self, call: Call) -> Answer:
@@ -100,13 +102,13 @@ class AgentHandlers:
         try:
             lacking = await self._append_all(namespace, parsed.series)
         except ThemisServerError as error:
-            raise _for_influxdb(error) from None
+            raise for_influxdb(error) from None
         dropped = parsed.refused + sum([count for _, count in lacking])
         if not dropped:
             return Answer(204)
         reasons = [reason for reason, _ in lacking]
         told = "; ".join([*reasons, *map(str, parsed.errors)][:_ERRORS_TOLD])
-        raise _for_influxdb(_unreadable(f"partial write: {told} dropped={dropped}"))
+        raise for_influxdb(_unreadable(f"partial write: {told} dropped={dropped}"))
 
     async def _append_all(self, namespace: str, measurements: Mapping[str, Sequence[Arrived]]) -> list[tuple[str, int]]:
         """Append the points of each measurement to its collection; return why some were not written, and how many."""
@@ -234,7 +236,16 @@ def _unreadable(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.UNREADABLE_POINTS, detail)
 
 
-def _for_influxdb(error: ThemisServerError) -> ThemisServerError:
+def check_database(name: str, parameter: str) -> None:
+    """Raise invalid_parameter if a database or bucket cannot be a namespace."""
+    try:
+        parse_prefix(f"urn:themis:{MODEL}:{name}:any:")
+    except InvalidUrn:
+        detail = f"{parameter} names {name[:64]!r}; it must be the name of a namespace, {_NAME_RULE}"
+        raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter=parameter)) from None
+
+
+def for_influxdb(error: ThemisServerError) -> ThemisServerError:
     """Return an error with the members in which clients of InfluxDB 1 and 2 look for what happened."""
     error.fields |= {"error": error.detail, "message": error.detail}
     return error

@@ -714,11 +714,53 @@ public enum Operation {
       "GET",
       "/ping",
       List.of(),
-      List.of("verbose", "wait_for_leader"),
+      List.of("verbose", "wait_for_leader", "u", "p"),
       List.of(),
       List.of(),
       "application/json",
       List.of(200, 204),
+      Routing.ANY,
+      true),
+
+  /** Answer the health check of a client of InfluxDB. */
+  GET_INFLUXDB_HEALTH(
+      "getInfluxdbHealth",
+      "GET",
+      "/health",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Answer InfluxQL's SHOW DATABASES. */
+  SHOW_INFLUXDB_DATABASES(
+      "showInfluxdbDatabases",
+      "GET",
+      "/query",
+      List.of(),
+      List.of("q", "db", "rp", "u", "p", "epoch", "params", "pretty", "chunked"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Run InfluxQL's CREATE DATABASE or SHOW DATABASES. */
+  RUN_INFLUXDB_STATEMENT(
+      "runInfluxdbStatement",
+      "POST",
+      "/query",
+      List.of(),
+      List.of("q", "db", "rp", "u", "p", "epoch", "params", "pretty", "chunked"),
+      List.of(),
+      List.of("application/x-www-form-urlencoded", "*/*"),
+      "application/json",
+      List.of(200),
       Routing.ANY,
       true),
 

@@ -1,0 +1,75 @@
+"""The two statements of InfluxQL that clients of InfluxDB 1 send before they write."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final
+from urllib.parse import parse_qsl
+
+import orjson
+
+from themis_server.api.answer import Answer
+from themis_server.api.call import Call
+from themis_server.api.handlers.agents import check_database, for_influxdb
+from themis_server.api.routes import Handler
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.freshness import Freshness
+from themis_server.metadata.catalog import NamespaceOptions
+
+_SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)
+_CREATE: Final = re.compile(r'CREATE\s+DATABASE\s+(?:"([^"]*)"|(\w+))', re.IGNORECASE)
+
+
+class InfluxqlHandlers:
+    """Serves InfluxDB's `/query`, where a database is a namespace."""
+
+    def __init__(self, freshness: Freshness, clock: Clock, *, auto_create_collections: bool) -> None:
+        self._freshness = freshness
+        self._clock = clock
+        self._options = NamespaceOptions(auto_create_collections)
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"showInfluxdbDatabases": self.show, "runInfluxdbStatement": self.run}
+
+    async def show(self, call: Call) -> Answer:
+        """Answer a statement that changes nothing."""
+        return await self._show(_trimmed(str(call.query().get("q", ""))))
+
+    async def run(self, call: Call) -> Answer:
+        """Run the statement in the form or in the URL."""
+        query = call.query()
+        form = dict(parse_qsl((await call.body()).decode(errors="replace")))
+        statement = _trimmed(form.get("q") or str(query.get("q", "")))
+        create = _CREATE.fullmatch(statement)
+        if create is None:
+            return await self._show(statement)
+        name = create[2] or create[1]
+        check_database(name, "q")
+        await self._freshness.confirm(name)
+        try:
+            if name not in self._freshness.catalog.namespaces:
+                await self._freshness.catalog.create_namespace(name, self._options, self._clock.unix_ms())
+        except ThemisServerError as error:
+            if error.code != ErrorCode.NAMESPACE_EXISTS:  # another agent was faster
+                raise
+        return Answer(200, b'{"results":[{"statement_id":0}]}')
+
+    async def _show(self, statement: str) -> Answer:
+        if not _SHOW.fullmatch(statement):
+            detail = (
+                f"{statement[:80]!r} is not supported: of InfluxQL there are only SHOW DATABASES and, by POST and "
+                "without WITH, CREATE DATABASE; query points by /timeseries/query or AQL, and set "
+                "points_retention_days of a collection for a retention"
+            )
+            raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="q"))
+        await self._freshness.confirm_all()
+        names = [[name] for name in sorted(self._freshness.catalog.namespaces)]
+        series = {"name": "databases", "columns": ["name"], "values": names}
+        return Answer(200, orjson.dumps({"results": [{"statement_id": 0, "series": [series]}]}))
+
+
+def _trimmed(statement: str) -> str:
+    return statement.strip().removesuffix(";").rstrip()
