@@ -112,6 +112,12 @@ async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(nod
     assert await values(node, "raw", aggregates=("sum",), fields=("own7",)) == [{"own7_sum": [7]}]
 
 
+async def test_the_last_value_in_a_request_counts_whatever_fields_come_with_it(node: SeriesNode) -> None:
+    sent: list[dict[str, list[Any]]] = [{"n": [1], "m": [1]}, {"n": [2]}, {"n": [3], "m": [3]}]
+    await node.appending().append_given("app", "raw", [GivenSeries(HOST, given([1], "ms", one)) for one in sent])
+    assert await values(node, "raw") == [{"n": [3], "m": [3]}]
+
+
 async def test_windows_longer_than_the_retention_cannot_be_kept_up_to_date(node: SeriesNode) -> None:
     await node.write("raw", HOST, [NOW - day * DAY_MS for day in range(3)], n=[1] * 3)
     await downsample(node, "1w", "sum")

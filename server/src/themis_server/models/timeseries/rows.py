@@ -129,18 +129,25 @@ class _Alike:
 class Gathered:
     """Points of one shard's series on their way into rows."""
 
-    __slots__ = ("_groups", "_places")
+    __slots__ = ("_groups", "_latest", "_open", "_places")
 
     def __init__(self) -> None:
         self._places: dict[bytes, int] = {}
-        self._groups: dict[tuple[tuple[str, int], ...], _Alike] = {}
+        self._groups: list[tuple[tuple[tuple[str, int], ...], _Alike]] = []
+        self._open: dict[tuple[tuple[str, int], ...], int] = {}
+        """The last group of each set of fields."""
+        self._latest: dict[bytes, int] = {}
+        """The last group that each series is in: of two values the one in the later group counts."""
 
     def add(self, series: bytes, points: Given) -> None:
         """Take points of a series in."""
         times, fields, values, present = points
-        group = self._groups.get(fields)
-        if group is None:
-            group = self._groups[fields] = _Alike(len(fields))
+        number = self._open.get(fields, -1)
+        if number < self._latest.get(series, 0):
+            number = self._open[fields] = len(self._groups)
+            self._groups.append((fields, _Alike(len(fields))))
+        self._latest[series] = number
+        group = self._groups[number][1]
         if present or group.present:
             for at in {*present, *group.present}:
                 known = group.present.setdefault(at, [True] * len(group.times))
@@ -156,7 +163,7 @@ class Gathered:
         """Return the bucket and the bytes of each row."""
         head = _head(self._places)
         by_bucket: dict[int, list[Chunk]] = {}
-        for signature, group in self._groups.items():
+        for signature, group in self._groups:
             series, counts = np.array(group.series, "<u4"), np.array(group.counts, "<u4")
             times = np.array(group.times, "<i8")
             columns = [

@@ -122,7 +122,7 @@ class BlockWriter:
             case Search():
                 self._room()
                 search(self, step, self._needs)
-            case Keep(condition) if self._is_met(condition) or condition in self._checked:
+            case Keep(condition) if self._is_met(condition) or any(condition is one for one in self._checked):
                 pass
             case Keep(condition):
                 self.read(condition)
