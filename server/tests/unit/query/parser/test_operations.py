@@ -135,7 +135,7 @@ def test_a_query_ends_with_return_or_with_a_change(text: str) -> None:
         ("RETURN 1 RETURN 2", 9),
         ("RETURN 1 LIMIT 2", 9),
         ("RETURN FIRST(RETURN 1 LIMIT 2)", 22),
-        ("RETURN 1;", 8),
+        ("RETURN 1; RETURN 2", 8),
     ],
 )
 def test_a_query_that_ends_otherwise_is_refused(text: str, at: int) -> None:
