@@ -240,6 +240,12 @@ def test_hints_are_accepted_without_a_word() -> None:
     assert (told.rows, told.warnings) == ([3], [])
 
 
+@pytest.mark.parametrize("option", ["overwrite: true", "overwriteMode: 'update'"])
+def test_an_option_of_insert_is_accepted_where_it_changes_nothing(option: str) -> None:
+    text = f"UPDATE 'Ulm' WITH {{x: 1}} IN cities OPTIONS {{{option}}} RETURN [NEW.x, NEW.rank == OLD.rank]"
+    assert rows(text, people()) == [[1, True]]
+
+
 def test_an_exclusive_query_reads_and_writes_under_the_lock() -> None:
     store = people()
     rows("FOR c IN cities UPDATE c WITH {} IN cities OPTIONS {exclusive: true}", store)

@@ -31,6 +31,7 @@ _WALKING: Final = _WEIGHING | {"order", "bfs", "uniqueVertices", "uniqueEdges", 
 _WEIGHED: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
 _ORDERS: Final = ("dfs", "bfs", "weighted")
 _OVERWRITES: Final = ("conflict", "ignore", "update", "replace")
+_INSERTING: Final = ("INSERT", "UPSERT")
 
 
 class TraversalOptions(NamedTuple):
@@ -85,7 +86,8 @@ class Options:
         at = node.at if node is not None else 0
         overwrite: Any = options.get("overwriteMode")
         if overwrite is None:
-            overwrite = "replace" if _flag(options, "overwrite", at, default=False) else "conflict"
+            overwrites = _flag(options, "overwrite", at, default=False) and operation in _INSERTING
+            overwrite = "replace" if overwrites else "conflict"
         if overwrite not in _OVERWRITES:
             raise QueryError(Number.BAD_PARAMETER, f"overwriteMode is one of {', '.join(_OVERWRITES)}", at)
         attribute = options.get("versionAttribute")
@@ -122,8 +124,8 @@ class Options:
 
 def _unfit(options: ChangeOptions, operation: str, *, replaces: bool) -> str | None:
     """Return which option asks an operation for something that it does not do, and why."""
-    if options.overwrite != "conflict" and operation not in ("INSERT", "UPSERT"):
-        return "overwrite or overwriteMode: they are options of INSERT"
+    if options.overwrite not in ("conflict", operation.lower()) and operation not in _INSERTING:
+        return f"overwriteMode {options.overwrite}, which is an option of INSERT"
     if options.version_attribute and operation == "REMOVE":
         return "versionAttribute: compare the attribute in a FILTER"
     merges = options.overwrite == "update" if operation == "INSERT" else not replaces
