@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Callable, Iterator
+from copy import copy
 from random import Random
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -28,6 +29,15 @@ from themis_server.query.store import WritingStore
 SEED_BITS: Final = 63
 _encode: Final = msgspec.json.Encoder(decimal_format="number").encode
 _rows: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+
+
+class _Checkpoint(NamedTuple):
+    """The state of a run from which an evaluation goes on."""
+
+    seed: int
+    stats: Stats
+    warnings: list[tuple[Number, str]]
+    warned: int
 
 
 def replayed(result: Result, run: Run) -> Iterator[Any]:
@@ -64,10 +74,12 @@ class Statement:
         self._writes = writes
         self._program = program
         self._journal = journal
-        is_whole = writes.independent is None
-        self._log = WriteLog(store, journal, keeps=is_whole or journal is not None, compares=is_whole)
+        independent = None if writes.independent is None else writes.independent.collection
+        keeps = writes.collections != {independent} or journal is not None
+        self._log = WriteLog(store, journal, keeps=keeps, independent=independent)
         self._seed = run.random.getrandbits(SEED_BITS)
         self._planning_warnings = list(run.warnings)
+        self._checkpoint: _Checkpoint | None = None
 
     def rows(self) -> Iterator[Any]:
         """Make all writes, then yield the rows: whoever stops taking them stops no write."""
@@ -116,27 +128,42 @@ class Statement:
 
     def _evaluated(self) -> list[Any]:
         run, independent = self._run, self._writes.independent
-        remainder = None if independent is None else Remainder(independent.limit)
+        remainder = None if independent is None else Remainder(*independent, self._pass_checkpoint)
+        self._rewind()
         while True:
-            if remainder is None or not remainder.is_open:
-                self._rewind()
             store = run.store = TrackingStore(self._store, self._writes.collections, self._log, remainder)
             run.forget()
             try:
                 rows = list(self._program())
             except Conflict:
                 store.back_off()
+                if remainder is None:
+                    self._rewind()
+                elif not remainder.is_open:  # the conflict is one of a later operation
+                    self._log.rewind(remainder.collection)
+                    remainder.repeat()
                 continue
             self._log.check_replayed()
             return rows
 
     def _rewind(self) -> None:
         """Have the next evaluation begin as the first did."""
-        run = self._run
         self._log.rewind()
-        run.random = Random(self._seed)
-        run.warnings, run.warned = list(self._planning_warnings), len(self._planning_warnings)
-        _set(run.stats, Stats())
+        self._checkpoint = None
+        self._restore(_Checkpoint(self._seed, Stats(), self._planning_warnings, len(self._planning_warnings)))
+
+    def _pass_checkpoint(self) -> None:
+        """Have every evaluation go on alike behind the independent operation, however many tries that took."""
+        run = self._run
+        if self._checkpoint is None:
+            self._checkpoint = _Checkpoint(self._seed + 1, copy(run.stats), run.warnings, run.warned)
+        self._restore(self._checkpoint)
+
+    def _restore(self, checkpoint: _Checkpoint) -> None:
+        run = self._run
+        run.random = Random(checkpoint.seed)
+        run.warnings, run.warned = list(checkpoint.warnings), checkpoint.warned
+        _set(run.stats, checkpoint.stats)
 
 
 def _set(stats: Stats, to: Stats) -> None:

@@ -156,6 +156,71 @@ def test_a_limit_is_filled_and_never_exceeded() -> None:
     assert sorted(mine) == rows("FOR d IN c FILTER d.owner == 'me' SORT d.name RETURN d.name", store)
 
 
+URGENT = "FOR i IN 1..8 INSERT {name: CONCAT('a', i), n: 0} INTO c"
+TAKE_THREE = "FOR d IN c FILTER d.n == 0 && d.name >= 'k' SORT d.name LIMIT 3 REMOVE d IN c"
+
+
+@pytest.mark.parametrize("at", range(8))
+@pytest.mark.parametrize("has_index", [False, True])
+@pytest.mark.parametrize("order", ["", "SORT d.name", "SORT RAND()"])
+@pytest.mark.parametrize("claim", ["REMOVE d IN c", "UPDATE d WITH {n: 1} IN c"])
+def test_claimed_jobs_reach_later_writes_while_others_add_and_take_jobs(
+    claim: str, order: str, has_index: bool, at: int
+) -> None:
+    store = counters(*KEYS)
+    store.create("totals", [{"_key": name, "n": 0} for name in KEYS])
+    if has_index:
+        store.index("c", "n", "name")
+    taken: list[Any] = []
+
+    def others() -> None:
+        taken.extend(rows(f"{TAKE_THREE} RETURN d.name", store))
+        ask(URGENT, store, seed=len(taken))
+        rows("FOR t IN totals UPDATE t WITH {n: t.n + 100} IN totals", store)
+
+    before_write(store, at, others)
+    told = ask(
+        f"FOR d IN c FILTER d.n == 0 {order} LIMIT 6 {claim} INSERT {{of: d.name, token: UUID()}} INTO log "
+        "COLLECT WITH COUNT INTO n FOR t IN totals UPDATE t WITH {n: t.n + n} IN totals",
+        store,
+    )
+    logged = rows("FOR l IN log RETURN l.of", store)
+    waiting = rows("FOR d IN c FILTER d.n == 0 RETURN d.name", store)
+    assert sorted([*logged, *taken, *waiting]) == sorted([*KEYS, *[f"a{number}" for number in range(1, 9)]])
+    assert len(logged) == 6
+    assert rows("FOR t IN totals RETURN DISTINCT t.n", store) == [106]
+    assert told.answer.stats.writes_executed == 6 + 6 + 12
+
+
+def test_a_version_that_was_read_before_the_first_write_guards_a_later_one() -> None:
+    store = counters(*KEYS)
+    store.create("totals", [{"_key": "t", "n": 0}])
+
+    def others() -> None:
+        rows("UPDATE 't' WITH {n: 100} IN totals", store)
+        rows("FOR d IN c FILTER d.n == 0 UPDATE d WITH {} IN c", store)
+
+    before_write(store, 1, others)
+    rows("FOR t IN totals FOR d IN c UPDATE d WITH {n: 1} IN c LIMIT 1 UPDATE t WITH {n: t.n + 1} IN totals", store)
+    assert rows("FOR t IN totals RETURN t.n", store) == [101]
+
+
+def test_a_limit_in_a_subquery_takes_again_what_was_removed() -> None:
+    store = counters(*KEYS)
+    before_write(store, 1, "FOR d IN c UPDATE d WITH {seen: true} IN c")
+    removed = rows("FOR k IN (FOR d IN c LIMIT 6 RETURN d.name) REMOVE k IN c RETURN k", store)
+    assert len(removed) == 6
+    assert sorted(removed + rows("FOR d IN c RETURN d.name", store)) == sorted(KEYS)
+
+
+def test_a_random_value_of_the_whole_query_is_the_same_after_a_conflict() -> None:
+    store = counters(*KEYS)
+    before_write(store, 1, "FOR d IN c FILTER !d.owner UPDATE d WITH {seen: true} IN c")
+    tokens = rows("LET token = UUID() FOR d IN c UPDATE d WITH {owner: token} IN c RETURN DISTINCT token", store)
+    assert len(tokens) == 1
+    assert rows("FOR d IN c RETURN DISTINCT d.owner", store) == tokens
+
+
 def test_a_transfer_is_completed_although_its_first_half_has_emptied_the_account() -> None:
     text = (
         "LET a = DOCUMENT('c/k0') LET b = DOCUMENT('c/k1') FILTER a.n >= 0 "

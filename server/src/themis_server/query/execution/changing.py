@@ -215,7 +215,7 @@ class Writer:
 
     def _write_existing(self, rows: Sequence[Row], wanted: Callable[[Row], Pending]) -> Iterator[Row]:
         """Write all there is, then yield the rows: whoever stops taking them stops no change."""
-        remainder = self.store.remainder
+        remainder = self.store.remainder_of(self.collection)
         if remainder is not None and remainder.rows_max is not None:
             rows = rows[: remainder.rows_max]
         yielded: list[Row | None] = [()] * len(rows)

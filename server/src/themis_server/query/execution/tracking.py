@@ -62,7 +62,7 @@ class TrackingStore:
         self.namespace = store.namespace
         self.has_all = store.has_all
         self.log = log
-        self.remainder = remainder
+        self._remainder = remainder
         self._store = store
         self._read_sets = {name: ReadSet() for name in written}
         self._is_tracking = True
@@ -78,6 +78,11 @@ class TrackingStore:
             yield
         finally:
             self._is_tracking = was_tracking
+
+    def remainder_of(self, collection: Collection) -> Remainder | None:
+        """Return what is left to write of a collection, if its writes are independent."""
+        remainder = self._remainder
+        return remainder if remainder is not None and remainder.collection == collection.name else None
 
     def outdated(self, collection: Collection, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
         """Return which documents, given with their current versions, the query has read in another one."""
@@ -107,12 +112,13 @@ class TrackingStore:
 
     def _is_altered(self, collection: Collection) -> bool:
         """Whether this evaluation sees other documents than the store and its indexes have."""
+        remainder = self.remainder_of(collection)
         return self._is_written(collection) and (
-            bool(self.log.ahead(collection.name)) or (self.remainder is not None and self.remainder.only is not None)
+            bool(self.log.ahead(collection.name)) or (remainder is not None and remainder.only is not None)
         )
 
     def _noted(self, collection: Collection, pages: Iterable[Iterable[Pair]]) -> Iterator[Sequence[Pair]]:
-        read_set, remainder = self._read_sets[collection.name], self.remainder
+        read_set, remainder = self._read_sets[collection.name], self.remainder_of(collection)
         created, known = read_set.created, len(read_set.created)
         for piece in pages:
             for page in paged(piece):
@@ -129,16 +135,18 @@ class TrackingStore:
         return {uuid: writes[0].before for uuid, writes in self.log.ahead(collection.name).items()}
 
     def _pages(self, collection: Collection) -> Iterator[Iterable[Pair]]:
-        remainder, images = self.remainder, self._before_images(collection)
+        remainder, images = self.remainder_of(collection), self._before_images(collection)
         if remainder is not None and remainder.only is not None:
             uuids = list(remainder.only)
             for start in range(0, len(uuids), _FETCHED_MAX):
                 some = uuids[start : start + _FETCHED_MAX]
                 yield _present(zip(some, self._store.fetch(collection, some), strict=True))
             return
-        if remainder is not None and remainder.has_limit:  # they have to be among the first again
-            yield _present(images.items())
-            images = dict.fromkeys(images)
+        # A LIMIT has to take again what was written. What was removed has no place in the scan, so it comes first.
+        has_limit, ahead = remainder is not None and remainder.has_limit, self.log.ahead(collection.name)
+        first = {uuid: image for uuid, image in images.items() if has_limit or ahead[uuid][-1].change.document is None}
+        images.update(dict.fromkeys(first))
+        yield _present(first.items())
         for page in self._store.scan(collection):
             yield _present([(uuid, images.pop(uuid, stored)) for uuid, stored in page]) if images else page
         yield _present(images.items())
@@ -235,8 +243,8 @@ class TrackingStore:
             return found
         if ahead := self.log.ahead(collection.name):
             found = [ahead[uuid][0].before if uuid in ahead else one for uuid, one in zip(uuids, found, strict=True)]
-        if self.remainder is not None:
-            found = [one if self.remainder.shows(uuid) else None for uuid, one in zip(uuids, found, strict=True)]
+        if (remainder := self.remainder_of(collection)) is not None:
+            found = [one if remainder.shows(uuid) else None for uuid, one in zip(uuids, found, strict=True)]
         if self._is_tracking:
             versions = [values.version_of(one) if one else 0 for one in found]
             self._read_sets[collection.name].read(uuids, versions, by_key=True)

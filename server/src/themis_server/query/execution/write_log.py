@@ -32,29 +32,35 @@ class Committed(NamedTuple):
 class WriteLog:
     """Sends the changes of one query to the store, each once."""
 
-    def __init__(self, store: WritingStore, journal: Journal | None, *, keeps: bool, compares: bool) -> None:
+    def __init__(self, store: WritingStore, journal: Journal | None, *, keeps: bool, independent: str | None) -> None:
         """Prepare.
 
         Args:
             store: takes the changes.
             journal: that of the query's idempotency key.
-            keeps: whether the whole query may have to be evaluated again.
-            compares: whether a repeated write has to give the same document. It need not where it depends on
-                nothing but the version that it replaced.
+            keeps: whether what was written may have to be evaluated again.
+            independent: the collection in which a repeated write need not give the same document, because it
+                depends on nothing but the version that it replaced.
         """
         self.written = 0
         """How many writes were committed."""
         self.batches = 0
         self._store = store
         self._journal = journal
-        self._compares = compares
+        self._independent = independent
         self._committed: list[Committed] = []
         self._room = LOG_BYTES_MAX if keeps else 0
         self._ahead: dict[str, dict[bytes, deque[Committed]]] = {}
         self._generated: dict[tuple[str, bytes | None], deque[bytes]] = {}
 
-    def rewind(self) -> None:
-        """Begin an evaluation of the whole query; raises `QueryError` if too much was written for that."""
+    def rewind(self, complete: str | None = None) -> None:
+        """Begin an evaluation that comes to all writes again, except those of a collection that is `complete`.
+
+        Raises:
+            QueryError: too much was written for that.
+        """
+        if complete is not None and self.ahead(complete):
+            raise _diverged(complete)
         for batch in self._journal.record.batches if self._journal is not None else ():
             if batch.number >= self.batches:
                 self._send(batch)
@@ -66,6 +72,8 @@ class WriteLog:
             )
         self._ahead, self._generated = {}, {}
         for one in self._committed:
+            if one.collection == complete:
+                continue
             self._ahead.setdefault(one.collection, {}).setdefault(one.change.uuid, deque()).append(one)
             if one.before is None and not one.change.name:
                 self._generated.setdefault((one.collection, one.change.document), deque()).append(one.change.uuid)
@@ -112,7 +120,7 @@ class WriteLog:
             del ahead[change.uuid]
         if first.change.document == change.document:
             return first.ended
-        if self._compares:
+        if collection != self._independent:
             raise _diverged(collection)
         return Ended(End.WRITTEN, first.ended.version, first.ended.document or first.change.document or b"")
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import Final, NamedTuple
 
 import msgspec
@@ -26,12 +27,14 @@ from themis_server.query.walk import nodes, rebuilt
 _ROW_WISE: Final = (Scan, Each, Keep, Compute, Sort)
 _READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "CALL", "APPLY"})
 """Functions that may read any collection, unless their first argument names one."""
+_RANDOM: Final = frozenset({"RAND", "RANDOM_TOKEN", "UUID"})
 
 
 class Independent(NamedTuple):
-    """A plan in which each write depends on no document of its collection but the one that it writes.
+    """A plan's first write operation, if each of its writes depends on no written document but its own.
 
-    After a conflict only the documents that are not written yet have to be evaluated again.
+    After a conflict only the documents that are not written yet have to be evaluated again. Later operations begin
+    when this one is complete, and their conflicts cannot change its rows.
     """
 
     collection: str
@@ -53,7 +56,7 @@ def writes_of(block: Block) -> Writes:
     return Writes(
         frozenset({change.collection.name for change in changes}),
         tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
-        _independent(block, changes[0]) if len(changes) == 1 else None,
+        _independent(block, changes) if changes else None,
     )
 
 
@@ -74,14 +77,21 @@ def _changes(block: Block) -> Iterator[Change]:
     return (node for node in nodes(block) if isinstance(node, Change))
 
 
-def _independent(block: Block, change: Change) -> Independent | None:
-    at = next((at for at, step in enumerate(block.steps) if step is change), None)
-    if at is None or change.kind in ("insert", "upsert"):
+def _independent(block: Block, changes: Sequence[Change]) -> Independent | None:
+    before = list(takewhile(lambda step: not isinstance(step, Change), block.steps))
+    change = next((step for step in block.steps if isinstance(step, Change)), None)
+    if change is None or change.kind in ("insert", "upsert"):
         return None
-    name, before = change.collection.name, block.steps[:at]
-    readers = [node for step in (*before, change) for node in nodes(step) if _may_read(node, name)]
+    name, written = change.collection.name, [one.collection.name for one in changes]
     scan = next((step for step in before if isinstance(step, Scan) and step.collection.name == name), None)
-    if scan is None or len(readers) > 1 or not _names(change.key or change.document, scan.variable):
+    if scan is None or written.count(name) > 1 or not _names(change.key or change.document, scan.variable):
+        return None
+    others = [node for step in (*before, change) for node in nodes(step) if node is not scan and node is not change]
+    if any(isinstance(node, Change) or any(_may_read(node, one) for one in written) for node in others):
+        return None
+    # A random value that several documents share would differ for those that are evaluated again.
+    shared = takewhile(lambda step: step is not scan, before)
+    if any(isinstance(node, Call) and node.name in _RANDOM for step in shared for node in nodes(step)):
         return None
     limit = None
     for step in before:
