@@ -15,9 +15,11 @@ import threading
 import time
 import uuid
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -25,7 +27,7 @@ from robustness.checkers import replicas
 from robustness.survey import when_quiet
 from robustness.workloads.callers import NAMESPACE
 from server.tests.cluster import stored_models
-from server.tests.cluster.harness import Cluster, join_token, newcomer, until, urn
+from server.tests.cluster.harness import Cluster, join_token, keyed, newcomer, until, urn
 from themis import ThemisClient
 from themis.errors import ThemisError
 from themis_server import __version__
@@ -241,6 +243,34 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             assert cluster.ask(cluster.nodes[0], "PUT", path, json={"schema": schema}).status_code == status
         for node in cluster.nodes:
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
+        _queries_write_beside_the_release_before(cluster)
+
+
+def _queries_write_beside_the_release_before(cluster: Cluster) -> None:
+    """The first node runs this release: its writes hold on shards that either release leads."""
+    newer, *older = cluster.nodes
+
+    def ask(node: NodeState, query: str, headers: dict[str, str] | None = None) -> Any:
+        answer = cluster.ask(node, "POST", "/query/aql", json={"namespace": "app", "query": query}, headers=headers)
+        return answer.json().get("results", answer.json())
+
+    increment = "FOR t IN things FILTER t.n < 24 UPDATE t WITH {a: t.a + 1} IN things"
+    upsert = "FOR i IN 1..24 UPSERT {_key: CONCAT('k', i)} INSERT {b: 1} UPDATE {b: OLD.b + 1} IN counters"
+    # The release before checks the version of an UPSERT, though not of what a FOR has read.
+    old_upsert = "FOR n IN 0..23 UPSERT {n} INSERT {} UPDATE {a: OLD.a + 1} IN things"
+    move = "FOR t IN things FILTER t.n >= 100 SORT t.n LIMIT 5 REMOVE t IN things INSERT {n: t.n} INTO moved"
+    work = [(newer, increment), (newer, upsert), (newer, move), *[(node, old_upsert) for node in older]] * 4
+    with ThreadPoolExecutor(8) as pool:
+        assert list(pool.map(lambda one: ask(*one), work)) == [[]] * len(work)
+
+    # What needs records in the shards is refused before anything is written.
+    for refusal in (ask(newer, increment, keyed()), ask(newer, f"{increment} OPTIONS {{exclusive: true}}")):
+        assert refusal["code"] == "not_ready"
+        assert "runs 0.3" in refusal["detail"]
+    for node in cluster.nodes:
+        assert ask(node, "FOR t IN things FILTER t.a RETURN t.a", keyed()) == [12] * 24, node.id
+        assert ask(node, "FOR c IN counters RETURN c.b") == [4] * 24, node.id
+        assert ask(node, "FOR m IN moved SORT m.n RETURN m.n") == list(range(100, 120)), node.id
 
 
 def test_nodes_of_either_release_join_are_drained_and_removed_while_both_run(tmp_path: Path, before: str) -> None:

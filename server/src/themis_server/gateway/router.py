@@ -79,6 +79,10 @@ class Router:
         """Ask the metadata about a collection that a shard says was dropped; return whether it is another one now."""
         return await self._freshness.renewed(collection)
 
+    def has(self, feature: Feature) -> bool:
+        """Tell whether all nodes of the cluster know a feature."""
+        return features.is_there(feature, self._topology.current)
+
     def require(self, feature: Feature) -> None:
         """Make sure that all nodes of the cluster know a feature; raises not_ready while some have to be upgraded."""
         features.require(feature, self._topology.current)

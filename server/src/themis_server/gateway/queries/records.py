@@ -27,6 +27,8 @@ class Records:
         Raises:
             ThemisServerError: idempotency_key_reused, if it was made with another fingerprint; or the shard's error.
         """
+        if expected is None and not self._router.has(Feature.RECORDS):
+            return b""  # there are none yet, and a query that only reads needs none
         self._router.require(Feature.RECORDS)
         place, limits = digest(f"record\n{name}"), self._writer.limits
         command = Mutate(
