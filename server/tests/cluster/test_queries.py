@@ -147,17 +147,24 @@ def test_a_strong_query_sees_what_was_acknowledged_by_any_node(cluster: Cluster)
 
 def test_a_look_up_by_index_sees_what_was_acknowledged_by_any_node(cluster: Cluster) -> None:
     query = "FOR s IN numbered FILTER s.n == @n RETURN s.of"
+    answered = 'themis_queries_total{end="brief"}'
     collections, indexes = "/namespaces/app/collections", "/namespaces/app/collections/numbered/indexes"
     for turn in range(2):  # the second time it is another collection of that name
         fill(cluster, "numbered", 1)
         assert cluster.ask(cluster.nodes[0], "POST", indexes, json={"fields": ["n"]}).status_code == 202
-        for number in range(1, 60):
-            node, other = cluster.nodes[number % 3], cluster.nodes[(number + 1) % 3]
-            assert cluster.put(node, urn(number, "numbered"), {"n": number, "of": turn}).status_code == 201
-            assert ask(cluster, other, query, params={"n": number}).json()["results"] == [turn]
+        # Workers answer until the index is built, and for some queries after that; how long depends on the load.
+        wanted = [cluster.metric(node, answered) + 10 for node in cluster.nodes]
+        for first in range(1, 600, 30):
+            for number in range(first, first + 30):
+                node, other = cluster.nodes[number % 3], cluster.nodes[(number + 1) % 3]
+                assert cluster.put(node, urn(number, "numbered"), {"n": number, "of": turn}).status_code == 201
+                answer = ask(cluster, other, query, params={"n": number})
+                assert answer.json().get("results") == [turn], (other.id, number, answer.text)
+            if all(cluster.metric(node, answered) > least for node, least in zip(cluster.nodes, wanted, strict=True)):
+                break
+        else:
+            raise AssertionError("not every node has answered look-ups without a worker")
         assert cluster.ask(cluster.nodes[1], "DELETE", f"{collections}/numbered").status_code == 200
-    answered = 'themis_queries_total{end="brief"}'
-    assert all(cluster.metric(node, answered) > 20 for node in cluster.nodes)
 
 
 def test_a_query_writes_to_every_shard_and_the_session_knows(cluster: Cluster) -> None:
