@@ -310,6 +310,7 @@ def test_a_single_column_may_have_separators_in_its_values(mark: str, values: st
 
 def test_a_single_column_is_told_from_a_table_below_titles(csv: Any) -> None:
     assert read(csv("price\n1,5\n2,25\n")) == [{"price": 1.5}, {"price": 2.25}]
+    assert read(csv("name\n" + "Ann\n" * 300 + "Lee, Bob\n"))[-1] == {"name": "Lee, Bob"}
     assert read(csv("Report\nby Ann\na;b\n1;2\n")) == [{"a": 1, "b": 2}]
     both = csv("tags\na;b\nc\nd;e\nf;g\n")
     with pytest.raises(Unclear, match="--separator none"):

@@ -26,8 +26,8 @@ _UNSIGNED_MAX: Final = (1 << 64) - 1
 
 def flags_of(field: Any) -> list[str]:
     """The flags of an Arrow field."""
-    flags: bytes = (field.metadata or {}).get(_FLAGS, b"")
-    return flags.decode(errors="replace").split()
+    metadata: dict[bytes, bytes] = field.metadata or {}
+    return metadata.get(_FLAGS, b"").decode(errors="replace").split()
 
 
 def metadata_of(*flags: str) -> dict[bytes, bytes] | None:

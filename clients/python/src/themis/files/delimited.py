@@ -137,7 +137,7 @@ def _separator(sample: list[str], ask: Ask) -> str:
         if (share := _share(sample, separator)) > 0:
             shares[separator] = share
     if not shares:
-        return ","
+        return _NONE
     best = max(shares.values())
     separator = next(separator for separator, share in shares.items() if share >= best - _CLEARLY_BETTER)
     return _or_none(sample, separator, ask)

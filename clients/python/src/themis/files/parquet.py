@@ -122,7 +122,8 @@ class Parquet:
 
 def _opaque(field: Any) -> str:
     """A note on a column whose type means something to the library that wrote it alone; else empty."""
-    stated = (field.metadata or {}).get(b"ARROW:extension:name", b"").decode(errors="replace")
+    metadata: dict[bytes, bytes] = field.metadata or {}
+    stated = metadata.get(b"ARROW:extension:name", b"").decode(errors="replace")
     name = getattr(field.type, "extension_name", stated)
     if not name or name in ("arrow.uuid", "arrow.json", "arrow.bool8"):
         return ""

@@ -123,7 +123,7 @@ def _size(package: Package, sheet: Worksheet) -> tuple[int, int]:
 
 def _records(rows: Iterator[list[Cell]]) -> Iterator[tuple[int, dict[str, Any]]]:
     """The rows of an exported sheet, each with its number."""
-    names = [str(cell.value) for cell in next(rows, [])]
+    names = [str(cell.value) for cell in next(rows, list[Cell]())]
     for number, row in enumerate(rows, start=2):
         document = {
             names[place]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value

@@ -32,6 +32,7 @@ _SHEET_CHARS_MAX: Final = 32_767
 _SHEET_INTEGER_MAX: Final = 1 << 53
 _GROUP_ROWS: Final = 50_000
 _NAMES_SHOWN: Final = 5
+_KINDS: Final[dict[type, str]] = {type(None): "", bool: "boolean", int: "number", float: "number"}
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -135,7 +136,7 @@ def _is_unsure(name: str, kinds: set[str]) -> bool:
 def _untyped_kind(value: object) -> str:
     """What a value is among cells without types; a `lookalike` is a text that is read as something else."""
     if not isinstance(value, str):
-        return {type(None): "", bool: "boolean", int: "number", float: "number"}.get(type(value), "json")
+        return _KINDS.get(type(value), "json")
     if value != value.strip().strip("\0") or not is_normalized("NFC", value):
         return "lookalike"
     kind = look(value).kind
