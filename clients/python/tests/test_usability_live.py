@@ -199,6 +199,7 @@ def test_arrays_of_numpy_are_lists(db: Any) -> None:
     assert list(rows.batch_get(keys)) == [{"embedding": [1, 0]}, {"embedding": [0, 1]}]
     assert [match.key for match in rows.vector_search(vectors[1], np.int64(1))] == ["y"]
     assert db.query("FOR r IN rows FILTER r._key IN @keys RETURN @n", keys=keys[:1], n=np.arange(2)) == [[0, 1]]
+    assert rows.delete("x", if_match=np.int64(rows.get_entity("x").version))
     cpu = db.collection("cpu")
     times = np.array(["2026-03-01T12:00:00.001", "2026-03-01T12:00:01"], "datetime64[ns]")
     cpu.append_points({"time": times, "load": np.array([0.5, np.inf], np.float32)})

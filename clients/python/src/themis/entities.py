@@ -11,6 +11,7 @@ from uuid import NAMESPACE_OID, uuid4, uuid5
 
 import msgspec
 
+from themis.arrays import as_builtin
 from themis.calls import key_header, timeout_of
 from themis.core import OPERATION, Answer, Call, Core, perform
 from themis.errors import (
@@ -340,7 +341,8 @@ def format_etags(match: VersionMatch, what: str) -> str:
         if match != "*":
             raise ConfigurationError(f"{what} is a version, several, or '*', not {match!r}")
         return match
-    versions = [match] if isinstance(match, int) else list(match)
+    given = as_builtin(match)
+    versions: list[int] = [given] if isinstance(given, int) else list(given)
     if not versions:
         raise ConfigurationError(f"{what} names no version")
     for version in versions:

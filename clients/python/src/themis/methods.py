@@ -80,9 +80,9 @@ class _Handle:
         """The error of a batch that did nothing because the collection has another model."""
         if not self._finds_model or not isinstance(result, BatchResult):
             return None
-        batch = cast("BatchResult[Any]", result)
-        errors = (failure.error for failure in batch.failed)
-        return None if batch.ok else next((error for error in errors if isinstance(error, ModelMismatch)), None)
+        errors = (failure.error for failure in result.failed)
+        is_untouched = len(result.failed) == result.asked
+        return next((error for error in errors if isinstance(error, ModelMismatch)), None) if is_untouched else None
 
 
 class OfCollection(_Handle):
