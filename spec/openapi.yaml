@@ -2079,7 +2079,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: cluster}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, not_ready, no_leader, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, too_many_requests, not_ready, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full]
       parameters:
         - name: q
           in: query

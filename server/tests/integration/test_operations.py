@@ -244,6 +244,9 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "writeLines": lambda client: client.call("writeLines", LINE, headers=TEXT),
         "writeLinesV1": lambda client: client.call("writeLinesV1", LINE, headers=TEXT),
         "prometheusWrite": lambda client: client.call("prometheusWrite", SAMPLE, headers=MESSAGE),
+        "runInfluxdbStatement": lambda client: client.call(
+            "runInfluxdbStatement", f"q=CREATE+DATABASE+%22{name()}%22".encode(), headers=TEXT
+        ),
         "createNamespace": lambda client: client.call("createNamespace", {"name": name()}),
         "alterNamespace": lambda client: client.call("alterNamespace", {"options": {}}, namespace="spec"),
         "dropNamespace": lambda client: client.call("dropNamespace", namespace=namespace),
