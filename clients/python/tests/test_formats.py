@@ -64,7 +64,7 @@ def test_sortable_texts_are_in_the_order_of_time_and_read_back() -> None:
         ([np.uint64(2**64 - 1), np.bool_(True), np.str_("a"), np.float16(0.5)], [2**64 - 1, True, "a", 0.5]),
         (array.array("d", [0.5]), [0.5]),
         (pd.Series([1, 2]), [1, 2]),
-        ([msgspec.Raw(b"[1]"), None], [[1], None]),
+        pytest.param([msgspec.Raw(b"[1]"), None], [[1], None], id="raw"),  # its repr has an address
     ],
     ids=repr,
 )
