@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import tracemalloc
+from collections.abc import Callable, Sequence
 from itertools import count
 from typing import Any
 
@@ -12,6 +13,7 @@ from server.tests.unit.query.asking import ask, rows
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import journal, read_set, write_log
+from themis_server.query.store import Collection
 
 RULES = pytest.mark.parametrize("rules", [(), ("-all",)])
 KEYS = [f"k{number}" for number in range(12)]
@@ -258,6 +260,33 @@ def test_a_query_that_has_written_too_much_to_remember_is_not_evaluated_again(mo
     with pytest.raises(QueryError, match="cannot be evaluated again"):
         ask("FOR d IN c INSERT {} INTO log UPDATE d WITH {n: d.n + 1} IN c", store)
     assert rows("RETURN LENGTH(log)", store) == [1]
+
+
+def test_a_write_without_a_before_image_is_never_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(write_log, "LOG_BYTES_MAX", 2000)
+    store = counters()
+    store.create("large", [{"_key": key, "text": "x" * 3000} for key in KEYS])
+    before_write(store, 3, "FOR d IN large UPDATE d WITH {seen: true} IN large")
+    with pytest.raises(QueryError, match="cannot be evaluated again"):
+        ask("FOR d IN (FOR e IN large RETURN e) REMOVE d IN large", store)
+
+
+def test_a_bulk_update_holds_no_third_copy_of_its_batch() -> None:
+    store, size = counters(), 100 * 50_000
+    store.create("large", [{"_key": f"k{number}", "text": "x" * 50_000} for number in range(100)])
+    fetch, held = store.fetch, []
+
+    def copying_fetch(collection: Collection, uuids: Sequence[bytes]) -> list[bytes | None]:
+        return [one and bytes(bytearray(one)) for one in fetch(collection, uuids)]
+
+    store.fetch = copying_fetch  # type: ignore[method-assign]
+    before_write(store, 0, lambda: held.append(tracemalloc.get_traced_memory()[0]))
+    tracemalloc.start()
+    try:
+        ask("FOR d IN large UPDATE d._key WITH {n: 1} IN large", store)
+    finally:
+        tracemalloc.stop()
+    assert held[0] < 3 * size  # the old documents, and the new texts in buffers of up to 1.5 times their size
 
 
 @pytest.mark.parametrize("text", [INCREMENTS[0], INCREMENTS[8], INCREMENTS[-3], INCREMENTS[-1]])

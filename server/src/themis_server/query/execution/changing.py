@@ -23,7 +23,7 @@ from themis_server.query.execution.documents import SYSTEM, Documents
 from themis_server.query.execution.reading import uuid_of
 from themis_server.query.execution.remainder import Remainder, Row
 from themis_server.query.execution.tracking import TrackingStore
-from themis_server.query.execution.write_log import BATCH_MAX
+from themis_server.query.execution.write_log import BATCH_MAX, NOT_KEPT
 from themis_server.query.plan.steps import ChangeOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Change, Collection, End, Ended
@@ -60,7 +60,9 @@ class Pending(msgspec.Struct):
     """The place of its row among all."""
     old: Document | None = None
     stored: bytes | None = None
-    """What the old document was read from."""
+    """What the old document was read from; `NOT_KEPT` once the change is made of it, if the log has no room."""
+    version: int = 0
+    """That of the old document; 0 if there is none."""
     new: Document | None = None
     changes: bool = False
     failed: bool = False
@@ -71,11 +73,6 @@ class Pending(msgspec.Struct):
     def uuid(self) -> bytes:
         """That of the document."""
         return uuid_to_bytes(self.key.uuid)
-
-    @property
-    def version(self) -> int:
-        """That of the old document; 0 if there is none."""
-        return 0 if self.stored is None else values.version_of(self.stored)
 
     def yielded(self) -> Row:
         """Return (old, new, ...rest)."""
@@ -272,7 +269,7 @@ class Writer:
             # A new document is written unseen; if there is one, it is read to say so.
             read = [pending for pending in left if tries or pending.exists is not False]
             self._read(read)
-            changes = [self._change_or_error(pending) for pending in left]
+            changes = self._changes(left)
             outdated = self.store.outdated(self.collection, [one.uuid for one in read], [one.version for one in read])
             if outdated and remainder is None:
                 raise Conflict
@@ -294,8 +291,18 @@ class Writer:
             with self.store.untracked():
                 found = self.store.fetch(self.collection, [pending.uuid for pending in batch])
         for pending, stored in zip(batch, found, strict=True):
-            pending.stored = stored
+            pending.stored, pending.version = stored, 0 if stored is None else values.version_of(stored)
             pending.old = None if stored is None else self.documents.whole(pending.uuid, stored)
+
+    def _changes(self, batch: list[Pending]) -> list[Change | QueryError | None]:
+        """Return what each document wants, and let go of the stored forms that the log could not keep."""
+        changes, room = [], self.store.log.room
+        for pending in batch:
+            changes.append(self._change_or_error(pending))
+            room -= len(pending.stored or b"")
+            if room < 0 and pending.stored is not None:
+                pending.stored = NOT_KEPT
+        return changes
 
     def _change_or_error(self, first: Pending) -> Change | QueryError | None:
         """Return what is to be written, if anything. An error counts only if the document is not outdated."""

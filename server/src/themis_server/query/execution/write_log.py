@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Mapping, Sequence
+from math import inf
 from typing import Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
@@ -17,6 +18,8 @@ from themis_server.query.store import Change, Collection, End, Ended, WritingSto
 BATCH_MAX: Final = 1000
 """So many documents are written at once."""
 LOG_BYTES_MAX: Final = 16 << 20
+NOT_KEPT: Final = b""
+"""In place of a before-image for which there is no room."""
 _ENTRY_BYTES: Final = 300
 
 
@@ -52,6 +55,11 @@ class WriteLog:
         self._room = LOG_BYTES_MAX if keeps else 0
         self._ahead: dict[str, dict[bytes, deque[Committed]]] = {}
         self._generated: dict[tuple[str, bytes | None], deque[bytes]] = {}
+
+    @property
+    def room(self) -> float:
+        """How many more bytes of before-images are of use. A journal needs all, to tell whether they fit."""
+        return self._room if self._journal is None else inf
 
     def rewind(self, complete: str | None = None) -> None:
         """Begin an evaluation that comes to all writes again, except those of a collection that is `complete`.
@@ -133,6 +141,8 @@ class WriteLog:
             if ended.end is End.WRITTEN:
                 self.written += 1
                 self._room -= _ENTRY_BYTES + len(change.document or b"") + len(before or b"") + len(ended.document)
+                if before == NOT_KEPT:
+                    self._room = -1
                 if self._room >= 0:
                     self._committed.append(Committed(batch.collection.name, change, before, ended))
         if self._room < 0:
