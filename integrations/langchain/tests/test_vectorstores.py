@@ -12,7 +12,7 @@ from langchain_core.vectorstores import VectorStore
 from langchain_tests.integration_tests.vectorstores import VectorStoreIntegrationTests
 from langchain_themisdb import ThemisVectorStore
 
-from themis import QueryWarning, ThemisClient
+from themis import ThemisClient
 
 ANIMALS = {"cat": [1.0, 0.0, 0.0], "lynx": [0.9, 0.1, 0.0], "dog": [0.6, 0.8, 0.0], "stone": [-1.0, 0.0, 0.1]}
 
@@ -161,7 +161,7 @@ async def test_no_argument_is_ignored(store: ThemisVectorStore, themis_db: Themi
 
 
 def test_a_vector_of_another_model_is_an_error(store: ThemisVectorStore) -> None:
-    with pytest.warns(QueryWarning), pytest.raises(ValueError, match="has 2 dimensions, those in 'animals' have 3"):
+    with pytest.raises(ValueError, match=r"'animals': .* has 2 dimensions, those in 'embedding' have 3"):
         store.similarity_search_by_vector([1.0, 0.0])
 
 

@@ -16,10 +16,12 @@ from langchain_core.vectorstores.utils import maximal_marginal_relevance
 
 from langchain_themisdb.filters import Condition
 from langchain_themisdb.keys import key_of_id
-from themis import AlreadyExists, ThemisClient
+from themis import AlreadyExists, QueryError, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
 
+_NO_COMPARABLE_VECTOR: Final = 1554
+"""The AQL error number for a dimension that no stored vector has."""
 _HINTS: Final = frozenset({"batch_size", "fetch_k", "lambda_mult"})
 """Arguments that LangChain and its retrievers pass along, and that change no result where they are not declared."""
 
@@ -221,7 +223,13 @@ class ThemisVectorStore(VectorStore):
                 id: d.id, text: d.text, metadata: d.metadata, score,
                 embedding: {"d.embedding" if with_vectors else "null"}
               }}"""
-        rows = self._client.query(text, {"@all": self._collection.name, "wanted": wanted, "k": k, **condition.params})
+        params = {"@all": self._collection.name, "wanted": wanted, "k": k, **condition.params}
+        try:
+            rows = self._client.query(text, params)
+        except QueryError as error:
+            if error.error_num != _NO_COMPARABLE_VECTOR:
+                raise
+            raise ValueError(f"cannot search {self._collection.name!r}: {error.detail}") from error
         found = [row for row in rows if row["score"] is not None]
         if rows and not found:
             self._check_dimension(len(wanted), [row["id"] for row in rows])
