@@ -179,7 +179,8 @@ def test_values_that_an_index_cannot_tell_apart_are_sorted_and_filtered_exactly(
 
     assert first == (numbers if way == "ASC" else numbers[::-1])[:3]
     assert sorted(between) == [10, 11, 12]
-    assert store.asked == ["order 1 of things", "index 1 of things"]
+    probes = ["index 1 of things"] if isinstance(values[0], int) else []  # for numbers stored as strings
+    assert store.asked == ["order 1 of things", "index 1 of things", *probes]
 
 
 def test_a_large_integer_that_is_compared_for_equality_does_not_slow_the_order_behind_it() -> None:

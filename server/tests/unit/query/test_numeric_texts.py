@@ -66,6 +66,14 @@ def test_a_sort_over_numbers_and_numeric_strings_warns(prices: list[object], war
     assert ask("FOR p IN products SORT p.price RETURN 1", products(prices, "scan")).warnings == warnings
 
 
+@pytest.mark.parametrize("access", ["scan", "columns", "index"])
+@pytest.mark.parametrize("rest", ["", "SORT p.price LIMIT 5"])
+def test_one_string_among_matching_numbers_warns(rest: str, access: str) -> None:
+    told = ask(f"FOR p IN products FILTER p.price < 100 {rest} RETURN 1", products([None, 5, "9.99", 250], access))
+
+    assert (len(told.rows), told.warnings) == (2, WARNED)
+
+
 def test_the_warning_names_both_values_and_the_remedy() -> None:
     ((_, message),) = ask("RETURN @price > 100", params={"price": "9.99"}).answer.run.warnings
 

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from itertools import chain, islice
 from typing import Any, Final
 
 from themis_server.query.execution.documents import Fields
-from themis_server.query.execution.numeric_texts import mismatching_range
+from themis_server.query.execution.numeric_texts import check_ordering, excluded_mismatch
 from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.storage.indexing import Asked, Index, Span, spans
+from themis_server.storage import attributes
+from themis_server.storage.indexing import Asked, Index, Span, field_of, spans, value_at
 from themis_server.storage.pages import Pair, paged
 from themis_server.storage.sortable import sortable
 
@@ -25,6 +26,7 @@ _ROWS_FOR_ONE: Final = 20
 _ASKED_MIN_FAR: Final = 4
 _ROWS_FOR_ONE_FAR: Final = 1000
 """The same where other nodes have some of the index."""
+_PROBED_MAX: Final = 100
 
 Rival = tuple[Index, Sequence[Sequence[Any]], tuple[Any] | None, tuple[Any] | None]
 
@@ -39,6 +41,7 @@ class Indexed:
         self._read = read
         self._index = index
         self._is_joined = is_joined
+        self._is_checked = False
         self._asked = 0
         self._asked_min, self._rows_for_one = _ASKED_MIN, _ROWS_FOR_ONE
         if not run.store.has_all:
@@ -60,32 +63,37 @@ class Indexed:
         if self._asked_max is not None and self._is_enough():
             return None
         ways = [(way, _spans(*way)) for way in [(self._index, equal, low, high), *rivals]]
+        run, read = self._run, self._read
         for part in _PARTS if rivals else (PART_MAX,):
             for way, places in ways:
-                if (found := self._within(way[0], places, part)) is not None:
-                    return self._or_mismatching(found, way)
+                if places is not None:
+                    index = way[0]
+                    covered = isinstance(read, Fields) and index.covers(read.names)
+                    pages = run.store.found(self._collection, index.number, places, part, covered=covered)
+                    if pages is not None and self._check_types(*way):
+                        return chain.from_iterable(map(read, counted(run, pages)))
         return None
 
-    def _within(self, index: Index, places: list[Span] | None, part: float) -> Iterator[Any] | None:
-        if places is None:
-            return None
-        run, read = self._run, self._read
-        covered = isinstance(read, Fields) and index.covers(read.names)
-        pages = run.store.found(self._collection, index.number, places, part, covered=covered)
-        return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
+    def _check_types(
+        self, index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
+    ) -> bool:
+        """Give the warning of a scan for values outside a range, such as prices stored as strings and `price < 100`.
 
-    def _or_mismatching(self, found: Iterator[Any], way: Rival) -> Iterator[Any] | None:
-        """Return what a range found; if that is nothing, the documents about which a scan would warn.
-
-        Prices stored as strings are outside the range of `price < 100`. The condition drops them, and says why.
+        The index is probed once for each query. False: there are so many candidates that a scan has to decide.
         """
-        index, equal, low, high = way
-        mismatching = mismatching_range(*(low or ()), *(high or ()))
-        if mismatching is None:
-            return found
-        for document in found:
-            return chain([document], found)
-        return self._within(index, _spans(index, equal, mismatching[:1], mismatching[1:]), PART_MAX)
+        mismatch = None if self._is_checked else excluded_mismatch(low, high)
+        if mismatch is None:
+            return True
+        places = _spans(index, equal, (mismatch.low,), (mismatch.high,))
+        pages = None if places is None else self._run.store.found(self._collection, index.number, places, PART_MAX)
+        if pages is None:
+            return False
+        self._is_checked = True
+        names = field_of(index.fields[len(equal)]).names
+        read = attributes.reader(names[:1])
+        for _, stored in islice(chain.from_iterable(pages), _PROBED_MAX):
+            check_ordering(self._run, value_at(read.row(stored)[0], names[1:]), mismatch.bound)
+        return True
 
     def first(
         self,
@@ -106,10 +114,9 @@ class Indexed:
         pages = run.store.in_order(
             collection, self._index.number, places[0], descends=descends, fixed_bytes=fixed_bytes
         )
-        if pages is None:
+        if pages is None or not self._check_types(self._index, equal, low, high):
             return None
-        found = chain.from_iterable(map(self._read, until(run, collection, rows, count, pages)))
-        return self._or_mismatching(found, (self._index, equal, low, high))
+        return chain.from_iterable(map(self._read, until(run, collection, rows, count, pages)))
 
     def _is_enough(self) -> bool:
         """Whether it is cheaper by now to read the whole collection once."""

@@ -5,7 +5,7 @@ AQL orders by type first, so `"9.99" > 100` is true. That is what the language d
 
 from __future__ import annotations
 
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number
 from themis_server.query.run import Run
@@ -40,8 +40,18 @@ def _warn(run: Run, text: str, number: object) -> None:
     )
 
 
-def mismatching_range(*bounds: Any) -> tuple[Any, Any] | None:
-    """Return the range of the values that `check_ordering` warns of when they are compared with these bounds."""
-    if any(bound.__class__ in NUMBERS for bound in bounds):
-        return _NUMERIC_TEXTS
-    return _ALL_NUMBERS if any(bound.__class__ is str and is_numeric_text(bound) for bound in bounds) else None
+class TypeMismatch(NamedTuple):
+    """A bound, and the range of the values that `check_ordering` may warn of when they are compared with it."""
+
+    bound: Any
+    low: Any
+    high: Any
+
+
+def excluded_mismatch(low: tuple[Any] | None, high: tuple[Any] | None) -> TypeMismatch | None:
+    """Return the values to warn of that an index range with these bounds leaves out."""
+    if high is not None and high[0].__class__ in NUMBERS:
+        return TypeMismatch(high[0], *_NUMERIC_TEXTS)
+    if low is not None and low[0].__class__ is str and is_numeric_text(low[0]):
+        return TypeMismatch(low[0], *_ALL_NUMBERS)
+    return None
