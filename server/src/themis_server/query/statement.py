@@ -20,7 +20,7 @@ from themis_server.query.errors import Number, QueryError, Repeated
 from themis_server.query.execution.changing import Conflict
 from themis_server.query.execution.journal import RECORD_BYTES_MAX, Journal, Result, Superseded, compressed
 from themis_server.query.execution.remainder import Remainder
-from themis_server.query.execution.tracking import Contended, TrackingStore
+from themis_server.query.execution.tracking import ContentionError, TrackingStore
 from themis_server.query.execution.write_log import WriteLog
 from themis_server.query.plan.writes import Writes
 from themis_server.query.run import Run, Stats
@@ -118,7 +118,7 @@ class Statement:
         try:
             rows = self._evaluated()
         except QueryError as error:
-            if not isinstance(error, Contended):  # a repeated request may have more luck
+            if not isinstance(error, ContentionError):  # a repeated request may have more luck
                 ended = int(error.number), error.detail, error.at
                 journal.finish(Result(Stats(writes_executed=self._log.written), [], error=ended))
             raise

@@ -7,7 +7,7 @@ import asyncio
 import pytest
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.queries.locks import Held, Locks
+from themis_server.gateway.queries.locks import HeldLocks, Locks
 
 LEASE_S = 0.1
 
@@ -28,8 +28,8 @@ class Node:
             self.records[name] = wanted
         return self.records.get(name, b"")
 
-    async def hold(self, *collections: str) -> Held:
-        held = Held(self.locks, "app", collections)
+    async def hold(self, *collections: str) -> HeldLocks:
+        held = HeldLocks(self.locks, "app", collections)
         try:
             await held.acquired()
         except BaseException:

@@ -15,7 +15,7 @@ from themis_server.gateway.queries.asked import Asked
 from themis_server.gateway.queries.changes import Changes
 from themis_server.gateway.queries.columns import ColumnsKept, Marks
 from themis_server.gateway.queries.here import Here
-from themis_server.gateway.queries.locks import Held, Locks
+from themis_server.gateway.queries.locks import HeldLocks, Locks
 from themis_server.gateway.queries.parts import Parts, Runner, places_of
 from themis_server.gateway.queries.reads import UUID_BYTES, Reads, as_known
 from themis_server.gateway.queries.records import Records
@@ -135,7 +135,7 @@ class QueryData:
         """How many documents the query has written."""
         self.wrote = False
         """Whether it has tried to write any."""
-        self._held: Held | None = None
+        self._held: HeldLocks | None = None
         self._is_closed = False
         self._how: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
@@ -394,7 +394,7 @@ class QueryData:
 
     async def _lock(self, request: Lock) -> None:
         if not self._is_closed:  # or nobody would release them
-            self._held = Held(self._of.locks, request.namespace, request.collections)
+            self._held = HeldLocks(self._of.locks, request.namespace, request.collections)
             await self._held.acquired()
 
     async def _unlock(self, _: Unlock) -> None:

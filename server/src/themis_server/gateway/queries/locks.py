@@ -95,7 +95,7 @@ class Locks:
         return self._queues.setdefault(name, asyncio.Lock())
 
 
-class Held:
+class HeldLocks:
     """The locks of one query. A task of their own holds them, so they are released however the query ends."""
 
     def __init__(self, locks: Locks, namespace: str, collections: Sequence[str]) -> None:

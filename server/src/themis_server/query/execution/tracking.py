@@ -42,7 +42,7 @@ from themis_server.storage.pages import Pair, paged
 _FETCHED_MAX: Final = 250
 
 
-class Contended(QueryError):
+class ContentionError(QueryError):
     """Others have changed the documents of a query again and again, until its time was up."""
 
     def __init__(self) -> None:
@@ -101,9 +101,9 @@ class TrackingStore:
         return ends
 
     def back_off(self) -> None:
-        """Wait before the next try after a conflict; raises `Contended` if there is no time for one."""
+        """Wait before the next try after a conflict; raises `ContentionError` if there is no time for one."""
         if not self._store.back_off():
-            raise Contended
+            raise ContentionError
 
     # What differs from the store
 

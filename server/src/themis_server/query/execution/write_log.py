@@ -23,7 +23,7 @@ NOT_KEPT: Final = b""
 _ENTRY_BYTES: Final = 300
 
 
-class Committed(NamedTuple):
+class CommittedWrite(NamedTuple):
     """A write that was made, and the stored form that it replaced."""
 
     collection: str
@@ -51,9 +51,9 @@ class WriteLog:
         self._store = store
         self._journal = journal
         self._independent = independent
-        self._committed: list[Committed] = []
+        self._committed: list[CommittedWrite] = []
         self._room = LOG_BYTES_MAX if keeps else 0
-        self._ahead: dict[str, dict[bytes, deque[Committed]]] = {}
+        self._ahead: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
         self._generated: dict[tuple[str, bytes | None], deque[bytes]] = {}
 
     @property
@@ -86,7 +86,7 @@ class WriteLog:
             if one.before is None and not one.change.name:
                 self._generated.setdefault((one.collection, one.change.document), deque()).append(one.change.uuid)
 
-    def ahead(self, collection: str) -> Mapping[bytes, Sequence[Committed]]:
+    def ahead(self, collection: str) -> Mapping[bytes, Sequence[CommittedWrite]]:
         """Return, by uuid, the committed writes that this evaluation has not come to yet."""
         return self._ahead.get(collection, {})
 
@@ -144,7 +144,7 @@ class WriteLog:
                 if before == NOT_KEPT:
                     self._room = -1
                 if self._room >= 0:
-                    self._committed.append(Committed(batch.collection.name, change, before, ended))
+                    self._committed.append(CommittedWrite(batch.collection.name, change, before, ended))
         if self._room < 0:
             self._committed.clear()
         if journal is not None and self.written == written:

@@ -30,7 +30,7 @@ _READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "C
 _RANDOM: Final = frozenset({"RAND", "RANDOM_TOKEN", "UUID"})
 
 
-class Independent(NamedTuple):
+class IndependentWrite(NamedTuple):
     """A plan's first write operation, if each of its writes depends on no written document but its own.
 
     After a conflict only the documents that are not written yet have to be evaluated again. Later operations begin
@@ -47,7 +47,7 @@ class Writes(NamedTuple):
 
     collections: frozenset[str]
     exclusive: tuple[str, ...]
-    independent: Independent | None
+    independent: IndependentWrite | None
 
 
 def writes_of(block: Block) -> Writes:
@@ -77,7 +77,7 @@ def _changes(block: Block) -> Iterator[Change]:
     return (node for node in nodes(block) if isinstance(node, Change))
 
 
-def _independent(block: Block, changes: Sequence[Change]) -> Independent | None:
+def _independent(block: Block, changes: Sequence[Change]) -> IndependentWrite | None:
     before = list(takewhile(lambda step: not isinstance(step, Change), block.steps))
     change = next((step for step in block.steps if isinstance(step, Change)), None)
     if change is None or change.kind in ("insert", "upsert"):
@@ -99,7 +99,7 @@ def _independent(block: Block, changes: Sequence[Change]) -> Independent | None:
             limit = step.count
         elif not isinstance(step, _ROW_WISE if limit is None else (Compute, Sort)):
             return None
-    return Independent(name, limit)
+    return IndependentWrite(name, limit)
 
 
 def _may_read(node: Node, collection: str) -> bool:
