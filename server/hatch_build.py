@@ -1,4 +1,4 @@
-"""Builds the Raft core into the wheel, adds the reader of files, and writes down of which commit it is.
+"""Builds the native crate into the wheel, adds the reader of files, and writes down of which commit it is.
 
 So one package is the whole server. Building it, from a checkout or a git URL, takes Rust and a C compiler; installing
 the wheel takes neither. Options for maturin go where its users put them: `MATURIN_PEP517_ARGS`.
@@ -38,9 +38,9 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
             sdk = Path(self.root).parent / "clients" / "python" / "src" / "themis"
             included[str(sdk)] = _SDK.removeprefix("src/" if self._is_wheel else "")
         # `./themis` installs the core apart, which it compiles only when it has changed.
-        if self._is_wheel and not (version == "editable" and find_spec("themis_raft")):
+        if self._is_wheel and not (version == "editable" and find_spec("themis_native")):
             core = self._core()
-            included[str(core / "themis_raft")] = "themis_raft"
+            included[str(core / "themis_native")] = "themis_native"
             for parts in core.glob("*.dist-info/sboms/*"):  # which crates are in it, and by which licences
                 parts.write_text(parts.read_text(encoding="utf-8").replace(f"{self.root}/", ""), encoding="utf-8")
                 build_data["sbom_files"].append(str(parts))
@@ -65,13 +65,13 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
         return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
 
     def _core(self) -> Path:
-        """Build the wheel of the Raft core and return its contents."""
+        """Build the wheel of the native crate and return its contents."""
         for program, what in (("cargo", "Rust (rustup.rs)"), ("cc", "a C compiler")):
             if shutil.which(program) is None:
                 self.app.abort(f"To build themis-server from its sources {what} is needed: there is no {program} here.")
         # By the PATH: in an environment for one build, maturin does not find itself as a module.
         command = ["maturin", "build", "--release", "--locked", "--interpreter", sys.executable]
-        command += ["--manifest-path", str(Path(self.root, "raft", "Cargo.toml")), "--out", str(self._made)]
+        command += ["--manifest-path", str(Path(self.root, "native", "Cargo.toml")), "--out", str(self._made)]
         subprocess.run([*command, *shlex.split(os.environ.get("MATURIN_PEP517_ARGS", ""))], check=True)
         (wheel,) = self._made.glob("*.whl")
         self._tag = wheel.stem.split("-", 2)[2]  # NAME-VERSION-PYTHON-ABI-PLATFORM

@@ -1,4 +1,4 @@
-"""Making `.venv`: the interpreter, the locked packages, themis-raft and our own packages, each when it has changed."""
+"""Making `.venv`: the interpreter, the locked packages, themis-native and our own packages, each when it has changed."""
 
 from __future__ import annotations
 
@@ -127,7 +127,7 @@ def _tasks(extent: Extent) -> list[Task]:
             lambda: [[*locked, "--compile-bytecode", "-r", str(runtime), "-r", str(demo)]],
             hint=_INDEX_HINT,
         ),
-        Task("raft", "themis-raft (Rust: a minute)", _raft_sources(), _raft_commands),
+        Task("native", "themis-native (Rust: a minute)", _native_sources(), _native_commands),
         _editable("ours", "themis-python, themis-server", tree.CLIENT, tree.SERVER),
     ]
     if extent == "tests":
@@ -163,19 +163,19 @@ def _pip_command(lock: Path) -> list[str]:
     return [str(tree.PYTHON), "-m", "pip", "install", "--quiet", "--require-hashes", "--no-deps", "-r", str(lock)]
 
 
-def _raft_sources() -> tuple[Path, ...]:
-    manifests = [tree.RAFT / name for name in ("Cargo.toml", "Cargo.lock", "pyproject.toml", "build.rs")]
-    sources = [path for folder in ("src", "python") for path in (tree.RAFT / folder).rglob("*")]
+def _native_sources() -> tuple[Path, ...]:
+    manifests = [tree.NATIVE / name for name in ("Cargo.toml", "Cargo.lock", "pyproject.toml", "build.rs")]
+    sources = [path for folder in ("src", "python") for path in (tree.NATIVE / folder).rglob("*")]
     kept = (path for path in (*manifests, *sources) if path.is_file() and path.suffix not in {".so", ".pyc"})
     return tuple(sorted(kept))
 
 
-def _raft_commands() -> list[list[str]]:
+def _native_commands() -> list[list[str]]:
     shutil.rmtree(_WHEELS, ignore_errors=True)
     maturin, python, wheels = str(tree.VENV / "bin" / "maturin"), str(tree.PYTHON), str(_WHEELS)
-    build = [maturin, "build", "--release", "--locked", "--manifest-path", str(tree.RAFT / "Cargo.toml")]
+    build = [maturin, "build", "--release", "--locked", "--manifest-path", str(tree.NATIVE / "Cargo.toml")]
     install = [_UV, "pip", "install", "--python", python, "--no-deps", "--no-index", "--reinstall"]
     return [
         [*build, "--interpreter", python, "--out", wheels],
-        [*install, "--find-links", wheels, "themis-raft"],
+        [*install, "--find-links", wheels, "themis-native"],
     ]

@@ -355,7 +355,7 @@ def _fmt(_options: argparse.Namespace, _rest: list[str]) -> int:
     commands = [
         [ruff, "check", "--select", "I", "--fix", "--quiet", "."],
         [ruff, "format", "."],
-        ["cargo", "fmt", "--manifest-path", str(tree.RAFT / "Cargo.toml")],
+        ["cargo", "fmt", "--manifest-path", str(tree.NATIVE / "Cargo.toml")],
         *sdks.formatters(),
         *console.formatters(),
     ]

@@ -170,8 +170,8 @@ def remedies(findings: Iterable[Finding]) -> str:
 
 
 def rust_min() -> tuple[int, ...]:
-    """Read the oldest Rust that builds themis-raft from its Cargo.toml."""
-    manifest = tree.RAFT / "Cargo.toml"
+    """Read the oldest Rust that builds themis-native from its Cargo.toml."""
+    manifest = tree.NATIVE / "Cargo.toml"
     if manifest.is_file():
         stated = re.search(r'^rust-version\s*=\s*"([0-9.]+)"', manifest.read_text(encoding="utf-8"), re.MULTILINE)
         if stated:

@@ -38,17 +38,16 @@ _PACKED = (
     "clients/python/src",
     "requirements/build.lock",
     "requirements/runtime.lock",
-    "server/raft/Cargo.lock",
-    "server/raft/Cargo.toml",
-    "server/raft/README.md",
-    "server/raft/pyproject.toml",
-    "server/raft/src",
-    "server/raft/themis_raft.pyi",
+    "server/native/Cargo.lock",
+    "server/native/Cargo.toml",
+    "server/native/README.md",
+    "server/native/pyproject.toml",
+    "server/native/src",
+    "server/native/themis_native.pyi",
     "server/src",
     ":!server/src/themis_server/console",
 )
 """What a node is made of, and the SDKs of its time, without their tests and the built console."""
-_RAFT = "server/raft"
 _RUN = "import sys; from themis_server.cli import main; sys.argv[0] = 'themis-server'; sys.exit(main())"
 
 
@@ -118,7 +117,7 @@ def _make(previous: Previous) -> None:
     _run([base, "-m", "venv", "--without-pip", str(home / ".venv")])
     install = [str(tree.VENV / "bin" / "uv"), "pip", "install", "--quiet", "--python", str(python), "--no-deps"]
     _run([*install, "--require-hashes", "-r", str(home / "requirements" / "runtime.lock")])
-    _run([*install, "--no-index", str(_raft_wheel(home, python))])
+    _run([*install, "--no-index", str(_native_wheel(home, python))])
     sources = os.pathsep.join(str(home / folder) for folder in ("server/src", "clients/python/src"))
     partial = previous.program.with_suffix(".partial")
     partial.write_text(f'#!/bin/sh\nPYTHONPATH={sources} exec {python} -c "{_RUN}" "$@"\n', encoding="utf-8")
@@ -126,21 +125,22 @@ def _make(previous: Previous) -> None:
     partial.rename(previous.program)
 
 
-def _raft_wheel(home: Path, python: Path) -> Path:
-    """Return a wheel of that release's Raft core: the one that was built for this tree, if their sources are equal."""
+def _native_wheel(home: Path, python: Path) -> Path:
+    """Return a wheel of that release's native crate: the one built for this tree, if their sources are equal."""
+    (crate,) = [path.parent for path in home.glob("server/*/Cargo.toml")]  # server/raft up to release 0.3
     built = tree.CACHE / "wheels"
-    if all(_same(path, tree.ROOT / path.relative_to(home)) for path in _files(home / _RAFT)):
-        for wheel in built.glob("themis_raft-*.whl"):
+    if all(_same(path, tree.ROOT / path.relative_to(home)) for path in _files(crate)):
+        for wheel in built.glob("themis_native-*.whl"):
             return wheel
     wheels = home / "wheels"
-    manifest = str(home / _RAFT / "Cargo.toml")
+    manifest = str(crate / "Cargo.toml")
     command = [str(tree.VENV / "bin" / "maturin"), "build", "--release", "--locked", "--manifest-path", manifest]
     # What it is made of was compiled for this tree before, and is taken from there; only the binding itself is another.
     # Cargo goes by times and tells the two bindings apart by nothing else, so they must not share a directory.
     target = home / "target"
     with contextlib.suppress(FileNotFoundError):
-        shutil.copytree(tree.RAFT / "target" / "release", target / "release", dirs_exist_ok=True)
-    for path in _files(home / _RAFT):
+        shutil.copytree(tree.NATIVE / "target" / "release", target / "release", dirs_exist_ok=True)
+    for path in _files(crate):
         path.touch()
     _run([*command, "--interpreter", str(python), "--out", str(wheels)], CARGO_TARGET_DIR=str(target))
     shutil.rmtree(target)

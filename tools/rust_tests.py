@@ -1,4 +1,4 @@
-"""`python -m tools.rust_tests REPORT`: run themis-raft's own tests, and say in JUnit's XML how many there were."""
+"""`python -m tools.rust_tests REPORT`: run themis-native's own tests, and say in JUnit's XML how many there were."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def main(arguments: list[str]) -> int:
         "--locked",
         "--all-targets",
         "--manifest-path",
-        str(tree.RAFT / "Cargo.toml"),
+        str(tree.NATIVE / "Cargo.toml"),
     ]
     answer = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
     print(answer.stdout, end="", flush=True)

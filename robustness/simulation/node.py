@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 from typing import TYPE_CHECKING
 
-import themis_raft
+import themis_native
 from robustness.simulation.clocks import NodeClock
 from robustness.simulation.disk import Power, PowerLoss, SimulatedDisk, StateDisk
 from robustness.simulation.invariants import Violation
@@ -85,7 +85,7 @@ class SimulatedNode:
             self.lose_power()
             self._world.faults.restart_later(self)
             return
-        except (EngineError, themis_raft.RaftError) as error:
+        except (EngineError, themis_native.RaftError) as error:
             raise Violation("a node starts from its disks", f"n{self.id}: {error!r}") from error
         if self.process is process:
             self._world.streams_up(self.id)
@@ -158,7 +158,7 @@ class SimulatedNode:
         """Return the log of a group on disk: (term, entry) by index."""
         found = {}
         for _, stored in self.log.scan(*keys.log_range(group, 0, 1 << 62)):
-            index, term = themis_raft.entry_index_term(stored[4:])
+            index, term = themis_native.entry_index_term(stored[4:])
             found[index] = (term, stored[4:])
         return found
 

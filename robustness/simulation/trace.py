@@ -10,7 +10,7 @@ import hashlib
 from collections.abc import Iterator
 from typing import Any
 
-import themis_raft
+import themis_native
 from themis_server.replication import envelope
 
 _US_PER_MS = 1000
@@ -60,7 +60,7 @@ def _readable(detail: object) -> str:
         said = envelope.decode(detail)
     except envelope.MalformedEnvelope:
         return f"{len(detail)} bytes"
-    parts = [f"g{group}: {themis_raft.describe_message(m)}" for group, messages in said.messages for m in messages]
+    parts = [f"g{group}: {themis_native.describe_message(m)}" for group, messages in said.messages for m in messages]
     notices = {"quiesce": said.quiesce, "led": said.led, "wake": said.wake, "gone": said.gone, "trimmed": said.trimmed}
     parts += [f"{name} {notice}" for name, notice in notices.items() if notice]
     return " | ".join(parts) or "beat"

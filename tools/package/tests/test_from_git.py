@@ -38,7 +38,7 @@ def test_pip_installs_the_server_and_then_the_sdk_from_a_git_url(repository: Pat
     # What others wrote was compiled for this tree before. A directory of its own, as cargo tells two checkouts of the
     # core apart by nothing but times.
     compiled = tmp_path / "target"
-    shutil.copytree(tree.RAFT / "target" / "release", compiled / "release")
+    shutil.copytree(tree.NATIVE / "target" / "release", compiled / "release")
     url = f"git+{repository.as_uri()}"
     commit = run("git", "-C", repository, "rev-parse", "HEAD").strip()
 

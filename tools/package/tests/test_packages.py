@@ -108,7 +108,7 @@ def test_the_server_runs_on_systems_as_old_as_its_wheel_says() -> None:
     _, _, python, abi, platform = wheel.stem.split("-")
     assert (python, abi) == ("cp311", "abi3")  # one wheel for every Python from 3.11 on
     with zipfile.ZipFile(wheel) as archive:
-        core = archive.read("themis_raft/themis_raft.abi3.so")
+        core = archive.read("themis_native/themis_native.abi3.so")
     if sys.platform != "linux":
         pytest.skip("only Linux has C libraries of several ages")
     needed = max(int(minor) for minor in re.findall(rb"GLIBC_2\.(\d+)", core))

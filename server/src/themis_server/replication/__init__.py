@@ -3,7 +3,7 @@
 Its one job: take payloads, put them through the Raft groups of this node, make them durable, agree on them with other
 nodes, and hand committed entries to the machines. Invariant: nothing is acknowledged before its log entry is synced on
 a majority; nothing is applied before it is committed. Must not know: what a payload means, or futures, or HTTP. Only
-this package knows the Raft core in themis_raft.
+this package knows the Raft core in themis_native.
 
     thread      the thread that turns the driver: wakes it, ticks it, carries its streams
       driver    one turn over all groups: propose, log, sync, send, commit, apply (no threads, no clock: simulated too)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
-import themis_raft
+import themis_native
 from themis_server.replication.disk import Disk
 from themis_server.replication.group import Completion, Group
 from themis_server.replication.log import HardState
@@ -45,8 +45,8 @@ class _Chore:
 
 @dataclass
 class _Installation:
-    ready: themis_raft.Ready
-    snapshot: themis_raft.Snapshot
+    ready: themis_native.Ready
+    snapshot: themis_native.Snapshot
     staged: Staged
     chore: _Chore
 
@@ -90,7 +90,7 @@ class Chores:
                 self._snapshots.discard(arrived.staged)
         self._staged.clear()
 
-    def install(self, group: Group, ready: themis_raft.Ready, snapshot: themis_raft.Snapshot) -> None:
+    def install(self, group: Group, ready: themis_native.Ready, snapshot: themis_native.Snapshot) -> None:
         """Begin to put a snapshot in place of a group's state, which from now on must not be read."""
         arrived = self._staged.pop(group.id, None)
         if arrived is None or self._snapshots is None:
@@ -105,7 +105,7 @@ class Chores:
 
         self._installing[group.id] = _Installation(ready, snapshot, staged, _Chore(group, begin, begin()))
 
-    def step(self, disk: Disk) -> list[tuple[Group, themis_raft.Ready, list[Completion]]]:
+    def step(self, disk: Disk) -> list[tuple[Group, themis_native.Ready, list[Completion]]]:
         """Go on by a slice; return the groups that now stand on their snapshot, and the proposals that ended by it."""
         for group_id, removal in list(self._removing.items()):
             disk.chore(removal.go_on)
@@ -139,7 +139,7 @@ class Chores:
         provided = self._snapshots.request(group.id, wanted[0][0], lowest, group.start.membership)
         if provided is not None:
             self._provided[group.id] = provided.manifest
-            with suppress(themis_raft.StorageError):  # the log was cut past it; the replica will ask again
+            with suppress(themis_native.StorageError):  # the log was cut past it; the replica will ask again
                 group.raft.provide_snapshot(provided.index, provided.term, provided.conf_state, provided.manifest)
 
     def send(self, group: Group, to: int, message: bytes) -> None:

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-import themis_raft
+import themis_native
 from themis_server.clock import Clock
 from themis_server.replication.chores import Chores
 from themis_server.replication.commits import CommitNews
@@ -44,7 +44,7 @@ from themis_server.storage.engine import Engine, Overlay
 
 __all__ = ["Counters", "Driver", "DriverLimits", "Observer", "Transport", "Work"]
 
-_ReadyOf = tuple[Group, themis_raft.Ready]
+_ReadyOf = tuple[Group, themis_native.Ready]
 
 
 class Driver:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import inf
 
-import themis_raft
+import themis_native
 from themis_server.replication.barriers import Barriers
 from themis_server.replication.elections import RaftTiming, election_timeout
 from themis_server.replication.log import HardState, Log, LogStart, Recovered
@@ -60,7 +60,7 @@ _NO_LOG = Recovered(LogStart(0, 0, b""), HardState(), [])
 
 
 def _genesis(voters: Sequence[int]) -> Recovered:
-    membership = themis_raft.ConfState(voters=list(voters)).encode()
+    membership = themis_native.ConfState(voters=list(voters)).encode()
     return Recovered(LogStart(_GENESIS_INDEX, 1, membership), HardState(term=1, vote=0, commit=_GENESIS_INDEX), [])
 
 
@@ -149,7 +149,7 @@ class Group:
         self.members_since = applied
         """The members in force were in force at this entry, or before."""
         membership = machine.state.membership or start.membership
-        self.raft = themis_raft.Group(
+        self.raft = themis_native.Group(
             node_id=node_id,
             conf_state=membership or None,
             election_ticks=timing.election_ticks,
@@ -258,7 +258,7 @@ class Group:
             handles.append([proposal.handle for proposal in part])
         try:
             first = self.raft.propose(payloads)
-        except themis_raft.ProposalDropped as dropped:
+        except themis_native.ProposalDropped as dropped:
             return self._refused(proposals, self._refusal(dropped))
         self.proposals.expect(first, self.raft.term, handles)
         return []
@@ -267,7 +267,7 @@ class Group:
     def _refused(proposals: list[Proposal], why: Exception) -> list[Completion]:
         return [Completion(proposal.handle, why) for proposal in proposals]
 
-    def _refusal(self, dropped: themis_raft.ProposalDropped) -> Exception:
+    def _refusal(self, dropped: themis_native.ProposalDropped) -> Exception:
         if dropped.reason in ("too_much_in_flight", "not_ready"):
             return Busy(dropped.reason)
         return NotLeader(self.transfer_to if dropped.reason == "transferring" else self.raft.leader)
@@ -281,13 +281,13 @@ class Group:
         self.raft.tell_commit(self.raft.commit)  # so that `to` has little to apply before it can serve
         try:
             self.raft.transfer_leader(to)
-        except themis_raft.ProposalDropped as dropped:
+        except themis_native.ProposalDropped as dropped:
             raise (Busy("not_member") if dropped.reason == "not_member" else NotLeader(self.raft.leader)) from None
         self.transfer_to = to
 
     # Work out
 
-    def log(self, ready: themis_raft.Ready, write: Overlay) -> int:
+    def log(self, ready: themis_native.Ready, write: Overlay) -> int:
         """Put what `ready` says must be durable into `write`; return the bytes of entries."""
         size = 0
         if ready.entries:
@@ -314,7 +314,7 @@ class Group:
         changed = False
         leader = self.raft.leader
         for index, term, kind, data in committed:
-            if kind != themis_raft.NORMAL:
+            if kind != themis_native.NORMAL:
                 changed = self._change_membership(index, kind, data) or changed
                 results = self.machine.apply(index, term, b"", overlay)
             else:
@@ -327,7 +327,7 @@ class Group:
     def _change_membership(self, index: int, kind: int, data: bytes) -> bool:
         try:
             self.machine.state.membership = self.raft.apply_conf_change(kind, data)
-        except themis_raft.StepError:
+        except themis_native.StepError:
             # Every replica finds the same fault in the same entry, and the membership stays as it was on all of them.
             return False
         self.members_since = index
@@ -374,7 +374,7 @@ class Group:
         """
         return all(self.node_id in half for half in self.halves)
 
-    def installed(self, snapshot: themis_raft.Snapshot, machine: Machine) -> list[Completion]:
+    def installed(self, snapshot: themis_native.Snapshot, machine: Machine) -> list[Completion]:
         """Go on from a snapshot that is in force on disk, with the machine as it reads from there."""
         self.machine = machine
         self.start = LogStart(snapshot.index, snapshot.term, snapshot.conf_state)

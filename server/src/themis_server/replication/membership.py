@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple, TypeAlias
 
-import themis_raft
+import themis_native
 
 CAUGHT_UP_ENTRIES: Final = 64
 """A learner may become a voter when it lacks no more entries than this: a new voter that lags would only stand in the
@@ -57,18 +57,18 @@ class HandOver(NamedTuple):
     to: int
 
 
-def halves_of(state: themis_raft.ConfState) -> tuple[frozenset[int], ...]:
+def halves_of(state: themis_native.ConfState) -> tuple[frozenset[int], ...]:
     """Return the sets of voters of each of which a majority is needed: one, or two in a joint phase."""
     return tuple(frozenset(half) for half in (state.voters, state.voters_outgoing) if half)
 
 
-def in_force(state: themis_raft.ConfState) -> Members:
+def in_force(state: themis_native.ConfState) -> Members:
     """Return everybody with a say in `state`, both halves of a joint phase taken together."""
     voters = frozenset(state.voters) | frozenset(state.voters_outgoing)
     return Members(voters, frozenset(state.learners) | frozenset(state.learners_next) - voters)
 
 
-def is_settled(state: themis_raft.ConfState, desired: Members | None) -> bool:
+def is_settled(state: themis_native.ConfState, desired: Members | None) -> bool:
     """Whether the membership in force is the desired one (None: whatever is in force is desired) and not joint."""
     if state.voters_outgoing:
         return False
@@ -79,9 +79,9 @@ def is_settled(state: themis_raft.ConfState, desired: Members | None) -> bool:
 
 def next_step(
     me: int,
-    state: themis_raft.ConfState,
+    state: themis_native.ConfState,
     desired: Members,
-    progress: Mapping[int, themis_raft.Progress],
+    progress: Mapping[int, themis_native.Progress],
     last_index: int,
     since: int = 0,
 ) -> Change | HandOver | None:
@@ -124,7 +124,7 @@ def next_step(
     return None
 
 
-def best_successor(me: int, candidates: frozenset[int], progress: Mapping[int, themis_raft.Progress]) -> int | None:
+def best_successor(me: int, candidates: frozenset[int], progress: Mapping[int, themis_native.Progress]) -> int | None:
     """Return the voter among `candidates` that is nearest to the leader's log and was heard of lately; None: nobody."""
     able = [
         (-known.match, member)
@@ -134,7 +134,7 @@ def best_successor(me: int, candidates: frozenset[int], progress: Mapping[int, t
     return min(able)[1] if able else None
 
 
-def _caught_up(known: themis_raft.Progress | None, last_index: int, since: int) -> bool:
+def _caught_up(known: themis_native.Progress | None, last_index: int, since: int) -> bool:
     # Who knows of the last change answers as the member that it is now. Without that, a late answer of an earlier
     # replica on that node, which is destroyed by now, could pass for one.
     return (

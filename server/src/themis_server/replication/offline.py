@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Final
 
-import themis_raft
+import themis_native
 from themis_server.metadata.recovery import Configuration, Copy
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
@@ -124,7 +124,7 @@ def begin_empty(write: Overlay, group: int, term: int, me: int) -> None:
 
 def alone(me: int) -> bytes:
     """Return the encoded membership of a group of one voter."""
-    return themis_raft.ConfState(voters=[me]).encode()
+    return themis_native.ConfState(voters=[me]).encode()
 
 
 def _begin(write: Overlay, group: int, index: int, term: int, me: int) -> None:

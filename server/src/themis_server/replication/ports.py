@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Protocol
 
-import themis_raft
+import themis_native
 from themis_server.replication.log import HardState
 
 
@@ -68,7 +68,7 @@ class Snapshots(Protocol):
         ...
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_raft.Snapshot, hard_state: HardState
+        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         """Put a state in place of the group's own, in slices of a few milliseconds; exhausted: it is durable.
 

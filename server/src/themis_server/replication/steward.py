@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
-import themis_raft
+import themis_native
 from themis_server.replication.elections import RaftTiming
 from themis_server.replication.group import Busy, Group, NotLeader
 from themis_server.replication.membership import Change, HandOver, best_successor, next_step
@@ -94,7 +94,7 @@ class Steward:
                 group.raft.propose_conf_change(step.items, transition=how)
             else:
                 return False
-        except (themis_raft.ProposalDropped, NotLeader, Busy):
+        except (themis_native.ProposalDropped, NotLeader, Busy):
             return False  # tried again at the next heartbeat
         return True
 
@@ -151,7 +151,7 @@ class Steward:
             return False
         try:
             group.raft.propose_conf_change([("remove", sender)])
-        except themis_raft.ProposalDropped:
+        except themis_native.ProposalDropped:
             return False
         return True
 

@@ -27,7 +27,7 @@ _FILL_BYTES: Final = 4 << 20
 
 
 _WritePlain = Callable[[bytes, bytes | None, bytes | None, dict[bytes, bytes | None]], bool]
-"""Writes entries of plain indexes, unless a value is out of the ordinary: see `themis_raft.EntryWriter`."""
+"""Writes entries of plain indexes, unless a value is out of the ordinary: see `themis_native.EntryWriter`."""
 
 
 class _Kept:

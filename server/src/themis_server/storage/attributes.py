@@ -1,6 +1,6 @@
 """Stored entities without decoding them: some attributes of each, or all as the JSON of an answer.
 
-`themis_raft` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of a
+`themis_native` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of a
 form that it does not know, which may be refused.
 """
 
@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_raft import AttributeReader, DocumentWriter, EntryWriter, read_samples
+from themis_native import AttributeReader, DocumentWriter, EntryWriter, read_samples
 from themis_server.storage import values
 
 __all__ = ["entry_writer", "read_samples", "reader", "text_reader", "writer"]

@@ -1,4 +1,4 @@
-"""Who comes first: by scores, or by how near vectors are. `themis_raft` does the arithmetic."""
+"""Who comes first: by scores, or by how near vectors are. `themis_native` does the arithmetic."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import numpy as np
 import numpy.typing as npt
 
-from themis_raft import Matrix, Measure, Ranking, Sieve
+from themis_native import Matrix, Measure, Ranking, Sieve
 
 __all__ = ["Matrix", "Measure", "Page", "Ranking", "Sieve", "nulls", "pages"]
 

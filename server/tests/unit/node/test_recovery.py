@@ -12,7 +12,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-import themis_raft
+import themis_native
 from themis_server.clock import SystemClock
 from themis_server.config import load_with_origins
 from themis_server.ids import raft_id
@@ -115,7 +115,7 @@ def putting(number: int) -> Command:
 
 def entries(payloads: Sequence[bytes | None]) -> list[tuple[int, bytes]]:
     """Return log entries with these payloads; None: a change of the members, which takes STRANGER in as a voter."""
-    leader = themis_raft.Group(
+    leader = themis_native.Group(
         node_id=1, voters=[1], election_ticks=10, heartbeat_ticks=2, snapshot_index=1, snapshot_term=1, applied=1,
         hard_state=(1, 0, 1),
     )  # fmt: skip
@@ -144,7 +144,7 @@ def laid_down(path: Path, logs: dict[int, Sequence[bytes | None]], name: str = "
     directory.identify(Identity(FORMAT, name, "themis", SHARDS, 1, instance(name)))
     with databases(path) as (log, state):
         LocalNotes(state).save("topology", topologies.encode(known()))
-        members = themis_raft.ConfState(voters=[raft_id(other) for other in NAMES]).encode()
+        members = themis_native.ConfState(voters=[raft_id(other) for other in NAMES]).encode()
         for group, payloads in logs.items():
             write = Overlay(log)
             Log.save_start(write, group, LogStart(1, 1, members))

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import msgspec
 
-import themis_raft
+import themis_native
 from server.tests.unit.replication.turning import Notes, by_handle, content
 from themis_server.clock import ManualClock
 from themis_server.peer.hello import VERSION_MAX
@@ -84,7 +84,7 @@ class Copies:
         self.sent.append((group, to, message, manifest))
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_raft.Snapshot, hard_state: HardState
+        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         assert isinstance(staged, Copy)
         for _ in range(self.slices):

@@ -7,7 +7,7 @@ import random
 import msgspec
 import pytest
 
-import themis_raft
+import themis_native
 from themis_server.ids import raft_id
 from themis_server.peer.frames import MalformedFrame
 from themis_server.replication.envelope import (
@@ -129,7 +129,7 @@ def test_much_mail_goes_in_several_envelopes_in_its_order() -> None:
 
 @pytest.mark.parametrize(("sender", "receiver"), [(1, 2), (127, 128), (raft_id("node-1"), raft_id("node-2"))])
 def test_the_kind_of_a_message_and_whose_it_is_are_what_the_core_says(sender: int, receiver: int) -> None:
-    group = themis_raft.Group(
+    group = themis_native.Group(
         node_id=sender,
         election_ticks=10,
         heartbeat_ticks=1,
@@ -145,5 +145,5 @@ def test_the_kind_of_a_message_and_whose_it_is_are_what_the_core_says(sender: in
 
     assert kind_of(asked) == Kind.REQUEST_PRE_VOTE
     assert asked.startswith(parties(sender, receiver), PARTIES_AT)
-    assert themis_raft.describe_message(asked).startswith(f"{sender}->{receiver} MsgRequestPreVote")
+    assert themis_native.describe_message(asked).startswith(f"{sender}->{receiver} MsgRequestPreVote")
     assert kind_of(b"") == kind_of(b"\x08") == kind_of(b"\x10\x02") == 0

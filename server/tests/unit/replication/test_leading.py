@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-import themis_raft
+import themis_native
 from server.tests.unit.replication.network import TIMING, Member, Network, putting
 from server.tests.unit.replication.turning import succeeded
 from themis_server.replication.driver import DriverLimits, Work
@@ -84,7 +84,7 @@ def test_the_only_voter_leads_again_after_somebody_who_is_none_made_it_step_down
     member = Network((1,), {1: (1,)})[1]
     # A request for votes in term 50 by node 2, which the leader that was asked to made stand: it overrides leases.
     asked = b"\x08\x05\x10\x01\x18\x02\x20\x32\x28\x01\x30\x01\x62\x10CampaignTransfer"
-    assert themis_raft.describe_message(asked).startswith("2->1 MsgRequestVote term:50")
+    assert themis_native.describe_message(asked).startswith("2->1 MsgRequestVote term:50")
 
     member.turn(Work(envelopes=[(2, Envelope([(1, [asked])]))]))
 

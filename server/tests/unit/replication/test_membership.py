@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 
-import themis_raft
+import themis_native
 from themis_server.replication.membership import (
     Change,
     HandOver,
@@ -30,15 +30,15 @@ class Known:
     commit: int = LAST
 
 
-def state(*voters: int, learners: tuple[int, ...] = (), outgoing: tuple[int, ...] = ()) -> themis_raft.ConfState:
-    return themis_raft.ConfState(voters=voters, learners=learners, voters_outgoing=outgoing, auto_leave=bool(outgoing))
+def state(*voters: int, learners: tuple[int, ...] = (), outgoing: tuple[int, ...] = ()) -> themis_native.ConfState:
+    return themis_native.ConfState(voters=voters, learners=learners, voters_outgoing=outgoing, auto_leave=bool(outgoing))
 
 
 def members(*voters: int, learners: tuple[int, ...] = ()) -> Members:
     return Members(frozenset(voters), frozenset(learners))
 
 
-def step(now: themis_raft.ConfState, desired: Members, me: int = 1, **lags: Known) -> Change | HandOver | None:
+def step(now: themis_native.ConfState, desired: Members, me: int = 1, **lags: Known) -> Change | HandOver | None:
     progress = {node: Known() for node in in_force(now).all}
     progress |= {int(node[1:]): known for node, known in lags.items()}
     return next_step(me, now, desired, progress, LAST)  # type: ignore[arg-type]
@@ -73,7 +73,7 @@ def step(now: themis_raft.ConfState, desired: Members, me: int = 1, **lags: Know
         pytest.param(state(1, 2, 3), members(), None, id="a group without voters is nobody's wish"),
     ],
 )
-def test_the_next_step(now: themis_raft.ConfState, desired: Members, expected: Change | HandOver | None) -> None:
+def test_the_next_step(now: themis_native.ConfState, desired: Members, expected: Change | HandOver | None) -> None:
     assert step(now, desired) == expected
 
 

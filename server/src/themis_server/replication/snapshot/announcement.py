@@ -6,20 +6,20 @@ before.
 
 from __future__ import annotations
 
-import themis_raft
+import themis_native
 from themis_server.replication.snapshot.manifest import Malformed, Manifest, decode_manifest
 
 
 def announces(message: bytes, manifest: Manifest) -> bool:
     """Tell whether an encoded Raft message is about just this content. It is not if it cannot be read."""
     try:
-        snapshot = themis_raft.message_snapshot(message)
-    except themis_raft.StepError:
+        snapshot = themis_native.message_snapshot(message)
+    except themis_native.StepError:
         return False
     return snapshot is not None and is_of(snapshot, manifest)
 
 
-def is_of(snapshot: themis_raft.Snapshot, manifest: Manifest) -> bool:
+def is_of(snapshot: themis_native.Snapshot, manifest: Manifest) -> bool:
     """Tell whether a snapshot, as Raft has it, is this content."""
     if (snapshot.index, snapshot.term) != (manifest.index, manifest.term):
         return False

@@ -16,7 +16,7 @@ from collections.abc import Iterator
 
 import msgspec
 
-import themis_raft
+import themis_native
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.snapshot.announcement import is_of
 from themis_server.replication.snapshot.staging import StagedSnapshot
@@ -48,7 +48,7 @@ def install(
     state: Engine,
     group: int,
     staged: StagedSnapshot,
-    snapshot: themis_raft.Snapshot,
+    snapshot: themis_native.Snapshot,
     hard_state: HardState,
 ) -> Iterator[None]:
     """Return the slices of an installation; when they are exhausted it is durable. May be repeated after `DiskFull`.

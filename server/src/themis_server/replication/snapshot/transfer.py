@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final, Literal, Protocol
 
-import themis_raft
+import themis_native
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, shutting_down
 from themis_server.observability.log import get_logger
@@ -169,7 +169,7 @@ class SnapshotTransfers:
             self._loop.call_soon_threadsafe(self._start, to, message, pin)
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_raft.Snapshot, hard_state: HardState
+        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         """Return the slices of an installation; see `install.install`."""
         assert isinstance(staged, StagedSnapshot), "only what was received here is installed here"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-import themis_raft
+import themis_native
 from server.tests.unit.replication.network import Member, Network
 from themis_server.clock import ManualClock
 from themis_server.replication.driver import Work
@@ -51,7 +51,7 @@ class Carried:
         self.senders[group, to] = Sender(Source(pin.view, pin.manifest, CHUNK_BYTES), message), pin
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_raft.Snapshot, hard_state: HardState
+        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         assert isinstance(staged, StagedSnapshot)
         yield from install(self.log, self.state, group, staged, snapshot, hard_state)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-import themis_raft
+import themis_native
 from themis_server.clock import ManualClock
 from themis_server.replication.envelope import Kind, parties
 from themis_server.replication.log import HardState, Log, LogStart
@@ -19,7 +19,7 @@ from themis_server.storage.memory import MemoryEngine
 
 GROUP = 3
 INDEX, TERM = 40, 2
-MEMBERS = themis_raft.ConfState(voters=[1, 2, 3]).encode()
+MEMBERS = themis_native.ConfState(voters=[1, 2, 3]).encode()
 EVERYTHING = (b"\x00", b"\xff" * 8)
 
 
@@ -67,7 +67,7 @@ def staged(engine: Engine, pin: Pin, chunk_bytes: int = 500) -> StagedSnapshot:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """What Raft says is to be installed, with the attributes of `themis_raft.Snapshot`."""
+    """What Raft says is to be installed, with the attributes of `themis_native.Snapshot`."""
 
     index: int
     term: int
@@ -75,7 +75,7 @@ class Snapshot:
     data: bytes
 
 
-def said(manifest: Manifest) -> themis_raft.Snapshot:
+def said(manifest: Manifest) -> themis_native.Snapshot:
     """Return what Raft says of a content."""
     return Snapshot(manifest.index, manifest.term, MEMBERS, encode(manifest))  # type: ignore[return-value]
 

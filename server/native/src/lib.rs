@@ -1,0 +1,29 @@
+//! themis-native: the compiled parts of the server, in one Python module.
+//!
+//! - `raft`: a binding to the Raft core of tikv/raft-rs.
+//! - `json`: reads attributes of stored documents and writes result rows and index entries, without building objects.
+//! - `vector`: distance kernels and top-k ranking.
+//!
+//! The Python API is documented in themis_native.pyi.
+
+mod json;
+mod objects;
+mod raft;
+mod vector;
+
+use pyo3::prelude::*;
+
+#[pymodule]
+fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
+    module.add("__version__", env!("CARGO_PKG_VERSION"))?;
+    module.add_class::<json::AttributeReader>()?;
+    module.add_class::<json::AttributeScan>()?;
+    module.add_class::<json::DocumentWriter>()?;
+    module.add_class::<json::EntryWriter>()?;
+    module.add_class::<vector::Matrix>()?;
+    module.add_class::<vector::Measure>()?;
+    module.add_class::<vector::Ranking>()?;
+    module.add_class::<vector::Sieve>()?;
+    module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
+    raft::register(module)
+}

@@ -1,0 +1,118 @@
+//! `Ranking`: the greatest scores first, page by page, never parting those that may be in the wrong order.
+
+use std::cmp::Ordering;
+
+use pyo3::buffer::PyBuffer;
+use pyo3::exceptions::PyValueError;
+use pyo3::prelude::*;
+use pyo3::types::PyBytes;
+
+use super::{numbers_in, reserve};
+
+/// So many times as many as are wanted are sorted, to find where they can be parted from the others.
+const SORTED: usize = 4;
+
+type Scored = (f64, u32);
+
+/// Scores with their numbers.
+#[pyclass(module = "themis_native")]
+pub struct Ranking {
+    left: Vec<Scored>,
+    nulls: Vec<u32>,
+    /// Scores that differ by no more may be in the wrong order; infinite: they say nothing.
+    doubt: f64,
+    /// Of the next page.
+    size: usize,
+}
+
+#[pymethods]
+impl Ranking {
+    #[new]
+    fn new(first: usize) -> Self {
+        Ranking {
+            left: Vec::new(),
+            nulls: Vec::new(),
+            doubt: 0.0,
+            size: first.max(1),
+        }
+    }
+
+    /// Take scores, numbered from 0.
+    fn add(&mut self, py: Python<'_>, scores: PyBuffer<f64>, doubt: f64) -> PyResult<()> {
+        let scores = numbers_in(py, &scores)?;
+        let count = u32::try_from(scores.len()).map_err(|_| PyValueError::new_err("there are too many scores"))?;
+        self.reserve(scores.len())?;
+        self.doubt_by(doubt);
+        (0..count)
+            .zip(scores)
+            .try_for_each(|(number, score)| self.push(*score, number))
+    }
+
+    /// Take out the next ones.
+    fn page<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
+        if self.doubt.is_infinite() {
+            reserve(&mut self.left, self.nulls.len())?;
+            self.left.extend(self.nulls.drain(..).map(|number| (0.0, number)));
+        }
+        let count = first_apart(&mut self.left, self.size, self.doubt);
+        self.size = self.size.saturating_mul(2);
+        packed(py, self.left.drain(..count).map(|(_, number)| number))
+    }
+
+    /// Take out those that have no score.
+    fn nulls<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
+        let count = if self.doubt.is_infinite() { 0 } else { self.nulls.len() };
+        packed(py, self.nulls.drain(..count))
+    }
+}
+
+impl Ranking {
+    pub fn reserve(&mut self, more: usize) -> PyResult<()> {
+        reserve(&mut self.left, more)
+    }
+
+    /// Add a score, for which there is room.
+    pub fn push(&mut self, score: f64, number: u32) -> PyResult<()> {
+        if score.is_nan() {
+            reserve(&mut self.nulls, 1)?;
+            self.nulls.push(number);
+        } else {
+            self.left.push((score + 0.0, number)); // -0 is 0
+        }
+        Ok(())
+    }
+
+    pub fn doubt_by(&mut self, doubt: f64) {
+        self.doubt = self.doubt.max(doubt);
+    }
+}
+
+/// Bring the greatest to the front, up to one that is apart from the next; return how many they are.
+///
+/// They are `size` or some more; fewer if otherwise they would be many, as where most are the same.
+fn first_apart(all: &mut [Scored], size: usize, doubt: f64) -> usize {
+    let mut seen = size;
+    while seen < all.len() && doubt.is_finite() {
+        seen = all.len().min(seen.saturating_mul(SORTED));
+        all.select_nth_unstable_by(seen - 1, greater_first);
+        all[..seen].sort_unstable_by(greater_first);
+        let is_apart = |&count: &usize| all[count - 1].0 - all[count].0 > doubt;
+        if let Some(count) = (size..seen).find(is_apart).or_else(|| (1..size).rfind(is_apart)) {
+            return count;
+        }
+    }
+    all.len()
+}
+
+fn greater_first(one: &Scored, other: &Scored) -> Ordering {
+    other.0.total_cmp(&one.0).then(one.1.cmp(&other.1))
+}
+
+fn packed(py: Python<'_>, numbers: impl ExactSizeIterator<Item = u32>) -> PyResult<Bound<'_, PyBytes>> {
+    PyBytes::new_with(py, numbers.len() * size_of::<u32>(), |bytes| {
+        for (place, number) in bytes.chunks_exact_mut(size_of::<u32>()).zip(numbers) {
+            place.copy_from_slice(&number.to_ne_bytes());
+        }
+        Ok(())
+    })
+}
