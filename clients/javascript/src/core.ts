@@ -296,11 +296,9 @@ async function attemptUntilDone(
     course.attempts++;
     course.status = null;
     const request = new TransportRequest(call.operation.method, endpoint, target, headers, call.body ?? "");
+    const timeoutMs = isLast(core, call, course) ? remaining : Math.min(remaining, core.options.retry.attemptTimeoutMs);
     let judged: Judged;
     try {
-      const timeoutMs = isLast(core, call, course)
-        ? remaining
-        : Math.min(remaining, core.options.retry.attemptTimeoutMs);
       const response = await core.transport.send(request, { timeoutMs, signal: call.signal });
       if (call.signal?.aborted === true) {
         // A transport of the user's own that knows of no signals.
@@ -337,6 +335,10 @@ async function attemptUntilDone(
         throw call.signal?.aborted === true ? reasonOf(call.signal) : failure;
       }
       judged = judgeFailure(core, call, course, failure);
+      if (failure.kind === "timeout" && timeoutMs === remaining) {
+        // The deadline ended this attempt. Timers can fire early, so the clock may still show time for a retry.
+        throw judged.error;
+      }
       if (failure.reused && judged.repeatable && !staleRetried) {
         // The server had closed the idle connection: nobody failed, and the next connection is a new one.
         staleRetried = true;

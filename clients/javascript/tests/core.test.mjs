@@ -26,6 +26,7 @@ class World {
   sent = [];
   slept = [];
   oversleepsMs = 0;
+  timesOutEarlyMs = 0;
   whileAsleep = () => {};
 
   constructor(answers, options = {}) {
@@ -38,7 +39,7 @@ class World {
         this.sent.push({ timeoutMs, endpoint: request.endpoint.url, headers: { ...request.headers } });
         const answer = this.answers.shift() ?? assert.fail("nothing is left to answer");
         if (answer instanceof TransportFailure) {
-          this.now += answer.kind === "timeout" ? timeoutMs : 0;
+          this.now += answer.kind === "timeout" ? timeoutMs - this.timesOutEarlyMs : 0;
           throw answer;
         }
         this.now += answer.tookMs ?? 0;
@@ -71,6 +72,12 @@ test("an attempt has its own limit within the deadline", async () => {
     world.sent.map(({ timeoutMs }) => Math.round(timeoutMs / 10) * 10),
     [10_000, 4950],
   );
+});
+
+test("an attempt that the deadline ended is not retried, even if its timer fired early", async () => {
+  const world = new World([failure("timeout", true), OK], { retry: { backoffBaseMs: 0 } });
+  world.timesOutEarlyMs = 1;
+  await assert.rejects(world.perform("getEntity", { timeoutMs: 500 }), { name: "TimeoutError", attempts: 1 });
 });
 
 test("the last attempt may take all that remains", async () => {
