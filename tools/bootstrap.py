@@ -1,4 +1,4 @@
-"""Making `.venv`: the interpreter, the locked packages, themis-native and our own packages, each when it has changed."""
+"""Creates `.venv`: the interpreter, locked packages, themis-native and our own packages, each when it has changed."""
 
 from __future__ import annotations
 

@@ -12,8 +12,8 @@ import numpy as np
 import numpy.typing as npt
 
 from benchmarks.load.rows import Rows
+from themis_server.indexes.vector import vector_file as storage
 from themis_server.storage import values
-from themis_server.storage import vectors as storage
 from tools.demo.entities import uuid5
 
 DIMENSION: Final = 128

@@ -20,10 +20,10 @@ from benchmarks.load import requests
 from benchmarks.load.wrk import Load
 from benchmarks.peers.peer import Contender, PeerMissingError
 from benchmarks.peers.victoria import Victoria, victoria
-from themis_server.models.timeseries.blocks import count_of
-from themis_server.models.timeseries.rows import MANY
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
+from themis_server.timeseries.blocks import count_of
+from themis_server.timeseries.rows import MANY
 
 WRITTEN: Final = Bar(150_000)
 ASKED: Final = Bar(100, at_least=False)

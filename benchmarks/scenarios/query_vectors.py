@@ -20,10 +20,10 @@ from benchmarks.load.rows import fill
 from benchmarks.load.vectors import DIMENSION, LANGUAGES, NAMESPACE, NEAREST, Question, Vectors
 from benchmarks.peers.peer import PeerMissingError, Setting
 from benchmarks.peers.vectors import PgVector, faiss, pgvector
+from themis_server.indexes.vector.ranking import Page
+from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.store import Near
 from themis_server.storage.memory import MemoryEngine
-from themis_server.storage.ranking import Page
-from themis_server.storage.vectors import VectorReader
 from themis_server.worker.columns import Passing
 from themis_server.worker.matrix import Search
 

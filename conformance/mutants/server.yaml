@@ -170,7 +170,7 @@
 
 - name: rows-given-once
   about: "Rows of a query whose answer was lost are not answered again."
-  file: themis_server/gateway/queries/query.py
+  file: themis_server/coordinator/running_query.py
   find: "last.begins == after < last.ends"
   replace: "after < 0"
   cases:
@@ -179,7 +179,7 @@
 
 - name: query-of-nobody
   about: "A query goes on although whoever asked it has gone."
-  file: themis_server/gateway/queries/query.py
+  file: themis_server/coordinator/running_query.py
   find: "            self.stop(failures.stopped(\"whoever asked the query has gone\"))\n"
   replace: ""
   cases:
@@ -187,7 +187,7 @@
 
 - name: key-shared-by-conditions
   about: "A write under a known key is taken for its repetition whatever its condition."
-  file: themis_server/gateway/writing.py
+  file: themis_server/gateway/commands.py
   find: "write.document, write.expect, True)"
   replace: "write.document, None, True)"
   cases:
@@ -219,7 +219,7 @@
 
 - name: cursor-not-renewed
   about: "A cursor ends so long after its first rows, although somebody goes on asking."
-  file: themis_server/gateway/queries/query.py
+  file: themis_server/coordinator/running_query.py
   find: "            self._expiry.cancel()\n            self._expiry = None"
   replace: "            pass"
   cases:

@@ -44,9 +44,9 @@ PATHS: Final = (
     FastPath("inline execution", "metric", 'themis_queries_total{end="brief"}', "by_key"),
     FastPath("result cache", "metric", 'themis_queries_total{end="remembered"}', "grouping"),
     FastPath("entity cache", "metric", "themis_entity_cache_hits_total", "by_key"),
-    _probe("key look-up without a plan", "gateway.queries.lookups:Lookups._by_key", "by_key", "one"),
-    _probe("index look-up without a plan", "gateway.queries.lookups:Lookups._by_index", "by_value", "one"),
-    _probe("inline index look-up", "gateway.queries.reads:Reads.found_now", "by_value"),
+    _probe("key look-up without a plan", "coordinator.lookups:Lookups._by_key", "by_key", "one"),
+    _probe("index look-up without a plan", "coordinator.lookups:Lookups._by_index", "by_value", "one"),
+    _probe("inline index look-up", "gateway.read_session:Reads.found_now", "by_value"),
     _probe("index look-up", "worker.indexes:IndexView.found", "by_index"),
     _probe("covering index", "worker.indexes:IndexView.excerpts", "covered"),
     _probe("top-k by index", "worker.indexes:IndexView.in_order", "top_by_index"),
@@ -58,8 +58,8 @@ PATHS: Final = (
     _probe("adjacency cache", "query.graph.kept_edges:KeptEdges.around", "long_traversal"),
     _probe("breadth-first search by arrays", "query.graph.levels:Levels.reached", "long_reachable"),
     _probe("vector file", "worker.nearest:Nearest.pages", "nearest"),
-    _probe("inline vector search", "gateway.queries.matrices:Matrices.nearest", "nearest", "one"),
-    _probe("vector search without a plan", "gateway.queries.nearby:Nearby.rows", "vector_search", "one"),
+    _probe("inline vector search", "coordinator.matrices:Matrices.nearest", "nearest", "one"),
+    _probe("vector search without a plan", "coordinator.nearby:Nearby.rows", "vector_search", "one"),
     _probe("text file", "worker.words:CurrentWords.pages", "text_search"),
     _probe("text file, best first", "worker.words:CurrentWords._best", "best_texts"),
     _probe("geo index", "query.execution.placed:around", "within_distance"),
@@ -89,7 +89,7 @@ OTHER_RULES: Final = frozenset({"change-by-key", "read-used-attributes"})
 """The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
-    "stale-files": {"themis_server.gateway.queries.columns:_Known.changed": []},
+    "stale-files": {"themis_server.derived.registry:_Known.changed": []},
     "incomplete-index": {"themis_server.worker.indexes:IndexView.keys_found": []},
 }
 """Faults that the tester must find: functions of the server, with what they return instead."""

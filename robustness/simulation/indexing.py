@@ -13,12 +13,13 @@ import orjson
 
 from robustness.simulation.serving import COLLECTION
 from themis_server.errors import ThemisServerError
+from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.entries import Reader as EntryReader
 from themis_server.statemachine.command import Fill, SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
-from themis_server.storage import keys, layouts, values
+from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
-from themis_server.storage.indexing import Index
-from themis_server.storage.indexing import Reader as EntryReader
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process

@@ -27,7 +27,7 @@ from themis_server.replication.outcome import Busy, Completion, Proposal
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.shard.pending import Pending
-from themis_server.shard.reading import Level
+from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine

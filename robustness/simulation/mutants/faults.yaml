@@ -89,7 +89,7 @@
 - name: stale lease
   about: A leader serves by its lease without looking at the clock.
   changes:
-    - function: themis_server.shard.reading:judge
+    - function: themis_server.shard.read_guard:judge
       old: leased = view.lease_until_s > now_s
       new: leased = view.lease_until_s > 0
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
@@ -98,7 +98,7 @@
 - name: read without a barrier
   about: Whoever believes that it leads serves strong reads.
   changes:
-    - function: themis_server.shard.reading:judge
+    - function: themis_server.shard.read_guard:judge
       old: 'if not leased and not before.proven:'
       new: 'if not leased and not before.proven and not view.is_leader:'
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
@@ -164,7 +164,7 @@
 - name: read from a removed replica
   about: A replica goes on to serve reads when it is no member any more.
   changes:
-    - function: themis_server.shard.reading:judge
+    - function: themis_server.shard.read_guard:judge
       old: before.installs & 1 or view.removed
       new: before.installs & 1
   caught_by: [removed replicas never serve]
@@ -173,7 +173,7 @@
 - name: read in the middle of an installation
   about: A replica serves reads while a snapshot takes the place of its state.
   changes:
-    - function: themis_server.shard.reading:judge
+    - function: themis_server.shard.read_guard:judge
       old: if view.installs != before.installs or before.installs & 1 or view.removed
       new: if view.removed
   caught_by: [half a state is never served, reads return what was written, a session sees what it saw]
@@ -182,7 +182,7 @@
 - name: bounded read that lies about its lag
   about: A follower says that it lags not at all.
   changes:
-    - function: themis_server.shard.reading:lag_between
+    - function: themis_server.shard.read_guard:lag_between
       old: return max(math.ceil((now_s - fresh_at_s) * _MS_PER_S), 0)
       new: return 0
   caught_by: [reads are as fresh as they say]
@@ -190,7 +190,7 @@
 - name: session ignored
   about: A replica serves a reader who has seen more than it has.
   changes:
-    - function: themis_server.shard.reading:judge
+    - function: themis_server.shard.read_guard:judge
       old: 'if before.version < need.version:'
       new: 'if before.version < 0:'
   caught_by: [a session sees what it saw]

@@ -16,7 +16,7 @@ from influxdb_client.rest import ApiException
 
 from server.tests.conformance import SpecClient
 from server.tests.process import Fleet, Node
-from server.tests.unit.models.timeseries.test_prometheus import MESSAGES, one, sent, sent_v2
+from server.tests.unit.timeseries.test_prometheus import MESSAGES, one, sent, sent_v2
 
 PROTOBUF = "application/x-protobuf"
 VERSION_2 = f"{PROTOBUF};proto=io.prometheus.write.v2.Request"

@@ -11,12 +11,12 @@ from typing import Literal
 import msgspec
 
 from themis_server import ids
+from themis_server.admin.cluster import ClusterOperations, MetadataState
+from themis_server.admin.node_status import StatusService
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.cluster import ClusterOperations, MetadataState
+from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.standing import Standing
-from themis_server.gateway.status import StatusService
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlace, Shard, Topology, TopologyView
 from themis_server.peer.errors import PeerRefused

@@ -20,17 +20,17 @@ from themis_server.clock import Clock, ManualClock, SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.commands import WriteLimits, Writer
+from themis_server.gateway.dispatcher import Reach, ReachLimits
 from themis_server.gateway.entities import Entities
-from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.metadata_group import MetadataGroup
-from themis_server.gateway.news import News
-from themis_server.gateway.reach import Reach, ReachLimits
 from themis_server.gateway.router import Router
 from themis_server.gateway.routing import METADATA, Routing
+from themis_server.gateway.routing_changes import News
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.writing import WriteLimits, Writer
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore

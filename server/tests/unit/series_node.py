@@ -13,11 +13,11 @@ from themis_server.gateway.series.appending import Appending, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import CollectionOptions
-from themis_server.models.timeseries.answers import as_json
-from themis_server.models.timeseries.given import given
 from themis_server.observability import catalogue
 from themis_server.observability.metrics import Counter
 from themis_server.shard.packing import Packing
+from themis_server.timeseries.answers import as_json
+from themis_server.timeseries.given import given
 
 DAY_MS = 86_400_000
 

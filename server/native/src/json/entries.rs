@@ -1,6 +1,6 @@
 //! `EntryWriter`: what a write changes in indexes over attributes with simple values.
 //!
-//! The bytes of a value are those of `themis_server.storage.sortable`, which also has them for all other values.
+//! The bytes of a value are those of `themis_server.indexes.secondary.key_encoding`, which also has them for all other values.
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;

@@ -14,11 +14,11 @@ from themis_server._generated import models
 from themis_server.api.codec import check_integers, decode_body
 from themis_server.api.consistency import MAX_LAG_MS_DEFAULT, level_of
 from themis_server.config import Query as Settings
+from themis_server.coordinator import failures
+from themis_server.coordinator.request import Asked
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
-from themis_server.gateway.queries import failures
-from themis_server.gateway.queries.asked import Asked
-from themis_server.shard.reading import Consistency
+from themis_server.shard.read_guard import Consistency
 
 T = TypeVar("T")
 

@@ -8,8 +8,8 @@ from typing import Final
 from themis_server.api.call import Call, QueryValue
 from themis_server.errors import ThemisServerError
 from themis_server.gateway import session
-from themis_server.gateway.served import Served, Sources
-from themis_server.shard.reading import STRONG, Consistency, Level
+from themis_server.gateway.provenance import Served, Sources
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 MAX_LAG_MS_DEFAULT: Final = 5000
 

@@ -14,10 +14,10 @@ import threading
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.lookup import entities_within
 from themis_server.storage import keys as layout
 from themis_server.storage.engine import Engine, Overlay
-from themis_server.storage.found import entities_within
-from themis_server.storage.indexing import Span
 
 _ENTITY = b"E"
 _ENTRY = b"A"
@@ -84,7 +84,8 @@ class EntityCache:
     def with_entry(
         self, shards: Sequence[int], collection: int, index: int, entry: bytes, count_max: int
     ) -> list[bytes] | None:
-        """Return the keys of the entities with a whole entry in an index, as `storage.found.entities_within` does."""
+        """Return the keys of the entities with a whole entry in an index, as `indexes.secondary.lookup.entities_within`
+        does."""
         if shards != self._shards:
             with self._lock:
                 if self._shards:

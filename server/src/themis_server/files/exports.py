@@ -12,12 +12,12 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.config import Files
+from themis_server.coordinator.query_manager import Queries, parse_cursor
+from themis_server.coordinator.request import Asked
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import Children
 from themis_server.files.messages import Listed, ListRows, WriteCsv
 from themis_server.files.spool import Spool
-from themis_server.gateway.queries.asked import Asked
-from themis_server.gateway.queries.queries import Queries, parse_cursor
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
 

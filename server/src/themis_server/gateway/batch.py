@@ -11,15 +11,15 @@ from typing import Final, NamedTuple
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, answer_full, entity_not_found
-from themis_server.gateway.checking import TURNS_MAX, Checked, conforming, revision_of
+from themis_server.gateway.commands import Writer, key_in_collection, key_reused, outcome_error
 from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Served, Sources
 from themis_server.gateway.router import Router
-from themis_server.gateway.served import Served, Sources
 from themis_server.gateway.shards import Shards, is_strong
-from themis_server.gateway.writing import Writer, key_in_collection, key_reused, outcome_error
+from themis_server.gateway.validation import TURNS_MAX, Checked, conforming, revision_of
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.proof import settled
-from themis_server.shard.reading import Consistency, Need, Serve
+from themis_server.shard.read_guard import Consistency, Need, Serve
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Status, Write, WriteOp
@@ -240,7 +240,7 @@ class Batches:
         end = start + len(values)
         for at in range(end, min(start + SLICE, len(near.keys))):
             results[near.positions[at]] = (near.names[at], None, answer_full(self._response_bytes_max))
-        # After the read, as in shard.reading: who has lost its lease meanwhile has to prove what it answers.
+        # After the read, as in shard.read_guard: who has lost its lease meanwhile has to prove what it answers.
         unsure: set[str] = set()
         for shard_id, replica in used.items():
             verdict = replica.judge(_STRONG, before[shard_id])

@@ -11,9 +11,9 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.freshness import MAY_BE_OLD, Freshness
+from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
+from themis_server.gateway.commands import digest, key_reused
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.writing import digest, key_reused
 from themis_server.metadata.catalog import NOTHING, Alongside, Catalog
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 

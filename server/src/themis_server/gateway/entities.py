@@ -8,7 +8,12 @@ import msgspec
 
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.checking import (
+from themis_server.gateway.commands import Writer, key_in_collection, outcome_error
+from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Served
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards, is_strong
+from themis_server.gateway.validation import (
     TURNS_MAX,
     UNCHECKED,
     Checked,
@@ -17,13 +22,8 @@ from themis_server.gateway.checking import (
     revision_of,
     violated,
 )
-from themis_server.gateway.features import Feature
-from themis_server.gateway.router import Router
-from themis_server.gateway.served import Served
-from themis_server.gateway.shards import Shards, is_strong
-from themis_server.gateway.writing import Writer, key_in_collection, outcome_error
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.reading import ROLES, STRONG, Consistency, Need
+from themis_server.shard.read_guard import ROLES, STRONG, Consistency, Need
 from themis_server.shard.refusal import Refused
 from themis_server.statemachine.command import Status, Write, WriteOp
 

@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata.catalog import Alongside, Catalog, CollectionOptions
 from themis_server.metadata.graphs import Graph, GraphRecord
 from themis_server.metadata.store import Delete, Put

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 
 
 async def parts_built(shards: Shards, collection: Collection) -> Mapping[int, float]:

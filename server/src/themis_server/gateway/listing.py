@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from themis_server.gateway.node_calls import ASK_TIMEOUT_S
+from themis_server.gateway.provenance import Served, Sources
 from themis_server.gateway.routing import Place
-from themis_server.gateway.served import Served, Sources
 from themis_server.gateway.shards import PageWanted, Shards
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.reading import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency
 
 _ITEM_BYTES = 256
 """What an item of a listing takes beside its document, at most."""

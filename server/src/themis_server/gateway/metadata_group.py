@@ -6,7 +6,7 @@ import asyncio
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.reach import Errand, Job, Reach
+from themis_server.gateway.dispatcher import Errand, Job, Reach
 from themis_server.gateway.routing import Routing
 from themis_server.shard.host import ShardHost
 from themis_server.shard.refusal import Reason, Refused

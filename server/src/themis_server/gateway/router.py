@@ -11,8 +11,8 @@ from themis_server._generated.urn import UrnPrefix, parse_prefix
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway import features
+from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
 from themis_server.gateway.features import Feature
-from themis_server.gateway.freshness import MAY_BE_OLD, Freshness
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard.replica import Replica

@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.gateway.listing import Listing
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.reading import Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.storage import values
 
 FIELDS_MAX: Final = 500

@@ -9,11 +9,11 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.checking import revision_of
 from themis_server.gateway.shards import Shards
+from themis_server.gateway.validation import revision_of
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.conforming import FIRST_MAX
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 
 _TOLD_S: Final = 10.0
 _LOOK_EVERY_S: Final = 0.05

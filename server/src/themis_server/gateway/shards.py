@@ -14,11 +14,11 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, answer_full
-from themis_server.gateway.reach import Errand, Job, Reach
+from themis_server.gateway.dispatcher import Errand, Job, Reach
+from themis_server.gateway.provenance import Served
 from themis_server.gateway.routing import Place, Routing
-from themis_server.gateway.served import Served
 from themis_server.shard.host import ShardHost
-from themis_server.shard.reading import ROLES, Consistency, Level, Need, Serve
+from themis_server.shard.read_guard import ROLES, Consistency, Level, Need, Serve
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import (

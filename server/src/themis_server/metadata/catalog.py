@@ -24,12 +24,12 @@ import msgspec
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata.graphs import graphs
 from themis_server.metadata.saved import queries
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
-from themis_server.storage.indexing import Index
 
 ROOT = "/catalog/"
 _NAMESPACES = "/catalog/namespaces/"

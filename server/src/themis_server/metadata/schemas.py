@@ -19,12 +19,12 @@ import orjson
 
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.models.relational.defaults import Defaults, TooLarge
-from themis_server.models.relational.filling import UUID, extended_patch, generated, with_additions
-from themis_server.models.relational.keys import NoKey, row_key
-from themis_server.models.relational.shapes import VIOLATIONS_MAX, Shape, Violation
-from themis_server.models.relational.subschemas import InvalidSchema
 from themis_server.query.checks import Check, InvalidCheck, attributes_of, check_of
+from themis_server.schema.defaults import Defaults, TooLarge
+from themis_server.schema.filling import UUID, extended_patch, generated, with_additions
+from themis_server.schema.keys import NoKey, row_key
+from themis_server.schema.shapes import VIOLATIONS_MAX, Shape, Violation
+from themis_server.schema.subschemas import InvalidSchema
 from themis_server.statemachine import patch
 from themis_server.storage.references import ENDS
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+from themis_server.admin.node_status import MetadataSeen
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.gateway.status import MetadataSeen
 from themis_server.metadata.lastknown import LastKnown, Remembering
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Topology

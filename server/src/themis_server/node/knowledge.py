@@ -12,10 +12,10 @@ from collections.abc import Awaitable, Callable, Mapping, Set
 from dataclasses import dataclass
 from typing import Final
 
+from themis_server.admin.cluster import MetadataState
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.cluster import MetadataState
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.coordinator import KEY as COORDINATOR_KEY
 from themis_server.metadata.coordinator import Coordinator

@@ -15,22 +15,22 @@ from typing import Final
 import msgspec
 
 from themis_server import __version__
+from themis_server.admin.cluster import ClusterOperations
+from themis_server.admin.join_tokens import JoinTokens
+from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.api.edge import Edge
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError, disk_full, not_ready, shutting_down
-from themis_server.gateway.cluster import ClusterOperations
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.dispatcher import Reach, ReachLimits
 from themis_server.gateway.hedge import Hedge
-from themis_server.gateway.join_tokens import JoinTokens
 from themis_server.gateway.metadata_group import MetadataGroup
-from themis_server.gateway.news import News
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.reach import Reach, ReachLimits
 from themis_server.gateway.routing import METADATA, Routing
+from themis_server.gateway.routing_changes import News
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.standing import Standing
-from themis_server.gateway.status import MetadataSeen, StatusService
 from themis_server.ids import raft_id
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog

@@ -17,8 +17,8 @@ from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
-from themis_server.gateway import join_tokens
 from themis_server.ids import raft_id
 from themis_server.metadata import catalog
 from themis_server.metadata import topology as topologies

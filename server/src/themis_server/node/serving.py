@@ -9,6 +9,9 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from themis_server.admin.cluster import ClusterOperations, MetadataState
+from themis_server.admin.join_tokens import JoinTokens
+from themis_server.admin.node_status import StatusService
 from themis_server.api.codec import DocumentRules, check_document
 from themis_server.api.edge import Edge
 from themis_server.api.handlers.admin import AdminHandlers
@@ -31,6 +34,18 @@ from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
+from themis_server.coordinator.cluster_queries import QueriesEverywhere
+from themis_server.coordinator.data_service import DataOf
+from themis_server.coordinator.generated_queries import Questions
+from themis_server.coordinator.graphs import GraphQuestions
+from themis_server.coordinator.index_verifier import Verifying
+from themis_server.coordinator.locks import Locks
+from themis_server.coordinator.query_manager import Queries
+from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.request import QueryLimits
+from themis_server.coordinator.vectors import VectorQuestions
+from themis_server.derived.recovery import Lasting
+from themis_server.derived.registry import ColumnsKept
 from themis_server.errors import StartRefusedError
 from themis_server.files.children import Children
 from themis_server.files.exports import Exports
@@ -39,35 +54,21 @@ from themis_server.files.one_import import Means
 from themis_server.files.spool import Spool
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
-from themis_server.gateway.cluster import ClusterOperations, MetadataState
+from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.commands import WriteLimits, Writer
 from themis_server.gateway.entities import Entities
-from themis_server.gateway.freshness import Freshness
-from themis_server.gateway.join_tokens import JoinTokens
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.queries.asked import QueryLimits
-from themis_server.gateway.queries.changes import Changes
-from themis_server.gateway.queries.columns import ColumnsKept
-from themis_server.gateway.queries.data import DataOf
-from themis_server.gateway.queries.everywhere import QueriesEverywhere
-from themis_server.gateway.queries.graphs import GraphQuestions
-from themis_server.gateway.queries.here import Here, State
-from themis_server.gateway.queries.lasting import Lasting
-from themis_server.gateway.queries.locks import Locks
-from themis_server.gateway.queries.queries import Queries
-from themis_server.gateway.queries.questions import Questions
-from themis_server.gateway.queries.records import Records
-from themis_server.gateway.queries.vectors import VectorQuestions
-from themis_server.gateway.queries.verifying import Verifying
+from themis_server.gateway.records import Records
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import Appending
 from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.downsampling import Downsampling
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.standing import Standing
-from themis_server.gateway.status import StatusService
-from themis_server.gateway.writing import WriteLimits, Writer
+from themis_server.gateway.snapshot import Here, State
+from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.store import MetadataStore
@@ -79,7 +80,6 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
-from themis_server.storage import analyzers
 from themis_server.worker.pool import Workers
 
 _seldom = get_logger(__name__).limited()

@@ -15,12 +15,12 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.admin import join_tokens
+from themis_server.admin.node_status import STATUS, NodeStatus, decode_status, encode_status_request
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
-from themis_server.gateway import join_tokens
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.status import STATUS, NodeStatus, decode_status, encode_status_request
 from themis_server.metadata import catalog, coordinator, writeback
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.fencing import Fence

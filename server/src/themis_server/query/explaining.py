@@ -7,6 +7,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Index, field_of
 from themis_server.query.code.uses import Needs, needs_of, uses_in
 from themis_server.query.execution.measuring import Measures
 from themis_server.query.plan.steps import (
@@ -39,7 +40,6 @@ from themis_server.query.store import Store
 from themis_server.query.tree import Array, Binary, Bind, Literal, Name, Node
 from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, rebuilt
-from themis_server.storage.indexing import Index, field_of
 
 _KEPT: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
 """Which part of the rows is expected to meet a comparison, while nothing is known of the values."""

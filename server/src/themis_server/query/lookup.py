@@ -14,11 +14,11 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Index
 from themis_server.query.plan.steps import Block, Keep, Limit, Parameter, Result, Scan, Step, Variable, Within
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Binary, Literal, Member, Node, Object
 from themis_server.storage import attributes
-from themis_server.storage.indexing import Index
 
 Rows = Callable[[Sequence[bytes], Sequence[bytes]], bytes]
 """Makes the JSON of rows, with commas between them, of entities: of their keys or uuids, and their stored forms."""

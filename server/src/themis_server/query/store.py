@@ -10,11 +10,11 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.models.timeseries.fills import Fill
-from themis_server.models.timeseries.times import Unit
+from themis_server.indexes.columnar.packed_references import Packed
+from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.query.values.relevance import Formula
-from themis_server.storage.indexing import Index, Span
-from themis_server.storage.packed import Packed
+from themis_server.timeseries.fills import Fill
+from themis_server.timeseries.times import Unit
 
 T = TypeVar("T")
 

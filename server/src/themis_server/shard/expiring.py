@@ -19,15 +19,15 @@ from typing import Any, Final
 import orjson
 
 from themis_server.errors import ThemisServerError
+from themis_server.indexes.secondary.entries import Span, value_of
+from themis_server.indexes.secondary.key_encoding import sortable, text_of, text_prefix
 from themis_server.metadata.catalog import Catalog, Collection, IndexRecord
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import keys, values
-from themis_server.storage.indexing import Span, value_of
 from themis_server.storage.keys import METADATA_GROUP, after_prefix
-from themis_server.storage.sortable import sortable, text_of, text_prefix
 
 TTL: Final = "ttl"
 _STEP_ENTRIES: Final = 200

@@ -11,10 +11,11 @@ import orjson
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.indexes.secondary.lookup import entities_within
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import points
 from themis_server.shard.proof import settled
-from themis_server.shard.reading import Level, Need, Serve
+from themis_server.shard.read_guard import Level, Need, Serve
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.replica import Replica, wait_for_proof_s
 from themis_server.shard.replicas import Replicas
@@ -52,7 +53,6 @@ from themis_server.statemachine.command import (
     encode_command,
 )
 from themis_server.statemachine.tallies import Tally
-from themis_server.storage.found import entities_within
 from themis_server.storage.pages import STEP
 from themis_server.storage.values import NAME_BYTES_MAX
 

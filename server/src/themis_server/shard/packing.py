@@ -13,9 +13,6 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.models.timeseries.packing import Step, steps
-from themis_server.models.timeseries.retention import retained_from
-from themis_server.models.timeseries.rows import MANY, UUID_BYTES, bucket_of
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import version
@@ -25,6 +22,9 @@ from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader, ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
+from themis_server.timeseries.packing import Step, steps
+from themis_server.timeseries.retention import retained_from
+from themis_server.timeseries.rows import MANY, UUID_BYTES, bucket_of
 
 _MODEL: Final = "timeseries"
 _ROWS: Final = 256

@@ -6,12 +6,12 @@ from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.models.timeseries.rows import MANY, UUID_BYTES, UnreadablePoints, check, only
 from themis_server.shard.wire import POINTS_PLACE_BYTES, PointsPart
 from themis_server.statemachine.command import PointRow
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
+from themis_server.timeseries.rows import MANY, UUID_BYTES, UnreadablePoints, check, only
 
 _ONE_BY_ONE: Final = 50
 """For so many series each is looked up by itself; for more, a bucket is read as a whole."""

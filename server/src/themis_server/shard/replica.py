@@ -8,9 +8,11 @@ from typing import Final, TypeVar
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.layouts import Layout
 from themis_server.shard.pending import Pending
 from themis_server.shard.proof import Proofs, settled
-from themis_server.shard.reading import Before, Level, Need, Serve, Verdict, View, judge, lag_between, role_of
+from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, View, judge, lag_between, role_of
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.wire import PLACE_BYTES, Conformity
 from themis_server.statemachine import tallies
@@ -26,9 +28,8 @@ from themis_server.statemachine.command import (
     encode_command,
 )
 from themis_server.statemachine.tallies import Tally
-from themis_server.storage import keys, layouts
+from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
-from themis_server.storage.layouts import Layout
 
 T = TypeVar("T")
 
@@ -267,7 +268,8 @@ class Replica:
     def get_by_lease(self, collection: int, uuid: bytes) -> bytes | None:
         """Return the stored form of an entity for a strong read, if a lease proves at once that it is current.
 
-        The short form, for a leader, of the rule of `shard.reading`. None: there is no such proof, or no such entity.
+        The short form, for a leader, of the rule of `shard.read_guard`. None: there is no such proof, or no such
+        entity.
         """
         view = self.view
         if not view.lease_until_s:

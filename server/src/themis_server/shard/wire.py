@@ -13,8 +13,8 @@ import msgspec
 from msgspec import Meta
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.secondary.entries import Span
 from themis_server.shard.refusal import Reason, Refused
-from themis_server.storage.indexing import Span
 
 PLACE_BYTES: Final = 20
 """4 bytes of collection and 16 of uuid: how an entity is named between nodes, and the end of its key."""

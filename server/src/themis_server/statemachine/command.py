@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.storage.indexing import Index
+from themis_server.indexes.secondary.entries import Index
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1
@@ -48,7 +48,7 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 
 class PointRow(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """Points of some series of a collection in one bucket: a row of `models.timeseries.rows`."""
+    """Points of some series of a collection in one bucket: a row of `timeseries.rows`."""
 
     collection: int
     bucket: int

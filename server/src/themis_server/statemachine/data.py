@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from themis_server.models.timeseries.rows import series_of
 from themis_server.statemachine import first_rules, idempotency, patch, rules, version
 from themis_server.statemachine.changes import Change, Consumer
 from themis_server.statemachine.command import (
@@ -47,6 +46,7 @@ from themis_server.statemachine.schemas import Schemas
 from themis_server.statemachine.tallies import Tallies
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.timeseries.rows import series_of
 
 _PUT, _PATCH, _DELETE, _CHECK = map(int, WriteOp)
 

@@ -14,12 +14,13 @@ from typing import Any, Final, NamedTuple
 import msgspec
 import orjson
 
+from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import Reader as EntryReader
+from themis_server.indexes.secondary.layouts import COMPLETE, Built, Layout
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import Fill, SetIndexes
-from themis_server.storage import attributes, keys, layouts
+from themis_server.storage import attributes, keys
 from themis_server.storage.engine import Overlay, Reader
-from themis_server.storage.indexing import Reader as EntryReader
-from themis_server.storage.layouts import COMPLETE, Built, Layout
 
 _UUID_BYTES: Final = 16
 _FILL_BYTES: Final = 4 << 20

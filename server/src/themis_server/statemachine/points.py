@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.models.timeseries.rows import MANY, head_of, series_of
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import ForgetPoints, Pack, PointRow, Write
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
+from themis_server.timeseries.rows import MANY, head_of, series_of
 
 DELETED: Final = 0
 """The bucket that says what was deleted."""

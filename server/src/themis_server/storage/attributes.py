@@ -1,6 +1,7 @@
 """Stored entities without decoding them: some attributes of each, or all as the JSON of an answer.
 
-`themis_native` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of a
+`themis_native` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of
+a
 form that it does not know, which may be refused.
 """
 

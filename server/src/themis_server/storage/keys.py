@@ -19,7 +19,7 @@
       'R'                                     revision of the metadata
       'T' name...                             what this node has last seen of the metadata; its own, in no group
       'W' shard:2 collection:4 bucket:4 series:16 version:8
-                                              points of a day, by series (see models/timeseries): those of a nil series
+                                              points of a day, by series (see timeseries): those of a nil series
                                               are of many, as they came; in bucket 0 it says up to which version the
                                               points of a series were deleted with it
 

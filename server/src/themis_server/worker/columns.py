@@ -17,11 +17,11 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.columnar.column_file import UUID_BYTES, Builder, Columns, Numbers, Texts, TooVaried
+from themis_server.indexes.vector.vector_file import Vectors
 from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, Test
 from themis_server.storage import keys
-from themis_server.storage.columns import UUID_BYTES, Builder, Columns, Numbers, Texts, TooVaried
 from themis_server.storage.pages import STEP, Reading
-from themis_server.storage.vectors import Vectors
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit

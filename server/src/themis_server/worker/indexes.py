@@ -8,12 +8,12 @@ from itertools import groupby, islice
 from operator import itemgetter
 from typing import Final
 
+from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.indexes.secondary.layouts import Layout, decode
 from themis_server.storage import keys
-from themis_server.storage.indexing import Span
-from themis_server.storage.layouts import Layout, decode
 from themis_server.storage.pages import Pair, entities_at, paged, values_at
 from themis_server.storage.secondary import Secondary
-from themis_server.storage.sortable import ordering_prefix
 
 _FETCHED: Final = 256
 _FIRST: Final = 16

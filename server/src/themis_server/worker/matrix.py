@@ -7,11 +7,11 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import Final
 
+from themis_server.indexes.vector.ivf import found_in
+from themis_server.indexes.vector.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
+from themis_server.indexes.vector.vector_file import VectorReader, Vectors
 from themis_server.query.store import Near
-from themis_server.storage.groups import found_in
 from themis_server.storage.pages import Pair, Reading, entities_at, values_at
-from themis_server.storage.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
-from themis_server.storage.vectors import VectorReader, Vectors
 from themis_server.worker.columns import Passing
 
 _PART_MAX: Final = 0.25

@@ -7,9 +7,9 @@ from typing import Any, Final, Literal
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.store import Change, Collection, PointsWanted
-from themis_server.storage.indexing import Span
 
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30

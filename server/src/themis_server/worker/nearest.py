@@ -9,9 +9,9 @@ from typing import Final
 
 import msgspec
 
+from themis_server.indexes.vector.vector_file import VectorReader, Vectors, write
 from themis_server.query.store import Near
 from themis_server.storage.pages import Pair
-from themis_server.storage.vectors import VectorReader, Vectors, write
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnsOf
 from themis_server.worker.files import View

@@ -15,6 +15,8 @@ from typing import Final, TypeVar
 
 import msgspec
 
+from themis_server.indexes.fulltext.inverted_index import Field
+from themis_server.indexes.secondary.entries import Span
 from themis_server.query.store import (
     Change,
     Collection,
@@ -31,8 +33,6 @@ from themis_server.query.store import (
     Worth,
 )
 from themis_server.query.values.relevance import Formula
-from themis_server.storage.indexing import Span
-from themis_server.storage.words import Field
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnsOf

@@ -11,8 +11,8 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.secondary.entries import Reader
 from themis_server.storage import values
-from themis_server.storage.indexing import Reader
 from themis_server.worker.files import View
 from themis_server.worker.messages import Verified
 

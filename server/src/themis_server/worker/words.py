@@ -13,12 +13,12 @@ from typing import Any, Final
 import msgspec
 import numpy as np
 
+from themis_server.indexes.fulltext.inverted_index import UUID_BYTES, Field, Rows, Segment, merged, opened, read, write
+from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.store import Every, Has, Some, Wanted, Worth
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
 from themis_server.storage.pages import Pair, Reading, entities_at, paged
-from themis_server.storage.ranking import Ranking, pages
-from themis_server.storage.words import UUID_BYTES, Field, Rows, Segment, merged, opened, read, write
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit

@@ -8,8 +8,8 @@ import pytest
 
 from themis_server.api.asking import Asking
 from themis_server.config import Query
+from themis_server.coordinator.request import Asked
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.queries.asked import Asked
 
 OPTIONS = (
     b'{"full_count":true,"count":true,"stream":false,"max_runtime_ms":5,"memory_limit":2000000,"fail_on_warning":true,'

@@ -14,12 +14,12 @@ from server.tests.conformance import operations, violations
 from server.tests.unit.api.test_call import call
 from server.tests.unit.clustered import Clustered, FakeStore, metadata_unavailable
 from themis_server._generated import models
+from themis_server.admin.join_tokens import JoinTokens
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.join_tokens import JoinTokens
 from themis_server.metadata.topology import Topology
 from themis_server.observability.instruments import Instruments
 from themis_server.peer.errors import PeerUnreachable

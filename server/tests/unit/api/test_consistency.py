@@ -14,8 +14,8 @@ from themis_server.api.consistency import (
 )
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
-from themis_server.gateway.served import Served, Sources
-from themis_server.shard.reading import STRONG, Consistency, Level
+from themis_server.gateway.provenance import Served, Sources
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
 class Asked:

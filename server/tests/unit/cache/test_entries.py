@@ -8,13 +8,13 @@ import pytest
 
 from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
 from themis_server.cache.entities import CoherentEngine, EntityCache
+from themis_server.indexes.secondary.entries import Index, Span
+from themis_server.indexes.secondary.key_encoding import sortable
+from themis_server.indexes.secondary.lookup import entities_within
 from themis_server.statemachine.command import DropCollection, Fill, SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.found import entities_within
-from themis_server.storage.indexing import Index, Span
 from themis_server.storage.memory import MemoryEngine
-from themis_server.storage.sortable import sortable
 
 _MANY = 6
 

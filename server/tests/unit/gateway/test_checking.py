@@ -9,11 +9,11 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
+from themis_server.coordinator.query_writer import Changes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.queries.changes import Changes
-from themis_server.gateway.queries.reads import as_known
-from themis_server.gateway.served import Sources
+from themis_server.gateway.provenance import Sources
+from themis_server.gateway.read_session import as_known
 from themis_server.metadata.catalog import NOTHING, schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put

@@ -11,10 +11,10 @@ from server.tests.unit.inprocess_cluster import InProcessCluster, document, get,
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.commands import PRESENT
 from themis_server.gateway.entities import NotWritten
-from themis_server.gateway.writing import PRESENT
 from themis_server.replication.views import GroupView
-from themis_server.shard.reading import Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.memory import MemoryEngine
 

@@ -8,8 +8,8 @@ from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused
 from themis_server._generated.urn import split_urn
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode
+from themis_server.gateway.commands import ABSENT, PRESENT
 from themis_server.gateway.entities import NotWritten, Written
-from themis_server.gateway.writing import ABSENT, PRESENT
 from themis_server.metadata.catalog import NOTHING
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values

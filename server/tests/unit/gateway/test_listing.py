@@ -11,7 +11,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.listing import Listing
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 
 

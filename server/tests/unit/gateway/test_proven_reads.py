@@ -9,7 +9,7 @@ import pytest
 from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from themis_server._generated.urn import split_urn
-from themis_server.shard.reading import STRONG, Need
+from themis_server.shard.read_guard import STRONG, Need
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp

@@ -11,9 +11,9 @@ from server.tests.unit.inprocess import prefix, refused, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError, disk_full, shutting_down
-from themis_server.gateway import deposed, reach
+from themis_server.gateway import dispatcher, leader_watch
 from themis_server.gateway.hedge import Hedge
-from themis_server.shard.reading import STRONG, Consistency, Level
+from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 
 EVENTUAL = Consistency(Level.EVENTUAL)
@@ -116,7 +116,7 @@ async def test_a_write_is_not_failed_by_a_leader_that_gives_up_but_waits_for_the
 
 
 async def test_a_leader_that_takes_its_time_is_given_more_of_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(reach, "_FIRST_PATIENCE_S", 0.03)
+    monkeypatch.setattr(dispatcher, "_FIRST_PATIENCE_S", 0.03)
     async with InProcessCluster() as cluster:
         leader = cluster.leader(cluster.group_of(1))
         origin = cluster.others(leader)[0]
@@ -188,8 +188,8 @@ async def test_a_keyed_write_of_a_leader_that_cannot_tell_what_became_of_it_is_r
 async def test_a_write_to_a_leader_that_stands_still_waits_no_longer_than_for_another_leader(
     key: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(reach, "_FIRST_PATIENCE_S", 60.0)
-    monkeypatch.setattr(deposed, "PATIENCE_S", 60.0)
+    monkeypatch.setattr(dispatcher, "_FIRST_PATIENCE_S", 60.0)
+    monkeypatch.setattr(leader_watch, "PATIENCE_S", 60.0)
     async with InProcessCluster() as cluster:
         group = cluster.group_of(1)
         paused = cluster.leader(group)

@@ -15,7 +15,7 @@ from themis_server.gateway.series import surrounding
 from themis_server.gateway.series.appending import BeyondRetention, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked
 from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.models.timeseries.given import given, samples
+from themis_server.timeseries.given import given, samples
 
 NOW = 20_089 * DAY_MS
 """Wednesday, 2025-01-01, where the clock of the node stands."""

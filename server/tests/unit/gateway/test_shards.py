@@ -11,7 +11,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, docum
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
-from themis_server.shard.reading import STRONG, Consistency, Level, Need
+from themis_server.shard.read_guard import STRONG, Consistency, Level, Need
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp

@@ -13,7 +13,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.metadata.catalog import NOTHING, CollectionOptions
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

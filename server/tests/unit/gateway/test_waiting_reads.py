@@ -12,9 +12,9 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, get, leads_all, put
 from themis_server._generated.urn import split_urn
-from themis_server.gateway.served import Sources
+from themis_server.gateway.provenance import Sources
 from themis_server.peer.identity import Identity
-from themis_server.shard.reading import Consistency, Level
+from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.replica import PROOF_WAIT_S
 from themis_server.shard.wire import Answers, Ask, Counted, CountPart, Failure, encode
 from themis_server.statemachine.command import WriteOp

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.inprocess import InProcess, prefix
 from themis_server.errors import ErrorCode
-from themis_server.gateway.writing import WriteLimits, digest, fingerprint, outcome_error
+from themis_server.gateway.commands import WriteLimits, digest, fingerprint, outcome_error
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 
 LIMITS = WriteLimits(1000, 1, 1)

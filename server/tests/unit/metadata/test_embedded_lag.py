@@ -13,10 +13,10 @@ from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.store_suite import taken
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import SystemClock
+from themis_server.coordinator.graphs import GraphQuestions
+from themis_server.coordinator.vectors import VectorQuestions
 from themis_server.errors import ErrorCode
-from themis_server.gateway.freshness import Freshness
-from themis_server.gateway.queries.graphs import GraphQuestions
-from themis_server.gateway.queries.vectors import VectorQuestions
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata import catalog as catalogs
 from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
 from themis_server.metadata.lastknown import InMemory, Remembering

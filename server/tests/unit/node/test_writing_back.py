@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from server.tests.unit.metadata.world import node
+from themis_server.admin.node_status import MetadataSeen, NodeStatus
 from themis_server.config import Config
-from themis_server.gateway.status import MetadataSeen, NodeStatus
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.store import Listing, Value
 from themis_server.metadata.writeback import Known

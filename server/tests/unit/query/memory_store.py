@@ -11,6 +11,13 @@ import msgspec
 
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
+from themis_server.indexes.columnar.column_file import Builder
+from themis_server.indexes.columnar.column_file import Columns as ColumnFile
+from themis_server.indexes.fulltext.inverted_index import Field, read
+from themis_server.indexes.secondary.entries import Index, Reader, Span
+from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.indexes.vector.ranking import Matrix, Measure, Ranking, nulls, pages
+from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.execution.documents import decoder
 from themis_server.query.store import (
     Change,
@@ -29,14 +36,7 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import values
-from themis_server.storage.columns import Builder
-from themis_server.storage.columns import Columns as ColumnFile
-from themis_server.storage.indexing import Index, Reader, Span
 from themis_server.storage.keys import entity_prefix
-from themis_server.storage.ranking import Matrix, Measure, Ranking, nulls, pages
-from themis_server.storage.sortable import ordering_prefix
-from themis_server.storage.vectors import VectorReader
-from themis_server.storage.words import Field, read
 from themis_server.worker.columns import CurrentColumns
 from themis_server.worker.words import CurrentWords
 

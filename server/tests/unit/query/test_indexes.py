@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.indexes.secondary.entries import InvalidField, field_of
 from themis_server.query.answer import Question, explain
-from themis_server.storage.indexing import InvalidField, field_of
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
 _DOCUMENTS = st.lists(

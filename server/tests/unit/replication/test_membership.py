@@ -31,7 +31,9 @@ class Known:
 
 
 def state(*voters: int, learners: tuple[int, ...] = (), outgoing: tuple[int, ...] = ()) -> themis_native.ConfState:
-    return themis_native.ConfState(voters=voters, learners=learners, voters_outgoing=outgoing, auto_leave=bool(outgoing))
+    return themis_native.ConfState(
+        voters=voters, learners=learners, voters_outgoing=outgoing, auto_leave=bool(outgoing)
+    )
 
 
 def members(*voters: int, learners: tuple[int, ...] = ()) -> Members:

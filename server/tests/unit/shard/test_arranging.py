@@ -12,7 +12,7 @@ from server.tests.unit.inprocess_cluster import InProcessCluster, put
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.shard.arranging import Arranging
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import Arrangement, encode_arrangement
 from themis_server.storage import keys
 

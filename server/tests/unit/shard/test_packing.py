@@ -10,11 +10,11 @@ from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.gateway.series.appending import GivenSeries
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import CollectionOptions
-from themis_server.models.timeseries.given import given
-from themis_server.models.timeseries.rows import MANY
 from themis_server.shard import packing
 from themis_server.shard.packing import Packing
 from themis_server.storage import keys
+from themis_server.timeseries.given import given
+from themis_server.timeseries.rows import MANY
 
 HOSTS = [f"h{number}" for number in range(30)]
 

@@ -6,7 +6,7 @@ from math import inf
 import pytest
 
 from themis_server.replication.membership import NOBODY, Members
-from themis_server.shard.reading import Before, Level, Need, Serve, Verdict, judge, lag_between
+from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, judge, lag_between
 
 ME = 1
 NOW_S = 100.0

@@ -11,10 +11,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
+from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import MANY, Index, Reader
 from themis_server.statemachine.command import Command, DropCollection, Fill, Mutate, SetIndexes, Write
 from themis_server.statemachine.data import DataMachine
-from themis_server.storage import keys, layouts, values
-from themis_server.storage.indexing import MANY, Index, Reader
+from themis_server.storage import keys, values
 
 BY_A = Index(1, ("a",))
 BY_TAG = Index(2, ("tags[*]", "a"), True)

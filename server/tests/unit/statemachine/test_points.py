@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, put
-from themis_server.models.timeseries.columns import Kind
-from themis_server.models.timeseries.rows import Gathered, Given
 from themis_server.shard import points
 from themis_server.shard.wire import PointsPart
 from themis_server.statemachine.command import (
@@ -20,6 +18,8 @@ from themis_server.statemachine.command import (
     Write,
 )
 from themis_server.storage import keys
+from themis_server.timeseries.columns import Kind
+from themis_server.timeseries.rows import Gathered, Given
 
 DAY = 200_000
 ALL = PointsPart(SHARD, 0, 1, b"", 1, DAY + 1000, b"", 1 << 20)

@@ -16,6 +16,7 @@ import pytest
 from server.tests.unit.statemachine.feeding import NOW_MS, SHARD, Fed, delete, put
 from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
 from server.tests.unit.statemachine.test_points import DAY, rows
+from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
     Arrange,
@@ -39,7 +40,6 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
-from themis_server.storage.indexing import Index
 from themis_server.storage.memory import MemoryEngine
 from tools import previous
 

@@ -10,10 +10,10 @@ from typing import Any
 import msgspec
 import pytest
 
+from themis_server.indexes.columnar.column_file import Builder, Columns, TooVaried
 from themis_server.query.execution.documents import Fields
 from themis_server.query.store import Test
 from themis_server.storage import keys, values
-from themis_server.storage.columns import Builder, Columns, TooVaried
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.secondary import Secondary

@@ -10,10 +10,11 @@ import msgspec
 import numpy as np
 import pytest
 
+from themis_server.indexes.columnar.column_file import Builder, Columns
+from themis_server.indexes.vector import ivf, vector_file
+from themis_server.indexes.vector.vector_file import VectorReader, Vectors, write
 from themis_server.query.store import Near
-from themis_server.storage import groups, keys, values, vectors
-from themis_server.storage.columns import Builder, Columns
-from themis_server.storage.vectors import VectorReader, Vectors, write
+from themis_server.storage import keys, values
 from themis_server.worker.columns import CurrentColumns
 from themis_server.worker.matrix import Search, TooLong
 
@@ -100,7 +101,7 @@ class Data:
 
 @pytest.fixture
 def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Data:
-    monkeypatch.setattr(groups, "_GROUPED_MIN", 1000)
+    monkeypatch.setattr(ivf, "_GROUPED_MIN", 1000)
     made = Data(tmp_path)
     assert len(made.vectors.groups.middles) > 50
     return made
@@ -149,7 +150,7 @@ def test_who_wants_none_gets_an_answer(data: Data) -> None:
 
 
 def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(vectors, "_FRESH_MIN", 20)
+    monkeypatch.setattr(vector_file, "_FRESH_MIN", 20)
     some = list(data.documents)[:30]
     for turn in range(200):
         key = some[turn % len(some)]

@@ -8,10 +8,11 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from themis_server.storage import keys, layouts, values
+from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import Index, Reader, Span
+from themis_server.indexes.secondary.layouts import COMPLETE, Built, Layout
+from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
-from themis_server.storage.indexing import Index, Reader, Span
-from themis_server.storage.layouts import COMPLETE, Built, Layout
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.secondary import Secondary
 from themis_server.storage.tuning import Role

@@ -9,15 +9,15 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
+from themis_server.admin.node_status import METRICS, STATUS, decode_status, encode_status_request
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.handlers.cluster import unreachable_nodes
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
+from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.standing import Standing
-from themis_server.gateway.status import METRICS, STATUS, decode_status, encode_status_request
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found

@@ -17,14 +17,14 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.appending import MODEL, Appending, BeyondRetention, GivenSeries
 from themis_server.gateway.series.reading import Reading
-from themis_server.models.timeseries import line_protocol, prometheus
-from themis_server.models.timeseries.arrived import Arrived
-from themis_server.models.timeseries.line_protocol import Precision
-from themis_server.models.timeseries.matching import BadMatcher, matching
-from themis_server.models.timeseries.points import Series
-from themis_server.models.timeseries.prometheus import Question, Written
-from themis_server.models.timeseries.protobuf import BadMessage
 from themis_server.observability.metrics import Counter, Family
+from themis_server.timeseries import line_protocol, prometheus
+from themis_server.timeseries.arrived import Arrived
+from themis_server.timeseries.line_protocol import Precision
+from themis_server.timeseries.matching import BadMatcher, matching
+from themis_server.timeseries.points import Series
+from themis_server.timeseries.prometheus import Question, Written
+from themis_server.timeseries.protobuf import BadMessage
 
 _NS_PER_MS: Final = 1_000_000
 _AT_ONCE_BYTES: Final = 64 << 10

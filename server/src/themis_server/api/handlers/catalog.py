@@ -19,7 +19,7 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.sampling import sampled
 from themis_server.metadata.catalog import (
@@ -30,7 +30,7 @@ from themis_server.metadata.catalog import (
     Namespace,
     NamespaceOptions,
 )
-from themis_server.shard.reading import Consistency
+from themis_server.shard.read_guard import Consistency
 from themis_server.storage import values
 
 _encode = msgspec.json.Encoder().encode

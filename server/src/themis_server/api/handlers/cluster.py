@@ -9,16 +9,16 @@ from typing import Any, TypeVar
 import msgspec
 
 from themis_server._generated import models
+from themis_server.admin.cluster import ClusterOperations, NodeState
+from themis_server.admin.join_tokens import JoinTokens, StoredToken
+from themis_server.admin.shard_state import ReplicaState, ShardState, raft_state
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.cluster import ClusterOperations, NodeState
-from themis_server.gateway.join_tokens import JoinTokens, StoredToken
 from themis_server.gateway.node_calls import Unreachable
 from themis_server.gateway.routing import METADATA
-from themis_server.gateway.shard_state import ReplicaState, ShardState, raft_state
 from themis_server.metadata.topology import ReplicaPlace, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 

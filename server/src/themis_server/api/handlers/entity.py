@@ -15,10 +15,10 @@ from themis_server.api.consistency import AnsweredError, consistency_of, head_of
 from themis_server.api.names import checked_name, head_of_name
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
+from themis_server.gateway.commands import ABSENT, PRESENT
 from themis_server.gateway.entities import Entities, Written
 from themis_server.gateway.router import Router
-from themis_server.gateway.writing import ABSENT, PRESENT
-from themis_server.shard.reading import STRONG
+from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

@@ -14,10 +14,10 @@ from themis_server.api.catalogue import once, page_by_name, time_of
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
+from themis_server.coordinator.graphs import GraphQuestions
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.graphs import GraphChanges, graph_of
-from themis_server.gateway.queries.graphs import GraphQuestions
 from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
 
 _NAMESPACE: Final = "default"

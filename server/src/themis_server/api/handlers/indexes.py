@@ -18,18 +18,18 @@ from themis_server.api.catalogue import once, time_of
 from themis_server.api.codec import check_count, decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
+from themis_server.coordinator.index_verifier import Verifying
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.features import Feature
-from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.indexes import parts_built
-from themis_server.gateway.queries.verifying import Verifying
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
+from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, field_of
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import GEO, Collection, IndexRecord
 from themis_server.shard.expiring import TTL
-from themis_server.storage.indexing import FIELDS_MAX, InvalidField, field_of
 
 _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)

@@ -15,7 +15,7 @@ from themis_server.api.handlers.agents import check_database, for_influxdb
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata.catalog import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)

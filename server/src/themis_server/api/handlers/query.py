@@ -15,10 +15,10 @@ from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
+from themis_server.coordinator.cluster_queries import Everyone, QueriesEverywhere
+from themis_server.coordinator.query_info import Seen
+from themis_server.coordinator.query_manager import Queries
 from themis_server.gateway import session
-from themis_server.gateway.queries.everywhere import Everyone, QueriesEverywhere
-from themis_server.gateway.queries.queries import Queries
-from themis_server.gateway.queries.seen import Seen
 
 T = TypeVar("T")
 

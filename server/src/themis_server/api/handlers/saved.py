@@ -16,7 +16,7 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.freshness import Freshness
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata.named import Entry
 from themis_server.metadata.saved import QueryRecord
 from themis_server.metadata.store import Delete, Put

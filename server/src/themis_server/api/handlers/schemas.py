@@ -17,8 +17,8 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.features import Feature
-from themis_server.gateway.freshness import Freshness
 from themis_server.gateway.router import Router
 from themis_server.gateway.schemas import Standing, in_force, standing_of
 from themis_server.gateway.series.appending import MODEL as SERIES_MODEL
@@ -26,9 +26,9 @@ from themis_server.gateway.shards import Shards
 from themis_server.metadata import schemas
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import Schema, SchemaRecord
-from themis_server.models.relational.filling import NOW, UUID
-from themis_server.models.relational.shapes import is_usable_by_0_3
-from themis_server.models.relational.subschemas import InvalidSchema
+from themis_server.schema.filling import NOW, UUID
+from themis_server.schema.shapes import is_usable_by_0_3
+from themis_server.schema.subschemas import InvalidSchema
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)

@@ -17,8 +17,8 @@ from themis_server.api.call import Call
 from themis_server.api.codec import names_tag
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.features import Feature, is_there
-from themis_server.gateway.standing import Standing
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
 from themis_server.observability import exposition
 from themis_server.observability.instruments import Instruments

@@ -19,9 +19,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.models.timeseries.answers import as_json
-from themis_server.models.timeseries.given import InvalidValues, given, samples, with_infinities
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
+from themis_server.timeseries.answers import as_json
+from themis_server.timeseries.given import InvalidValues, given, samples, with_infinities
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 
 _POINTS_MAX: Final = 100_000
 _FIELDS_MAX: Final = 1000

@@ -13,7 +13,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.routes import Handler
-from themis_server.gateway.queries.vectors import RECALL, VectorQuestions, Words
+from themis_server.coordinator.vectors import RECALL, VectorQuestions, Words
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"

@@ -14,20 +14,20 @@ from numpy.typing import NDArray
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
+from themis_server.gateway.commands import ABSENT, rules_lacking
 from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Sources
 from themis_server.gateway.router import Router
-from themis_server.gateway.served import Sources
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.writing import ABSENT, rules_lacking
 from themis_server.metadata.catalog import Collection
-from themis_server.models.timeseries.columns import by_kind, kind_of
-from themis_server.models.timeseries.points import Series
-from themis_server.models.timeseries.retention import retained, retained_from
-from themis_server.models.timeseries.rows import Gathered, Given, Samples
-from themis_server.models.timeseries.tags import InvalidTags, named
-from themis_server.models.timeseries.times import TIME_MAX, iso_text
 from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import KeyReused, Mutate, Mutated, PointRow, Status, Write, WriteOp
+from themis_server.timeseries.columns import by_kind, kind_of
+from themis_server.timeseries.points import Series
+from themis_server.timeseries.retention import retained, retained_from
+from themis_server.timeseries.rows import Gathered, Given, Samples
+from themis_server.timeseries.tags import InvalidTags, named
+from themis_server.timeseries.times import TIME_MAX, iso_text
 
 MODEL: Final = "timeseries"
 _KNOWN_MAX: Final = 100_000

@@ -8,17 +8,17 @@ from dataclasses import dataclass
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.provenance import Sources
 from themis_server.gateway.series.reading import Reading
-from themis_server.gateway.served import Sources
-from themis_server.models.timeseries import aggregates
-from themis_server.models.timeseries.columns import numeric
-from themis_server.models.timeseries.context import contexts
-from themis_server.models.timeseries.fills import Fill
-from themis_server.models.timeseries.points import Points, Series
-from themis_server.models.timeseries.steps import BadWindows, Every, every_from, zone_from
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
-from themis_server.models.timeseries.windows import Aggregate, Windows, windows
-from themis_server.shard.reading import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.timeseries import aggregates
+from themis_server.timeseries.columns import numeric
+from themis_server.timeseries.context import contexts
+from themis_server.timeseries.fills import Fill
+from themis_server.timeseries.points import Points, Series
+from themis_server.timeseries.steps import BadWindows, Every, every_from, zone_from
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.timeseries.windows import Aggregate, Windows, windows
 
 MISSING_FIELDS_MAX: Final = 2_000_000
 

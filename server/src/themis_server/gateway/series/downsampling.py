@@ -20,13 +20,13 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import Appending, BeyondRetention
 from themis_server.gateway.series.asking import Asked, Asking
-from themis_server.models.timeseries.aggregates import GROWTH
-from themis_server.models.timeseries.merging import some_of
-from themis_server.models.timeseries.points import Column, Points, Series
-from themis_server.models.timeseries.retention import complete_from
-from themis_server.models.timeseries.steps import BadWindows, every_from, window_start
-from themis_server.models.timeseries.tags import InvalidTags, named
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, iso_text
+from themis_server.timeseries.aggregates import GROWTH
+from themis_server.timeseries.merging import some_of
+from themis_server.timeseries.points import Column, Points, Series
+from themis_server.timeseries.retention import complete_from
+from themis_server.timeseries.steps import BadWindows, every_from, window_start
+from themis_server.timeseries.tags import InvalidTags, named
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, iso_text
 
 _POINTS: Final = 20_000
 """About so many are appended at once: nothing else is served while they are sorted into their shards."""

@@ -13,20 +13,20 @@ import orjson
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.listing import Listing
+from themis_server.gateway.provenance import Sources
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import MODEL
 from themis_server.gateway.series.surrounding import extended, surrounding
-from themis_server.gateway.served import Sources
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
-from themis_server.models.timeseries.context import Context
-from themis_server.models.timeseries.points import Points, Series
-from themis_server.models.timeseries.reading import together
-from themis_server.models.timeseries.rows import bucket_of
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
-from themis_server.shard.reading import STRONG, Consistency
+from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.shard.wire import Pointed, PointsPart
 from themis_server.storage import values
+from themis_server.timeseries.context import Context
+from themis_server.timeseries.points import Points, Series
+from themis_server.timeseries.reading import together
+from themis_server.timeseries.rows import bucket_of
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 _PAGE: Final = 10_000
 _AT_ONCE_BYTES: Final = 8 << 20

@@ -7,11 +7,11 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Final, TypeAlias
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.models.timeseries.context import Context
-from themis_server.models.timeseries.merging import merged
-from themis_server.models.timeseries.points import Points
-from themis_server.models.timeseries.rows import DAY_NS, bucket_of, start_of
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.timeseries.context import Context
+from themis_server.timeseries.merging import merged
+from themis_server.timeseries.points import Points
+from themis_server.timeseries.rows import DAY_NS, bucket_of, start_of
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 Fetch: TypeAlias = Callable[[Sequence[bytes], tuple[int, int], int], Awaitable[tuple[dict[bytes, Points], int]]]
 """Reads series between two times; returns their points and the bytes read, or raises query_limit above a limit."""

@@ -17,7 +17,6 @@ import orjson
 
 from themis_server._generated.names import InvalidName, Key, key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
-from themis_server.models.relational.keys import NoKey, row_key
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.documents import SYSTEM, Documents
 from themis_server.query.execution.reading import uuid_of
@@ -27,6 +26,7 @@ from themis_server.query.execution.write_log import BATCH_MAX, NOT_KEPT
 from themis_server.query.plan.steps import ChangeOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Change, Collection, End, Ended
+from themis_server.schema.keys import NoKey, row_key
 from themis_server.storage import values
 
 Document = dict[str, Any]

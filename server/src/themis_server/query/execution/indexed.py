@@ -6,15 +6,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Any, Final
 
+from themis_server.indexes.secondary.entries import Asked, Index, Span, field_of, spans, value_at
+from themis_server.indexes.secondary.key_encoding import sortable
 from themis_server.query.execution.documents import Fields
 from themis_server.query.execution.numeric_texts import check_ordering, excluded_mismatch
 from themis_server.query.execution.reading import Read, scanned_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage import attributes
-from themis_server.storage.indexing import Asked, Index, Span, field_of, spans, value_at
 from themis_server.storage.pages import Pair, paged
-from themis_server.storage.sortable import sortable
 
 PART_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole, all the more when its columns are in memory."""

@@ -8,6 +8,9 @@ from typing import Any, Final
 
 import msgspec
 
+from themis_server.indexes.geo.cells import box_of
+from themis_server.indexes.geo.geojson import BadShape, Position, read_shape
+from themis_server.indexes.secondary.entries import Index, spans_over, value_of
 from themis_server.query.execution.indexed import PART_MAX, counted, until
 from themis_server.query.execution.reading import Read
 from themis_server.query.functions.geo import centre
@@ -15,9 +18,6 @@ from themis_server.query.geometry.measures import boxes_around, distance_m
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage import values
-from themis_server.storage.cells import box_of
-from themis_server.storage.geojson import BadShape, Position, read_shape
-from themis_server.storage.indexing import Index, spans_over, value_of
 from themis_server.storage.pages import Pair
 
 _FIRST_M: Final = 1000.0

@@ -14,6 +14,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Reader, Span
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.read_set import ReadSet
 from themis_server.query.execution.remainder import Remainder
@@ -36,7 +37,6 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import values
-from themis_server.storage.indexing import Reader, Span
 from themis_server.storage.pages import Pair, paged
 
 _FETCHED_MAX: Final = 250

@@ -15,6 +15,7 @@ from itertools import takewhile
 from typing import Any, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.indexes.secondary.entries import Field, Index, field_of
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.changing import Conflict, Document, Pending, Writer
@@ -27,7 +28,6 @@ from themis_server.query.plan.steps import ChangeOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.arrays import key_of
-from themis_server.storage.indexing import Field, Index, field_of
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import ENDS
 

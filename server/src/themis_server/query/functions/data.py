@@ -6,7 +6,6 @@ from functools import partial
 from typing import Any
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.models.relational.keys import key_of_values
 from themis_server.query.errors import Number
 from themis_server.query.execution.documents import Documents
 from themis_server.query.execution.reading import Keyed, as_stored, uuid_of
@@ -14,6 +13,7 @@ from themis_server.query.execution.references import place_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.schema.keys import key_of_values
 from themis_server.storage.references import reference_of
 
 _Place = tuple[Collection, bytes]

@@ -9,6 +9,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any, Final
 
+from themis_server.indexes.geo import geojson
+from themis_server.indexes.geo.cells import box_of
+from themis_server.indexes.geo.geojson import BadShape, Polygon, Position, Shape
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.arguments import no_array, no_number, refuse
 from themis_server.query.functions.registry import function
@@ -18,9 +21,6 @@ from themis_server.query.geometry.figure import IS_AVAILABLE, Figure, mean_of
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool
 from themis_server.query.values.numbers import finite
-from themis_server.storage import geojson
-from themis_server.storage.cells import box_of
-from themis_server.storage.geojson import BadShape, Polygon, Position, Shape
 
 ELLIPSOIDS: Final = ("sphere", "wgs84")
 _kept: Final[dict[int, tuple[Any, Figure]]] = {}

@@ -8,13 +8,13 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.models.timeseries.fills import Fill
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 from themis_server.query.errors import Number
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import PointsWanted, SeriesPoints
+from themis_server.timeseries.fills import Fill
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 
 
 class _Windows(msgspec.Struct, forbid_unknown_fields=True):

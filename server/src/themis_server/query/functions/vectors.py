@@ -12,12 +12,12 @@ from collections.abc import Callable
 from operator import sub
 from typing import Any, Final
 
+from themis_server.indexes.vector.ranking import Measure
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.numbers import finite
-from themis_server.storage.ranking import Measure
 
 Compare = Callable[[list[Any], list[Any]], float | None]
 """Measures two arrays of the same length; None if they have anything but numbers."""

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
+from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, terms_by_position, texts_in
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.reading import scanned_pages
 from themis_server.query.functions.arguments import refuse
@@ -20,7 +21,6 @@ from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import attributes
-from themis_server.storage.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, terms_by_position, texts_in
 
 _REMEMBERED_MAX: Final = 64
 

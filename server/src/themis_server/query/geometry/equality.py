@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
+from themis_server.indexes.geo.geojson import Polygon, Position, Ring, Shape
 from themis_server.query.geometry.measures import is_clockwise
-from themis_server.storage.geojson import Polygon, Position, Ring, Shape
 
 
 def normalized(shape: Shape) -> Hashable:

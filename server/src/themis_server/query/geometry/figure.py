@@ -15,7 +15,7 @@ from typing import Any, Final
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.storage.geojson import BadShape, Polygon, Position, Ring, Shape
+from themis_server.indexes.geo.geojson import BadShape, Polygon, Position, Ring, Shape
 
 try:
     import s2geometry as s2  # type: ignore[import-not-found, import-untyped, unused-ignore]

@@ -7,8 +7,8 @@ from collections.abc import Iterable
 
 from geographiclib.geodesic import Geodesic  # type: ignore[import-untyped]
 
-from themis_server.storage.cells import Box
-from themis_server.storage.geojson import Position, Ring
+from themis_server.indexes.geo.cells import Box
+from themis_server.indexes.geo.geojson import Position, Ring
 
 RADIUS_M = 6_371_000.0
 """The mean radius of the earth."""

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
+from themis_server.indexes.secondary.entries import Asked, Index, spans, spans_of
 from themis_server.query.execution.documents import Documents, Fields
 from themis_server.query.graph.adjacency import Directions, Way
 from themis_server.query.graph.edge_documents import Shown, Sized
 from themis_server.query.graph.walking import pieces
 from themis_server.query.plan.steps import Along, Weighing
 from themis_server.query.run import Run
-from themis_server.storage.indexing import Asked, Index, spans, spans_of
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import ENDS, reference_of
 

@@ -8,8 +8,8 @@ from typing import Any, Final
 
 import numpy as np
 
+from themis_server.indexes.columnar.packed_references import Packer
 from themis_server.query.graph.vertices import NOWHERE, Numbers, Vertices, numbered
-from themis_server.storage.packed import Packer
 from themis_server.storage.references import reference_of
 
 _FEW: Final = 16_384

@@ -10,7 +10,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server._generated.urn import NIL_UUID, uuid_from_bytes, uuid_to_bytes
-from themis_server.storage.packed import PACKED, Packed
+from themis_server.indexes.columnar.packed_references import PACKED, Packed
 from themis_server.storage.references import UUID_CHARACTERS, seen_from
 
 Numbers: TypeAlias = npt.NDArray[np.int32]

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.query.errors import Number, QueryError, Unsupported
 from themis_server.query.functions.words import checked
 from themis_server.query.plan.options import constant_of
@@ -33,7 +34,6 @@ from themis_server.query.tree import (
     Quantified,
     Unary,
 )
-from themis_server.storage.analyzers import ANALYZERS, IDENTITY
 
 _SCORERS: Final = ("BM25", "TFIDF")
 _MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}

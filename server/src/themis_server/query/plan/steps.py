@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Literal as OneOf
 
+from themis_server.indexes.secondary.entries import Index
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
-from themis_server.storage.indexing import Index
 
 # In expressions
 

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from server.tests.unit.query.functions.calling import call, warned
+from themis_server.indexes.geo.geojson import Shape
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions import geo
 from themis_server.query.geometry import figure
-from themis_server.storage.geojson import Shape
 
 SQUARE = [[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]
 HOLE = [[4, 4], [6, 4], [6, 6], [4, 6], [4, 4]]

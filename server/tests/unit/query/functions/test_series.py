@@ -4,9 +4,9 @@ import pytest
 
 from server.tests.unit.query.asking import ask
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.models.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import SeriesPoints
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 
 @pytest.fixture

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Index
 from themis_server.query.plan.steps import Along, PathSearch, Search, Step
-from themis_server.storage.indexing import Index
 from themis_server.storage.references import ENDS
 
 Steps = tuple[Step, ...]

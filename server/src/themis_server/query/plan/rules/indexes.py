@@ -8,12 +8,12 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Field, Index, field_of
 from themis_server.query.plan.facts import conditions, is_pure, used_in
 from themis_server.query.plan.rules.reading import conditions_behind, with_scans
 from themis_server.query.plan.steps import Around, Compute, Keep, Nested, Scan, Sort, Step, Variable, Within
 from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Node
 from themis_server.query.walk import nodes
-from themis_server.storage.indexing import Field, Index, field_of
 from themis_server.storage.references import ENDS
 
 Steps = tuple[Step, ...]

@@ -6,6 +6,7 @@ from typing import Final, Literal
 
 import msgspec
 
+from themis_server.indexes.secondary.entries import Field, Index, field_of
 from themis_server.query.functions.geo import ELLIPSOIDS
 from themis_server.query.plan.facts import conditions
 from themis_server.query.plan.rules.indexes import is_given, names_of
@@ -13,7 +14,6 @@ from themis_server.query.plan.rules.reading import conditions_behind, with_scans
 from themis_server.query.plan.steps import Around, Compute, Keep, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
 from themis_server.query.tree import Literal as Constant
-from themis_server.storage.indexing import Field, Index, field_of
 
 Steps = tuple[Step, ...]
 

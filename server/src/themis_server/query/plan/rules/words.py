@@ -7,10 +7,10 @@ from typing import Final
 
 import msgspec
 
+from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.query.plan.facts import conditions, has_writing_subquery, is_pure, used_in
 from themis_server.query.plan.steps import Compute, Keep, Scan, Sort, Step, Variable, Worded
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
-from themis_server.storage.analyzers import IDENTITY
 
 _BM25_K: Final = 1.2
 _BM25_B: Final = 0.75

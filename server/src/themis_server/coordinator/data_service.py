@@ -1,0 +1,418 @@
+"""What a query in a worker reads and writes, carried out as the reads and writes of clients are."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from themis_server.cache.entities import EntityCache
+from themis_server.coordinator.fragments import Parts, Runner, places_of
+from themis_server.coordinator.locks import HeldLocks, Locks
+from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.request import Asked
+from themis_server.derived.registry import ColumnsKept, Marks
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
+from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.graphs import graph_of
+from themis_server.gateway.provenance import Served
+from themis_server.gateway.read_session import UUID_BYTES, Reads, as_known
+from themis_server.gateway.records import Records
+from themis_server.gateway.router import Router
+from themis_server.gateway.schemas import learn
+from themis_server.gateway.series import asking
+from themis_server.gateway.shards import PageWanted, Shards
+from themis_server.gateway.snapshot import Here
+from themis_server.metadata import releases
+from themis_server.metadata.topology import shard_id
+from themis_server.observability.log import get_logger
+from themis_server.query.store import Collection, Gathering, Graph
+from themis_server.shard.replica import Replica
+from themis_server.shard.wire import FoundPart
+from themis_server.storage.engine import EngineError
+from themis_server.timeseries.answers import as_json
+from themis_server.worker.messages import (
+    ColumnsFound,
+    CountEntities,
+    EndScan,
+    Fetch,
+    FindCollection,
+    FindColumns,
+    FindEntries,
+    FindGraph,
+    FindKept,
+    FindRing,
+    Gather,
+    Kind,
+    ListCollections,
+    Lock,
+    Look,
+    LookAgain,
+    MadeColumns,
+    MadeKept,
+    Page,
+    ReadPage,
+    ReadPoints,
+    Refresh,
+    Refused,
+    Request,
+    Ring,
+    Scanned,
+    Sight,
+    SwapRecord,
+    Told,
+    Unlock,
+    WatchKept,
+    WriteChanges,
+    told,
+)
+
+_PAGE_ITEMS: Final = 500
+_PAGE_BYTES: Final = 256 << 10
+"""A page takes the event loop for a good half of a millisecond."""
+_SPLITTING: Final = "0.3"
+"""Since this release nodes refuse a part of a query that another release has planned, and look up by an index."""
+_FOUND_MAX: Final = 2000
+"""So many entries of an index in a shard take a node's event loop for a good millisecond."""
+_ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
+_log = get_logger(__name__).limited()
+
+
+@dataclass(frozen=True)
+class DataOf:
+    """The data of the cluster, as queries need it."""
+
+    router: Router
+    freshness: Freshness
+    shards: Shards
+    changes: Changes
+    here: Here
+    cache: EntityCache
+    columns: ColumnsKept
+    kept: Mapping[Kind, ColumnsKept]
+    series: asking.Asking
+    timeout_s: float
+    """How long a replica of this node may take to prove that it is current."""
+    records: Records
+    locks: Locks
+
+
+class QueryData:
+    """Carries out what one query asks of the data."""
+
+    def __init__(self, of: DataOf, asked: Asked, reads: Reads, runner: Runner | None) -> None:
+        self._of = of
+        self.reads = reads
+        routing = of.shards.routing
+        self._is_part = bool(asked.part_of)
+        self._makes_all = asked.prepares or self._is_part
+        """Whether it may take the time to make columns of whole collections."""
+        self.wants_columns = False
+        """Whether there would be columns for it, if somebody made them."""
+        self.shards = asked.part_of or tuple([place.group for place in routing.places()])
+        """The numbers of the shards that are read: all of them, or those of a part."""
+        self.places = 1
+        """In how many nodes the part of the query that works next to the data would run."""
+        replicas = routing.replicas.by_shard
+        self.has_all = all(place.shard_id in replicas for place in routing.places())
+        """Whether this node has a replica of every shard."""
+        self._parts: Parts | None = None
+        if runner is not None and not asked.part_of and releases.at_least(routing.topology.current.release, _SPLITTING):
+            places = places_of(routing)
+            self.places = max(len(places), 1)
+            self._parts = Parts(routing.me, asked, places, runner, reads.sources)
+        self._marks: Marks = {}
+        """Where the watches over columns were before the query looked at the data."""
+        self._kept_marks: Mapping[Kind, Marks] = {}
+        self._makes = ""
+        """A file of columns that its worker makes."""
+        self._makes_kept: dict[Kind, str] = {}
+        """Other files that it makes."""
+        self._seen_here: tuple[Replica, ...] = ()
+        """The replicas of this node whose state the query reads from files."""
+        self.written = 0
+        """How many documents the query has written."""
+        self.wrote = False
+        """Whether it has tried to write any."""
+        self._held: HeldLocks | None = None
+        self._is_closed = False
+        self._how: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
+            FindCollection: self._find,
+            ListCollections: self._list,
+            FindGraph: self._find_graph,
+            ReadPage: self._page,
+            EndScan: self._end_scan,
+            Look: self._look,
+            LookAgain: self._look_again,
+            FindRing: self._find_ring,
+            Scanned: self._scanned,
+            FindColumns: self._find_columns,
+            MadeColumns: self._made_columns,
+            WatchKept: self._watch_kept,
+            FindKept: self._find_kept,
+            MadeKept: self._made_kept,
+            FindEntries: self._find_entries,
+            Fetch: self._fetch,
+            CountEntities: self._count,
+            ReadPoints: self._points,
+            WriteChanges: self._write,
+            Refresh: self._refresh,
+            SwapRecord: self._swap_record,
+            Lock: self._lock,
+            Unlock: self._unlock,
+            Gather: self._gather,
+        }
+
+    @property
+    def is_preparing(self) -> bool:
+        """Whether its worker makes a file now that later queries will use."""
+        return bool(self._makes or self._makes_kept)
+
+    def close(self) -> None:
+        """End what still runs for the query."""
+        self._is_closed = True
+        if self._held is not None:
+            self._held.release()
+        if self._parts is not None:
+            self._parts.close()
+        if self._makes:
+            self._of.columns.given_up(self._makes)
+            self._makes = ""
+        while self._makes_kept:
+            kind, path = self._makes_kept.popitem()
+            self._of.kept[kind].given_up(path)
+
+    async def serve(self, request: Request) -> Told | Refused:
+        """Carry out a request of the worker."""
+        try:
+            return told(request.number, await self._how[type(request)](request))
+        except ThemisServerError as error:
+            return Refused(request.number, error.code, error.detail, error.fields)
+        except Exception as error:
+            _log.error("query.data.failed", request=type(request).__name__, exc=error)
+            return Refused(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
+
+    # The catalogue
+
+    async def _find(self, request: FindCollection) -> Collection | None:
+        try:
+            found = await self._of.router.named(request.namespace, request.name)
+            if self._is_part:  # it is planned as where it was asked, and there no single documents were found
+                return as_known(found, finds_rows=False)
+            await learn(self._of.shards, found, asyncio.get_running_loop().time())
+            return as_known(found)
+        except ThemisServerError as error:
+            if error.code not in _ABSENT:
+                raise
+            return None
+
+    async def _list(self, request: ListCollections) -> list[Collection]:
+        await self._of.freshness.confirm_all()
+        found = self._of.freshness.catalog.collections.get(request.namespace, {})
+        return [as_known(found[name]) for name in sorted(found)]
+
+    async def _find_graph(self, request: FindGraph) -> Graph | None:
+        try:
+            found = await graph_of(self._of.freshness, request.namespace, request.name)
+        except ThemisServerError as error:
+            if error.code != ErrorCode.GRAPH_NOT_FOUND:
+                raise
+            return None
+        return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
+
+    # Reading
+
+    async def _page(self, request: ReadPage) -> Page:
+        shards = self._of.shards
+        place = shards.routing.place(shard_id(request.shard))
+        wanted = PageWanted(place, request.collection, request.after, _PAGE_ITEMS, _PAGE_BYTES)
+        ((page, served),) = await shards.pages([wanted], self.reads.consistency(place.shard_id))
+        self.reads.saw(served)
+        return Page(page.pairs, page.more)
+
+    async def _gather(self, _: Gather) -> Gathering | None:
+        assert self._parts is not None, "only a query that has parts is split"
+        return await self._parts.next()
+
+    async def _look(self, _: Look) -> Sight:
+        """Tell which shards the query may read from the files of this node."""
+        here = self._of.here
+        here.spare_replay()
+        self._marks = self._of.columns.marks()
+        self._kept_marks = {kind: kept.marks() for kind, kept in self._of.kept.items()}
+        self._seen_here = await self.reads.prove_here(here, self.shards, self._of.timeout_s)
+        return self._sight()
+
+    async def _look_again(self, _: LookAgain) -> Sight:
+        return self._sight()
+
+    def _sight(self) -> Sight:
+        # Looked at before and after: a state that is replaced meanwhile may be half there as of that write.
+        before = [replica.view.installs for replica in self._seen_here]
+        try:
+            landmark = self._of.here.landmark()
+        except EngineError as error:  # it may have to write, and the disk be full: the node serves the pages then
+            _log.warning("query.files.unavailable", why=str(error))
+            return Sight(0, {})
+        whole = {
+            replica.group: installs
+            for replica, installs in zip(self._seen_here, before, strict=True)
+            if replica.view.installs == installs and not installs & 1 and not replica.view.removed
+        }
+        ring = self._of.shards.routing.topology.table_epoch
+        return Sight(landmark, whole, tuple({place[0] for place in self._marks}), ring)
+
+    async def _find_ring(self, _: FindRing) -> Ring:
+        topology = self._of.shards.routing.topology
+        return Ring(topology.table_epoch, topology.table.items(), topology.groups)
+
+    def _shards_here(self) -> tuple[tuple[int, int], ...]:
+        return tuple(sorted([(replica.group, replica.view.installs) for replica in self._seen_here]))
+
+    async def _scanned(self, request: Scanned) -> None:
+        self._of.columns.scanned(request.collection, request.names, self._shards_here())
+
+    async def _find_columns(self, request: FindColumns) -> ColumnsFound | None:
+        await self._of.columns.checked(request.collection, request.names, self._shards_here())
+        found = self._of.columns.find(request.collection, request.names, self._shards_here(), self._marks)
+        if found is not None and found.makes:
+            if not found.old and not self._makes_all:
+                self._of.columns.postponed(found.path)
+                self.wants_columns = True
+                return None
+            self._makes = found.path
+        return found
+
+    async def _made_columns(self, request: MadeColumns) -> None:
+        self._makes = ""
+        self._of.columns.made(request.path, request.names, self._marks, request.rows, request.size)
+
+    async def _watch_kept(self, request: WatchKept) -> None:
+        here = self._of.shards.routing.replicas.by_shard.values()
+        shards = sorted([(replica.group, replica.view.installs) for replica in here if replica.group in self.shards])
+        self._of.kept[request.kind].scanned(request.collection, request.names, tuple(shards))
+
+    async def _find_kept(self, request: FindKept) -> ColumnsFound | None:
+        kind, marks = request.kind, self._kept_marks[request.kind]
+        kept = self._of.kept[kind]
+        await kept.checked(request.collection, request.names, self._shards_here())
+        found = kept.find(request.collection, request.names, self._shards_here(), marks)
+        if found is not None and found.old and not self._makes_all:
+            kept.postponed(found.path)
+            self.wants_columns = True
+            return ColumnsFound(found.old, found.changed)
+        if found is not None and found.makes:
+            self._makes_kept[kind] = found.path
+        return found
+
+    async def _made_kept(self, request: MadeKept) -> None:
+        kind, marks = request.kind, self._kept_marks[request.kind]
+        self._makes_kept.pop(kind, None)
+        self._of.kept[kind].made(request.path, request.names, marks, request.rows, request.size)
+
+    async def _end_scan(self, request: EndScan) -> Collection | None:
+        """Tell whether what was read is all there is: a dropped collection has nothing, wherever one is in it."""
+        collection = request.collection
+        if not await self._is_dropped(collection):
+            return None
+        if request.found:
+            raise collection_not_found(collection.namespace, collection.name)
+        return await self.reads.replaced(collection)
+
+    async def _is_dropped(self, collection: Collection) -> bool:
+        """Whether any shard that the query reads has dropped it: a drop empties them one by one."""
+        nobody = collection.id.to_bytes(4) + bytes(UUID_BYTES)
+        wanted = {shard_id(number): nobody for number in self.shards}
+        fetched = await self._of.shards.read_many(wanted, self.reads.consistency(*wanted), _PAGE_BYTES)
+        for got in fetched.values():
+            if got.error is not None:
+                raise got.error
+        return any(got.dropped for got in fetched.values())
+
+    async def _find_entries(self, request: FindEntries) -> bytes | None:
+        shards = self._of.shards
+        if not releases.at_least(shards.routing.topology.current.release, _SPLITTING):
+            return None
+        places = [shards.routing.place(shard_id(number)) for number in request.shards]
+        consistency = self.reads.consistency(*[place.shard_id for place in places])
+        wanted = []
+        for place in places:
+            version = consistency.session.get(place.shard_id, 0)
+            part = FoundPart(place.group, version, request.collection, request.index, request.spans, _FOUND_MAX)
+            wanted.append((place, part))
+        uuids = []
+        for found, served in await shards.found(wanted, consistency):
+            if found.uuids is None:
+                return None
+            self.reads.saw(served)
+            uuids.append(found.uuids)
+        return b"".join(uuids)
+
+    async def _fetch(self, request: Fetch) -> list[bytes | None]:
+        return await self.reads.fetch(request.collection, request.uuids)
+
+    async def _count(self, request: CountEntities) -> int:
+        collection, shards = request.collection, self._of.shards
+        everywhere = self.reads.consistency(*[place.shard_id for place in shards.routing.places()])
+        total = 0
+        for job, counted in shards.answered(await shards.count([collection.id], everywhere)):
+            total += counted.counts[0]
+            self.reads.saw(Served(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+        if not total and await self._is_dropped(collection) and (instead := await self.reads.replaced(collection)):
+            return await self._count(CountEntities(request.number, instead))
+        return total
+
+    async def _points(self, request: ReadPoints) -> bytes:
+        collection, wanted = request.collection, request.wanted
+        everywhere = self.reads.consistency(*[place.shard_id for place in self._of.shards.routing.places()])
+        asked = asking.Asked(
+            namespace=collection.namespace,
+            collection=collection.name,
+            tags=wanted.tags,
+            start=wanted.start,
+            end=wanted.end,
+            fields=wanted.fields,
+            every=wanted.every,
+            aggregates=wanted.aggregates,
+            fill=wanted.fill,
+            by=wanted.by,
+            zone=wanted.zone,
+        )
+        found, sources = await self._of.series.ask(asked, everywhere)
+        for shard, version in sources.session.items():
+            self.reads.session[shard] = max(version, self.reads.session.get(shard, 0))
+        return await asyncio.to_thread(as_json, found, wanted.unit)
+
+    # Writing
+
+    async def _refresh(self, _: Refresh) -> None:
+        self.reads.refresh()
+
+    async def _swap_record(self, request: SwapRecord) -> bytes:
+        return await self._of.records.swap(request.key, request.fingerprint, request.expected, request.wanted)
+
+    async def _lock(self, request: Lock) -> None:
+        if not self._is_closed:  # or nobody would release them
+            self._held = HeldLocks(self._of.locks, request.namespace, request.collections)
+            await self._held.acquired()
+
+    async def _unlock(self, _: Unlock) -> None:
+        if self._held is not None:
+            self._held.release()
+
+    async def _write(self, request: WriteChanges) -> object:
+        if self._held is not None:
+            await self._held.confirm()
+        self.wrote = True
+        sources = self.reads.sources
+        made = await self._of.changes.make(
+            request.collection, request.changes, sources, atomic=request.atomic, key=request.key
+        )
+        self.written += made.written
+        if made.error is not None:
+            raise made.error
+        session = self.reads.session
+        for written_shard, version in sources.session.items():
+            session[written_shard] = max(version, session.get(written_shard, 0))
+        return made.ends

@@ -1,0 +1,116 @@
+"""Questions about graphs that need no AQL of their caller: each becomes a query.
+
+Its text consists of words that stand here; whatever a caller gives is a parameter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final, Literal
+
+from themis_server._generated.urn import parse_prefix, split_urn
+from themis_server.coordinator.generated_queries import Questions
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.catalog_sync import Freshness
+from themis_server.storage.references import normalized_reference, reference_of
+
+Direction = Literal["outbound", "inbound", "any"]
+
+NODES_MAX: Final = 100_000
+_OF_EDGES: Final = "graph"
+
+_REACHED: Final = """\
+FOR v IN @low..@high {direction} @start {edges} OPTIONS {{order: "bfs", uniqueVertices: "global"}}
+  FILTER v != null
+  LIMIT @limit
+  RETURN """
+_PATHS: Final = """\
+FOR p IN {direction} K_SHORTEST_PATHS @start TO @target {edges} OPTIONS {{weightAttribute: @weight}}
+  FILTER null NOT IN p.vertices
+  LIMIT @limit
+  RETURN {{
+    nodes: p.vertices[* RETURN URN(CURRENT)], edges: p.edges[* RETURN URN(CURRENT)], weight: p.weight,
+    node_ids: p.vertices[*]._id, edge_ids: p.edges[*]._id
+  }}"""
+
+
+class GraphQuestions:
+    """Asks about graphs."""
+
+    def __init__(self, freshness: Freshness, questions: Questions) -> None:
+        self._freshness = freshness
+        self._questions = questions
+
+    async def reached(
+        self,
+        start: str,
+        *,
+        namespace: str,
+        edges: str | None,
+        direction: Direction,
+        depth_min: int,
+        depth_max: int,
+        limit: int | None,
+        ids: bool = False,
+    ) -> list[str]:
+        """Return the URNs (or `ids`) of what can be reached from an entity, the nearest first.
+
+        Raises:
+            ThemisServerError: the query cannot be carried out, or without a `limit` there are more than `NODES_MAX`.
+        """
+        most = NODES_MAX + 1 if limit is None else limit
+        params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": most}
+        text = _REACHED + ("v._id" if ids else "URN(v)")
+        rows = await self._rows(text, _place_of(start, "start", namespace), edges, direction, params)
+        if len(rows) > NODES_MAX:
+            raise ThemisServerError(
+                ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities can be reached: give a limit", limit=NODES_MAX
+            )
+        return rows
+
+    async def paths(
+        self,
+        start: str,
+        target: str,
+        *,
+        namespace: str,
+        edges: str | None,
+        direction: Direction,
+        weight: str | None,
+        limit: int,
+    ) -> list[Any]:
+        """Return the best paths between two entities: as the API has them."""
+        _place_of(target, "target", namespace)
+        params = {"start": start, "target": target, "limit": limit, "weight": weight or ""}
+        return await self._rows(_PATHS, _place_of(start, "start", namespace), edges, direction, params)
+
+    async def _rows(
+        self, text: str, namespace: str, edges: str | None, direction: Direction, params: Mapping[str, Any]
+    ) -> list[Any]:
+        names = await self._edges(namespace, edges)
+        if not names:
+            return []
+        collections = {f"@e{at}": name for at, name in enumerate(names)}
+        written = text.format(direction=direction.upper(), edges=", ".join([f"@{key}" for key in collections]))
+        return await self._questions.rows(written, {**params, **collections}, namespace)
+
+    async def _edges(self, namespace: str, name: str | None) -> list[str]:
+        """Return the collections of edges to follow: the one that is named, or all of them."""
+        catalog = self._freshness.catalog
+        if name is not None:
+            await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)
+            return [name]
+        await self._freshness.confirm_all()
+        catalog.namespace(namespace)
+        found = catalog.collections.get(namespace, {})
+        return [name for name in sorted(found) if found[name].record.model == _OF_EDGES]
+
+
+def _place_of(reference: str, what: str, namespace: str) -> str:
+    """Return the namespace of an entity: that of its URN, or the one where others are looked for."""
+    found = reference_of(normalized_reference(reference), namespace)
+    if found is None:
+        detail = f"{what} is a URN, or a collection and a key as in airports/JFK"
+        raise ThemisServerError(ErrorCode.INVALID_URN, detail, pointer=f"/{what}")
+    # Only a URN of another namespace is still one.
+    return parse_prefix(split_urn(found)[0]).namespace if found.startswith("urn:") else namespace

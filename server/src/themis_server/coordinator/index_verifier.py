@@ -1,0 +1,98 @@
+"""Indexes are compared with the documents, on every node that has some of them.
+
+index.verify    compare an index in the replicas of the node that is asked (MessagePack)
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import Final
+
+import msgspec
+
+from themis_server.coordinator.data_service import DataOf, QueryData
+from themis_server.coordinator.request import Asked
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.read_session import Reads
+from themis_server.metadata.topology import Node
+from themis_server.peer.identity import Identity
+from themis_server.shard.read_guard import Consistency, Level
+from themis_server.worker.connection import WorkerLost
+from themis_server.worker.messages import Denied, Verified, Verify
+from themis_server.worker.pool import Workers
+
+VERIFY: Final = "index.verify"
+_LONGEST_S: Final = 3600.0
+_ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
+
+_encode: Final = msgspec.msgpack.Encoder().encode
+_verify: Final = msgspec.msgpack.Decoder(Verify).decode
+_verified: Final = msgspec.msgpack.Decoder(Verified).decode
+
+
+class Verifying:
+    """Compares them. Belongs to the event loop."""
+
+    def __init__(
+        self, me: str, workers: Workers, data: DataOf, standing: Standing, calls: NodeCalls, *, memory_bytes_max: int
+    ) -> None:
+        self._me = me
+        self._workers = workers
+        self._data = data
+        self._standing = standing
+        self._calls = calls
+        self._memory_bytes_max = memory_bytes_max
+        self._turn = asyncio.Lock()
+
+    def handlers(self) -> dict[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
+        """Return the methods for other nodes."""
+
+        async def verify(_: Identity, payload: bytes) -> bytes:
+            return _encode(await self._here(_verify(payload)))
+
+        return {VERIFY: verify}
+
+    async def everywhere(self, collection: int, index: int) -> dict[str, Verified | None]:
+        """Return for each node what it has found, None if it did not say; raises `ThemisServerError` for this one."""
+        wanted = Verify(collection, index, self._memory_bytes_max)
+        others = [node for node in self._standing.topology.nodes if node.node_id != self._me]
+        here, *found = await asyncio.gather(self._here(wanted), *[self._there(node, wanted) for node in others])
+        return {self._me: here, **{node.node_id: one for node, one in zip(others, found, strict=True)}}
+
+    async def _there(self, node: Node, wanted: Verify) -> Verified | None:
+        try:
+            return _verified(await self._calls.call(node, VERIFY, _encode(wanted), timeout_s=_LONGEST_S, lane="bulk"))
+        except ThemisServerError:
+            return None
+
+    async def _here(self, wanted: Verify) -> Verified:
+        """Have a worker compare it in all replicas of this node, one index at a time."""
+        asked = Asked(
+            text="",
+            params=b"{}",
+            namespace="",
+            rows_max=1,
+            runtime_s=_LONGEST_S,
+            memory_bytes_max=wanted.memory_bytes_max,
+            idle_ttl_s=0,
+            consistency=_ANY_REPLICA,
+        )
+        data = QueryData(self._data, asked, Reads(self._data.router, self._data.shards, _ANY_REPLICA), None)
+        async with self._turn:
+            worker = await self._workers.take()
+            try:
+                outcome = await worker.verify(wanted, data.serve)
+            except WorkerLost:
+                self._workers.end(worker)
+                raise not_ready("the process that compared the index has ended; ask again") from None
+            except BaseException:
+                self._workers.end(worker)
+                raise
+            self._workers.give_back(worker)
+        if isinstance(outcome, Verified):
+            return outcome
+        why = outcome.detail if isinstance(outcome, Denied) else f"it ended with {type(outcome).__name__}"
+        raise ThemisServerError(ErrorCode.INTERNAL, f"the index could not be compared: {why}")

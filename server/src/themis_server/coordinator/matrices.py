@@ -1,0 +1,92 @@
+"""The nearest entities by their vectors, found between two requests: by files that workers have made."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import islice
+from typing import Final
+
+from themis_server.derived.registry import ColumnsKept, Shards
+from themis_server.indexes.secondary.lookup import Pairs
+from themis_server.indexes.vector.vector_file import VectorReader
+from themis_server.query.store import Near
+from themis_server.shard.replica import Replica
+from themis_server.worker.columns import ColumnFiles, CurrentColumns
+from themis_server.worker.matrix import Search, TooLong
+from themis_server.worker.nearest import VectorFiles, names_of
+
+_NUMBERS_MAX: Final = 2_000_000
+"""So many are multiplied in half a millisecond."""
+_FILTERED_MAX: Final = 200_000
+_VALUES_BYTES_MAX: Final = 64 << 10
+"""To bring more entities, or more values, into relation with a file for the first time would take too long."""
+_CHANGED_MAX: Final = 100
+
+
+class Matrices:
+    """Looks into the files. Belongs to the event loop."""
+
+    def __init__(self, vectors: ColumnsKept, columns: ColumnsKept) -> None:
+        self._kept_vectors = vectors
+        self._kept_columns = columns
+        self._vectors = VectorFiles()
+        self._columns = ColumnFiles()
+
+    def nearest(
+        self, collection: int, near: Near, replicas: Sequence[Replica], count_max: int
+    ) -> tuple[list[Pairs], bool] | None:
+        """Return the nearest entities, as many as are wanted or some more, and whether those are all.
+
+        None if a worker has to look: there is no file, too much has changed, or it takes too long.
+        """
+        try:
+            search = self.search(collection, near, replicas)
+            if search is None:
+                return None
+            found, count = list[Pairs](), 0
+            for page in search.pages(near):
+                found.append(list(islice(page, count_max + 1 - count)))
+                count += len(found[-1])
+                if count > count_max:
+                    return None
+                if count >= near.first:
+                    return found, False
+        except (TooLong, OSError):
+            return None
+        return found, True
+
+    def search(self, collection: int, near: Near, replicas: Sequence[Replica]) -> Search | None:
+        """Return a search in all shards that takes little time or raises `TooLong`; None if a worker has to look.
+
+        Raises:
+            OSError: a file cannot be opened.
+        """
+        shards = tuple(sorted([(replica.group, replica.view.installs) for replica in replicas]))
+        view = replicas[0].engine
+        known = _found(self._kept_vectors, collection, names_of(near), shards)
+        if known is None:
+            return None
+        path, changed = known
+        vectors, passing = self._vectors.opened(path), None
+        if near.tests:
+            names = tuple(dict.fromkeys([name for name, _ in near.tests]))
+            known = (
+                None if len(vectors.uuids) > _FILTERED_MAX else _found(self._kept_columns, collection, names, shards)
+            )
+            if known is None:
+                return None
+            columns = self._columns.opened(known[0])
+            if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
+                return None
+            passing = CurrentColumns(columns, names, known[1], collection, view).passing(near.tests, vectors)
+        reader = VectorReader(near.attribute, len(near.to))
+        return Search(vectors, changed, collection, view, reader, passing=passing, numbers_max=_NUMBERS_MAX)
+
+
+def _found(kept: ColumnsKept, collection: int, names: Sequence[str], shards: Shards) -> tuple[str, list[bytes]] | None:
+    """Return a file, and the keys that were written since it was made; None: there is none, or they are many."""
+    found = kept.find(collection, names, shards, kept.marks())
+    if found is not None and found.makes:
+        kept.postponed(found.path)
+        return None
+    return None if found is None or len(found.changed) > _CHANGED_MAX else (found.path, found.changed)

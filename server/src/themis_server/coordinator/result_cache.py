@@ -1,0 +1,159 @@
+"""Answers in memory: the same question again, while nothing that it read has changed, is not run again.
+
+    first time     run; what it read is noted
+    second time    the versions of those collections are looked up, then it is run, and the answer kept with them
+    from then on   if the versions are still the same, the answer is that of then
+
+So a question that is asked once costs nothing more, and no answer is ever stale: each shard's leader says which version
+a collection has, as for a strong read. What gives other rows each time (RAND, DATE_NOW), writes, or has more rows than
+one answer is never kept, nor is what is as quickly run again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import OrderedDict
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.coordinator.request import Asked
+from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.shards import Shards, is_strong
+from themis_server.metadata.catalog import Catalog
+from themis_server.shard.read_guard import STRONG
+from themis_server.worker.messages import Rows
+
+_WORTH_S: Final = 0.002
+"""A query that worked shorter is run again sooner than the versions of its collections are asked of all shards."""
+_NOTED_MAX: Final = 4096
+_ENTRY_BYTES: Final = 512
+"""What an answer takes beside its rows."""
+
+Key = tuple[object, ...]
+Versions = tuple[tuple[str, tuple[int, ...]], ...]
+"""Of each shard the versions of some collections."""
+
+
+class _Extra(msgspec.Struct):
+    warnings: msgspec.Raw
+
+
+class _Kept(NamedTuple):
+    collections: tuple[int, ...]
+    versions: Versions
+    rows: Rows
+    warnings: bytes
+
+    def size(self) -> int:
+        return len(self.rows.json) + len(self.warnings) + _ENTRY_BYTES
+
+
+class Known(NamedTuple):
+    """What is known of a question before it runs: its answer, or as of which versions a new one would be."""
+
+    rows: Rows | None = None
+    versions: Versions | None = None
+    collections: tuple[int, ...] = ()
+    """Those that the versions are of."""
+
+
+_extra: Final = msgspec.json.Decoder(_Extra).decode
+_NOTHING: Final = Known()
+
+
+class Remembered:
+    """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
+
+    def __init__(self, shards: Shards, catalog: Catalog, bytes_max: int) -> None:
+        self._catalog = catalog
+        self._shards = shards
+        self._bytes_max = bytes_max
+        self._noted: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
+        self._kept: OrderedDict[Key, _Kept] = OrderedDict()
+        self.bytes = 0
+
+    async def look_up(self, asked: Asked, sources: Sources) -> Known:
+        """Return what is known of a question; `sources` learns what was seen of the shards."""
+        if not self._may_be_kept(asked) or not is_strong(asked.consistency):
+            return _NOTHING
+        key = _key(asked)
+        kept = self._kept.get(key)
+        collections = self._noted.get(key) if kept is None else kept.collections
+        if collections is None:
+            return _NOTHING
+        versions = await self._versions(collections, sources)
+        # A drop removes the name first. The shards follow, after a crash only much later.
+        if versions is None or not all(collection in self._catalog.by_id for collection in collections):
+            self._forget(key)
+            return _NOTHING
+        if kept is None or versions != kept.versions:
+            return Known(versions=versions, collections=collections)
+        if key in self._kept:  # it may have been evicted during the wait
+            self._kept.move_to_end(key)
+        extra = (
+            b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
+            b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
+        )
+        return Known(msgspec.structs.replace(kept.rows, extra=extra))
+
+    async def _versions(self, collections: tuple[int, ...], sources: Sources) -> Versions | None:
+        """Return which versions collections have; None if a shard does not say.
+
+        None as well if one is empty: it may have been dropped, and another have its name, before this node hears of it.
+        """
+        if not collections:
+            return ()
+        totals = [0] * len(collections)
+        found = []
+        for job, counted in self._shards.answered(await self._shards.count(collections, STRONG)):
+            if counted.versions is None:
+                return None
+            shard_id = job.place.shard_id
+            sources.add(Served(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
+            found.append((shard_id, tuple(counted.versions)))
+            totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
+        return tuple(sorted(found)) if all(totals) else None
+
+    def keep(self, asked: Asked, known: Known, rows: Rows | None, worked_s: float) -> None:
+        """Take note of a question that was run; `rows` are all that it has, None if there were more."""
+        if rows is None or rows.reads is None or worked_s < _WORTH_S or not self._may_be_kept(asked):
+            return
+        key = _key(asked)
+        self._noted[key] = rows.reads
+        self._noted.move_to_end(key)
+        if len(self._noted) > _NOTED_MAX:
+            self._noted.popitem(last=False)
+        if known.versions is None or known.collections != rows.reads:
+            return
+        kept = _Kept(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
+        if kept.size() > self._bytes_max // 8:
+            return
+        self._forget(key)
+        self._kept[key] = kept
+        self.bytes += kept.size()
+        while self.bytes > self._bytes_max:
+            self._forget(next(iter(self._kept)))
+
+    def _may_be_kept(self, asked: Asked) -> bool:
+        return bool(self._bytes_max) and asked.remembers and not asked.part_of
+
+    def _forget(self, key: Key) -> None:
+        old = self._kept.pop(key, None)
+        if old is not None:
+            self.bytes -= old.size()
+
+
+def _key(asked: Asked) -> Key:
+    """Return what tells questions apart that have different answers."""
+    return (
+        asked.text,
+        hashlib.sha256(asked.params).digest(),  # keys outlive their requests, and parameters may be megabytes
+        asked.namespace,
+        asked.rows_max,
+        asked.counts,
+        asked.full_count,
+        asked.fail_on_warning,
+        asked.max_warning_count,
+        asked.rules,
+    )

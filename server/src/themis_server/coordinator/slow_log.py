@@ -1,0 +1,40 @@
+"""Queries that took long: the latest of them, and a line in the log for each. Values of parameters are in neither."""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Final
+
+from themis_server.coordinator.query_info import Seen
+from themis_server.observability.log import get_logger
+
+_KEPT: Final = 100
+_log = get_logger(__name__).limited(burst=20)
+
+
+class SlowQueries:
+    """Remembers the latest queries that worked for longer than they should."""
+
+    def __init__(self, slow_s: float) -> None:
+        """Prepare; 0 remembers none."""
+        self._slow_s = slow_s
+        self._latest: deque[Seen] = deque(maxlen=_KEPT)
+
+    def ended(self, query: Seen) -> None:
+        """Take note of a query that has ended."""
+        if not self._slow_s or query.running_s < self._slow_s:
+            return
+        self._latest.appendleft(query)
+        _log.warning(
+            "query.slow",
+            query_id=query.query_id,
+            namespace=query.namespace,
+            query=query.query,
+            duration_s=round(query.running_s, 3),
+            rows=query.rows,
+            state=query.state,
+        )
+
+    def latest(self) -> list[Seen]:
+        """Return them, the latest first."""
+        return list(self._latest)

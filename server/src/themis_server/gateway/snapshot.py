@@ -1,0 +1,99 @@
+"""Which shards a query may read from the files of this node."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterable
+from typing import Final, Protocol
+
+from themis_server.derived.registry import Watched
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.provenance import Served
+from themis_server.observability.log import get_logger
+from themis_server.shard.proof import settled
+from themis_server.shard.read_guard import Need, Serve
+from themis_server.shard.replica import PROOF_WAIT_S, Replica, wait_for_proof_s
+from themis_server.storage.engine import EngineError, Reader
+
+_FLUSHED_BYTES_MIN: Final = 16 << 20
+_FLUSH_EVERY_S: Final = 10.0
+_log = get_logger(__name__).limited()
+
+
+class State(Watched, Reader, Protocol):
+    """The state database of this node, as its files are concerned (see `storage.rocks.RocksEngine`)."""
+
+    def landmark(self) -> int:
+        """Return the number of the last write."""
+        ...
+
+    @property
+    def unflushed_bytes(self) -> int:
+        """How much is in memory and in no table file."""
+        ...
+
+    def flush(self) -> None:
+        """Write it to a table file. Takes its time; releases the GIL."""
+        ...
+
+
+class Here:
+    """Finds the replicas of this node that may answer a query. Belongs to the event loop."""
+
+    def __init__(self, me: str, state: State) -> None:
+        self._me = me
+        self._state = state
+        self._flushed_s = -_FLUSH_EVERY_S
+        self._flushing: asyncio.Task[None] | None = None
+
+    async def readable(self, wanted: Iterable[tuple[Replica, Need]], timeout_s: float) -> dict[Replica, Served]:
+        """Return the replicas whose state is now as fresh as it needs to be, and as what they answer."""
+        found: dict[Replica, Served] = {}
+        waiting: list[tuple[Replica, Need, asyncio.Future[float]]] = []
+
+        def take(replica: Replica, need: Need, proof: asyncio.Future[float] | None) -> None:
+            try:
+                done = replica.read_now(_nothing, need) if proof is None else replica.read_after(proof, _nothing, need)
+                if done is None:
+                    waiting.append((replica, need, replica.begin_proof(need, must_lead=False)))
+                else:
+                    found[replica] = self._served(replica, done[1])
+            except ThemisServerError:
+                pass  # whoever may answer is found when its pages are asked for
+
+        for replica, need in wanted:
+            take(replica, need, None)
+        if waiting:
+            proven, waiting = waiting, []
+            level = proven[0][1].level
+            leading = [proof for replica, _, proof in proven if replica.view.is_leader]
+            await settled(leading, wait_for_proof_s(level, timeout_s))
+            # The others ask their leaders: if those do not answer soon, whoever leads by then is asked for pages.
+            await settled([proof for *_, proof in proven], PROOF_WAIT_S)
+            for replica, need, proof in proven:
+                take(replica, need, proof)
+        return found
+
+    def _served(self, replica: Replica, served: Serve) -> Served:
+        return Served(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
+
+    def landmark(self) -> int:
+        """Return the number of the last write to the state of this node; raises `EngineError`."""
+        return self._state.landmark()
+
+    def spare_replay(self) -> None:
+        """Have what is in memory written to a file if it is much: every worker would keep it in its own memory."""
+        now_s = asyncio.get_running_loop().time()
+        if now_s - self._flushed_s >= _FLUSH_EVERY_S and self._state.unflushed_bytes >= _FLUSHED_BYTES_MIN:
+            self._flushed_s = now_s
+            self._flushing = asyncio.create_task(self._flush(self._state.flush), name="query-flush")
+
+    async def _flush(self, flush: Callable[[], None]) -> None:
+        try:
+            await asyncio.to_thread(flush)
+        except EngineError as error:
+            _log.warning("query.flush.failed", why=str(error))
+
+
+def _nothing() -> None:
+    """Read nothing: the state is read from its files, once it is known to be fresh enough."""

@@ -1,0 +1,1 @@
+"""Columnar copies of frequently scanned attributes, in memory-mapped files."""

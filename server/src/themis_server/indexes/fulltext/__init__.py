@@ -1,0 +1,1 @@
+"""Full-text indexes: analyzers and the inverted index file."""

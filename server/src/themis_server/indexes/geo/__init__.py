@@ -1,0 +1,1 @@
+"""Geospatial indexes: GeoJSON parsing, and the grid cells that cover a shape."""

@@ -1,0 +1,1 @@
+"""Secondary indexes: ordered entries in RocksDB, written atomically with their documents."""

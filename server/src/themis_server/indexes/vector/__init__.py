@@ -1,0 +1,1 @@
+"""Vector indexes: a memory-mapped matrix, its IVF partitioning, and top-k ranking."""

@@ -1,0 +1,95 @@
+"""The points outside of a time range that its windows depend on, so that a result does not depend on the range.
+
+Growth needs the value before the first. The fills `previous` and `linear` need the nearest window that has a value.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from themis_server.timeseries.aggregates import GROWTH, needs_numbers
+from themis_server.timeseries.columns import numeric
+from themis_server.timeseries.fills import CARRYING, Fill
+from themis_server.timeseries.merging import some_of
+from themis_server.timeseries.points import Column, Points
+from themis_server.timeseries.pooling import known_values
+from themis_server.timeseries.steps import Every, Step, window_start
+from themis_server.timeseries.times import TIME_MAX
+
+
+@dataclass(frozen=True, slots=True)
+class Context:
+    """What is needed on one side of a time range."""
+
+    is_before: bool
+    fields: tuple[str, ...]
+    """The fields that were named; none: those that a series turns out to have."""
+    functions: tuple[str, ...]
+    step: Step | None
+    """The windows of which the nearest is needed; None if only the value before is, for growth."""
+
+    def trimmed(self, inside: Points | None, outside: Points, reached: int) -> tuple[Points, bool]:
+        """Return the needed points among those found so far, and whether none can be further out.
+
+        Args:
+            inside: the points of the series in the time range.
+            outside: those found on this side of it.
+            reached: the time up to which this side was searched.
+        """
+        keep = np.zeros(len(outside.times), bool)
+        own = {} if inside is None else inside.fields
+        names = self.fields or dict.fromkeys([*own, *outside.fields])
+        is_complete = bool(names) or self.step is None
+        for name in names:
+            if self.step is None and name not in own:
+                continue
+            for times in self._times(own.get(name), outside, name):
+                needed, is_all = self._needed(times, reached)
+                keep[np.searchsorted(outside.times, needed)] = True
+                is_complete &= is_all
+        return some_of(outside, keep), is_complete
+
+    def _times(self, inside: Column | None, outside: Points, name: str) -> Iterator[NDArray[Any]]:
+        """Yield when a field has any value and when it has a number, as far as the functions need either."""
+        column = outside.fields.get(name)
+        numbers = None if column is None else numeric(column)
+        is_numeric = numbers is not None or (inside is not None and numeric(inside) is not None)
+        is_unseen = inside is None and column is None
+        views = []
+        if any(map(needs_numbers, self.functions)) and (is_numeric or is_unseen or name in self.fields):
+            views.append(numbers)
+        if not all(map(needs_numbers, self.functions)):
+            views.append(column)
+        for view in views:
+            yield outside.times[:0] if view is None else known_values(outside.times, view, 0, len(outside.times))[0]
+
+    def _needed(self, times: NDArray[Any], reached: int) -> tuple[NDArray[Any], bool]:
+        if self.step is None:
+            return times[-1:], len(times) > 0
+        extra = int(any(name in GROWTH for name in self.functions))  # growth takes two values
+        if len(times) <= extra:
+            return times, False
+        if self.is_before:
+            start = window_start(self.step, int(times[-1]))
+            first = int(np.searchsorted(times, start)) - extra
+            return times[max(first, 0) :], first >= 0 and reached <= start
+        start = window_start(self.step, int(times[extra]))
+        end = bisect_right(times.tolist(), start, key=partial(window_start, self.step))
+        return times[:end], reached == TIME_MAX or window_start(self.step, reached) > start
+
+
+def contexts(fields: tuple[str, ...], functions: Sequence[str], every: Every, fill: Fill) -> list[Context]:
+    """Return what windows need before and after their time range."""
+    carried = tuple([name for name in functions if name != "count"])
+    if fill in CARRYING and carried:
+        sides = (True, False) if fill == "linear" else (True,)
+        return [Context(is_before, fields, carried, every or 1) for is_before in sides]
+    growing = tuple([name for name in functions if name in GROWTH])
+    return [Context(is_before=True, fields=fields, functions=growing, step=None)] if growing else []

@@ -1,0 +1,231 @@
+"""How long windows are, which window a time is in, and when windows start."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta, tzinfo
+from functools import lru_cache
+from itertools import pairwise
+from typing import Final, Literal, Protocol
+from zoneinfo import ZoneInfo
+
+import numpy as np
+from numpy.typing import NDArray
+
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.timeseries.zones import offsets
+
+WINDOWS_MAX: Final = 1_000_000
+"""How many windows may be made where no points are."""
+
+_SECOND: Final = 1_000_000_000
+_UNITS: Final = {
+    "ns": 1,
+    "us": 1_000,
+    "µs": 1_000,
+    "ms": 1_000_000,
+    "s": _SECOND,
+    "m": 60 * _SECOND,
+    "h": 3_600 * _SECOND,
+}
+_CALENDAR: Final[dict[str, tuple[Literal["day", "month"], int]]] = {
+    "d": ("day", 1),
+    "w": ("day", 7),
+    "mo": ("month", 1),
+    "y": ("month", 12),
+}
+_LENGTH: Final = re.compile(r"([0-9]{1,18})(ns|us|µs|ms|s|mo|m|h|d|w|y)")
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
+_OFFSET_MAX: Final = 2 * 86_400 * _SECOND
+"""More than any zone is off UTC, or has moved its clock at once."""
+_OUT_OF_RANGE: Final = "windows of this length reach beyond the times that there are, the years 1677 to 2262"
+_FIRST_DAY: Final = date(1970, 1, 1).toordinal()
+_FIRST_MONDAY: Final = date(1970, 1, 5).toordinal()
+
+
+class BadWindows(ValueError):
+    """Windows that cannot be made; the text says why."""
+
+
+@dataclass(frozen=True, slots=True)
+class Calendar:
+    """Steps of whole days or months, which begin at midnight of their zone; seven days begin on Mondays."""
+
+    unit: Literal["day", "month"]
+    count: int = 1
+    zone: tzinfo = UTC
+
+
+@dataclass(frozen=True, slots=True)
+class WallClock:
+    """Steps that begin whenever the clock of a zone shows a multiple of their length, or jumps over one.
+
+    Where the clock is changed, a step is shorter or longer; a time that the clock shows twice begins two steps.
+    """
+
+    nanoseconds: int
+    zone: tzinfo
+
+
+Step = int | Calendar | WallClock
+"""A number is nanoseconds, counted from 1970 in UTC."""
+Every = Step | None
+"""None: one window for everything."""
+
+
+def zone_from(name: str) -> tzinfo:
+    """Return a time zone of the IANA database; raises `BadWindows`."""
+    try:
+        return UTC if name == "UTC" else ZoneInfo(name)
+    except (KeyError, OSError, ValueError):
+        raise BadWindows(f"there is no time zone {name[:64]!r}; name one like Europe/Berlin") from None
+
+
+def every_from(text: str, zone: str = "UTC") -> Step:
+    """Return how long windows are from a text like `5m`, `1h30m`, `1d`, `2w`, `1mo` or `1y`.
+
+    Raises:
+        BadWindows: it is no such text, or there is no such time zone.
+    """
+    parts = _LENGTH.findall(text)
+    if not parts or "".join(number + unit for number, unit in parts) != text:
+        raise BadWindows(f"{text[:64]!r} is no length of time like 30s, 5m, 1h, 1d, 1w, 1mo or 1y")
+    if len(parts) == 1 and parts[0][1] in _CALENDAR:
+        unit, times = _CALENDAR[parts[0][1]]
+        return Calendar(unit, int(parts[0][0]) * times, zone_from(zone))
+    if any(unit in _CALENDAR for _, unit in parts):
+        raise BadWindows(f"{text[:64]!r} mixes units: days, weeks, months and years stand alone")
+    length = sum(int(number) * _UNITS[unit] for number, unit in parts)
+    if not 0 < length <= TIME_MAX:
+        raise BadWindows("windows are at least a nanosecond long, and at most 292 years")
+    return length if zone == "UTC" else WallClock(length, zone_from(zone))
+
+
+class Grid(Protocol):
+    """Consecutive windows, numbered from 0."""
+
+    count: int
+
+    def of(self, times: NDArray[np.int64]) -> NDArray[np.int64]:
+        """Return the window of each time."""
+        ...
+
+    def starts(self, windows: NDArray[np.int64]) -> NDArray[np.int64]:
+        """Return when windows start."""
+        ...
+
+
+class EdgeGrid:
+    """Windows whose starts are listed."""
+
+    def __init__(self, edges: NDArray[np.int64]) -> None:
+        self._edges = edges
+        self.count = len(edges)
+
+    def of(self, times: NDArray[np.int64]) -> NDArray[np.int64]:
+        """Return the window of each time."""
+        return np.searchsorted(self._edges, times, side="right") - 1
+
+    def starts(self, windows: NDArray[np.int64]) -> NDArray[np.int64]:
+        """Return when windows start."""
+        return self._edges[windows]
+
+
+class _FixedGrid:
+    """Windows of one length."""
+
+    def __init__(self, length: int, first: int, last: int) -> None:
+        if not 0 < length <= TIME_MAX:
+            raise BadWindows("windows are at least a nanosecond long, and at most 292 years")
+        if first - first % length < TIME_MIN:
+            raise BadWindows(_OUT_OF_RANGE)
+        self._length, self._base = length, first // length
+        self.count = last // length - self._base + 1
+
+    def of(self, times: NDArray[np.int64]) -> NDArray[np.int64]:
+        return times // self._length - self._base
+
+    def starts(self, windows: NDArray[np.int64]) -> NDArray[np.int64]:
+        return (windows + self._base) * self._length
+
+
+class _WallClockGrid:
+    """Windows of one length on a local clock: a fixed grid for each period in which the zone has one offset."""
+
+    def __init__(self, step: WallClock, first: int, last: int) -> None:
+        length = self._length = step.nanoseconds
+        earliest = first - length - _OFFSET_MAX
+        if earliest - _OFFSET_MAX < TIME_MIN or last + _OFFSET_MAX > TIME_MAX:
+            raise BadWindows(_OUT_OF_RANGE)
+        periods = offsets(step.zone, earliest, last)
+        shifts, lasts = [0], []  # what is added to the steps of the clock in each period, and its last window
+        for (_, before), (since, offset) in pairwise(periods):
+            old, new = (since - 1 + before) // length, (since + offset) // length
+            lasts.append(old + shifts[-1])
+            begins_window = new > old or (since + offset) % length == 0
+            shifts.append(lasts[-1] + begins_window - new)
+        self._since, self._offsets = np.array(periods, np.int64).T
+        self._shifts = np.array(shifts, np.int64)
+        low, high = self.of(np.array([first, last], np.int64)).tolist()
+        self._shifts -= low
+        self._lasts = np.array(lasts, np.int64) - low
+        self.count: int = high - low + 1
+
+    def of(self, times: NDArray[np.int64]) -> NDArray[np.int64]:
+        period = np.searchsorted(self._since, times, side="right") - 1
+        return np.asarray((times + self._offsets[period]) // self._length + self._shifts[period])
+
+    def starts(self, windows: NDArray[np.int64]) -> NDArray[np.int64]:
+        period = np.searchsorted(self._lasts, windows)
+        on_the_clock = (windows - self._shifts[period]) * self._length - self._offsets[period]
+        return np.asarray(np.maximum(on_the_clock, self._since[period]))
+
+
+def grid_between(every: Every, first: int, last: int) -> Grid:
+    """Return the windows between two times, both included; raises `BadWindows`."""
+    if isinstance(every, int):
+        return _FixedGrid(every, first, last)
+    if isinstance(every, WallClock):
+        return _WallClockGrid(every, first, last)
+    try:
+        return EdgeGrid(np.array([first] if every is None else _edges(every, first, last), np.int64))
+    except BadWindows:
+        raise
+    except (OverflowError, ValueError):
+        raise BadWindows(_OUT_OF_RANGE) from None
+
+
+@lru_cache(maxsize=4096)
+def window_start(every: Step, time: int) -> int:
+    """Return when the window starts that a time is in; raises `BadWindows`."""
+    grid = grid_between(every, time, time)
+    return int(grid.starts(grid.of(np.array([time], np.int64)))[0])
+
+
+def _edges(every: Calendar, first: int, last: int) -> list[int]:
+    """Return when the days or months start that hold two times and what is between them."""
+    if not 0 < every.count <= 100_000:
+        raise BadWindows("a window by the calendar has 1 to 100,000 days or months")
+    day = (_EPOCH + timedelta(microseconds=first // 1000)).astimezone(every.zone).date()
+    if every.unit == "day":
+        origin = _FIRST_DAY if every.count % 7 else _FIRST_MONDAY
+        step = (day.toordinal() - origin) // every.count
+    else:
+        step = ((day.year - 1970) * 12 + day.month - 1) // every.count
+    edges: list[int] = []
+    while True:
+        if every.unit == "day":
+            start = date.fromordinal(origin + step * every.count)
+        else:
+            years, months = divmod(step * every.count, 12)
+            start = date(1970 + years, months + 1, 1)
+        midnight = datetime(start.year, start.month, start.day, tzinfo=every.zone)
+        edge = (midnight - _EPOCH) // timedelta(seconds=1) * _SECOND
+        if edge > last:
+            return edges
+        if edge not in edges[-1:]:  # a zone that crosses the date line skips a day
+            edges.append(edge)
+        step += 1
+        if len(edges) > WINDOWS_MAX:
+            raise BadWindows(f"there are more than {WINDOWS_MAX} windows between the first time and the last")

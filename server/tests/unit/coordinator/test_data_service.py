@@ -1,0 +1,214 @@
+"""What queries read and write through their node."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import msgspec
+import pytest
+
+from server.tests.unit.inprocess import InProcess, prefix, uuid
+from themis_server._generated.urn import uuid_to_bytes
+from themis_server.cache.entities import EntityCache
+from themis_server.coordinator.data_service import DataOf, QueryData
+from themis_server.coordinator.locks import Locks
+from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.request import Asked
+from themis_server.derived.registry import ColumnsKept
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.listing import Listing
+from themis_server.gateway.read_session import Reads
+from themis_server.gateway.records import Records
+from themis_server.gateway.series.asking import Asking
+from themis_server.gateway.series.reading import Reading
+from themis_server.gateway.snapshot import Here
+from themis_server.metadata.catalog import NOTHING
+from themis_server.query.store import Change, Collection, End, Ended
+from themis_server.storage import values
+from themis_server.storage.engine import DiskFull
+from themis_server.storage.memory import MemoryEngine
+from themis_server.storage.watch import Watch
+from themis_server.worker.messages import (
+    CountEntities,
+    EndScan,
+    Fetch,
+    FindCollection,
+    ListCollections,
+    Look,
+    LookAgain,
+    Page,
+    ReadPage,
+    Refused,
+    Request,
+    Sight,
+    WriteChanges,
+)
+
+USERS = Collection(0, "users", "app", "document")
+
+
+class _State(MemoryEngine):
+    """A database that has just been written to."""
+
+    unflushed_bytes = 0
+
+    def landmark(self) -> int:
+        return 17
+
+    def flush(self) -> None:
+        raise AssertionError("there is little to flush")
+
+    def watch(self, watch: Watch) -> None:
+        raise AssertionError("no columns are kept")
+
+    unwatch = watch
+
+
+def _check(document: bytes) -> None:
+    if document == b"[]":
+        raise ThemisServerError(ErrorCode.DOCUMENT_NOT_OBJECT, "no")
+
+
+@pytest.fixture
+async def node() -> AsyncIterator[InProcess]:
+    async with InProcess() as started:
+        yield started
+
+
+class _Worker:
+    """Asks as a worker does."""
+
+    def __init__(self, node: InProcess) -> None:
+        changes = Changes(node.router, node.shards, node.writer, _check, part_bytes_max=300, atomic_bytes_max=100_000)
+        state, records = _State(), Records(node.router, node.shards, node.writer)
+        nothing = ColumnsKept(state, Path("never made"), 0)
+        here = Here("node-1", state)
+        of = DataOf(
+            node.router,
+            node.freshness,
+            node.shards,
+            changes,
+            here,
+            EntityCache(node.state, 0),
+            nothing,
+            {"vectors": nothing, "words": nothing},
+            Asking(Reading(node.router, node.shards, Listing(node.shards, page_bytes_max=1000))),
+            1.0,
+            records,
+            Locks(records.swap),
+        )
+        asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1)
+        self.data = QueryData(of, asked, Reads(node.router, node.shards, asked.consistency), None)
+
+    async def ask(self, request: Request, kind: Any) -> Any:
+        told = await self.data.serve(request)
+        if isinstance(told, Refused):
+            raise ThemisServerError(ErrorCode(told.code), told.detail, **told.fields)
+        return msgspec.msgpack.decode(told.value, type=kind)
+
+    async def find(self) -> Collection:
+        found = await self.ask(FindCollection(1, "app", "users"), Collection)
+        assert isinstance(found, Collection)
+        return found
+
+    async def write(self, *changes: Change, into: Collection = USERS, atomic: bool = False) -> list[Ended]:
+        ends: list[Ended] = await self.ask(WriteChanges(1, into, changes, atomic), list[Ended])
+        return ends
+
+    async def scan(self, collection: Collection) -> list[bytes]:
+        found = []
+        for shard in self.data.shards:
+            page = await self.ask(ReadPage(1, collection.id, shard, None), Page)
+            found += [values.document_of(stored) for _, stored in page.pairs]
+        return found
+
+
+def put(number: int, document: bytes = b"{}", versions: tuple[int, ...] | None = None) -> Change:
+    return Change(uuid_to_bytes(uuid(number)), "", document, versions)
+
+
+async def refused(call: Any, code: ErrorCode) -> None:
+    with pytest.raises(ThemisServerError) as raised:
+        await call
+    assert raised.value.code == code
+
+
+async def test_the_first_write_makes_a_collection(node: InProcess) -> None:
+    worker = _Worker(node)
+    assert await worker.ask(FindCollection(1, "app", "users"), Collection | None) is None
+    assert [ended.end for ended in await worker.write(*[put(n) for n in range(1, 41)])] == [End.WRITTEN] * 40
+    assert worker.data.written == 40
+    found = await worker.find()
+    assert await worker.ask(ListCollections(1, "app"), list[Collection]) == [found]
+    assert len(await worker.scan(found)) == 40
+    assert await worker.ask(CountEntities(1, found), int) == 40
+
+
+async def test_every_change_has_its_end(node: InProcess) -> None:
+    worker = _Worker(node)
+    (first,) = await worker.write(put(1))
+    users = await worker.find()
+    gone = Change(uuid_to_bytes(uuid(9)), "", None)
+    ends = await worker.write(put(1, versions=(0,)), put(2, b'{"a":"%s"}' % (b"x" * 1000)), gone, put(3), into=users)
+    assert [ended.end for ended in ends] == [End.CONFLICT, End.TOO_LARGE, End.MISSING, End.WRITTEN]
+    assert ends[0].version == first.version
+    await refused(worker.write(put(4, b"[]"), into=users), ErrorCode.DOCUMENT_NOT_OBJECT)
+
+
+async def test_atomic_changes_of_a_shard_are_made_together_or_not_at_all(node: InProcess) -> None:
+    worker = _Worker(node)
+    await worker.write(put(1))
+    users = await worker.find()
+    shard = node.router.shard_of(uuid(1))
+    other = next(n for n in range(2, 100) if node.router.shard_of(uuid(n)) == shard)
+    ends = await worker.write(put(other), put(1, versions=(0,)), into=users, atomic=True)
+    assert [ended.end for ended in ends] == [End.UNDONE, End.CONFLICT]
+    assert len(await worker.scan(users)) == 1
+
+
+async def test_entities_are_fetched_in_the_order_asked(node: InProcess) -> None:
+    worker = _Worker(node)
+    await worker.write(*[put(n, b'{"n":%d}' % n) for n in (1, 2, 3)])
+    wanted = b"".join([uuid_to_bytes(uuid(n)) for n in (3, 7, 1)])
+    found = await worker.ask(Fetch(1, await worker.find(), wanted), list[bytes | None])
+    assert [stored and values.document_of(stored) for stored in found] == [b'{"n":3}', None, b'{"n":1}']
+
+
+async def test_a_collection_that_is_dropped_while_it_is_read_ends_the_query(node: InProcess) -> None:
+    worker = _Worker(node)
+    await worker.write(put(1))
+    users = await worker.find()
+    assert await worker.ask(EndScan(1, users, True), Collection | None) is None
+    await node.changes.drop_collection("app", "users", NOTHING)
+    await refused(worker.ask(EndScan(1, users, True), Collection | None), ErrorCode.COLLECTION_NOT_FOUND)
+    await node.catalog.ensure(prefix(), 5)
+    instead = await worker.ask(EndScan(1, users, False), Collection | None)
+    assert instead == await worker.find() != users
+
+
+async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProcess) -> None:
+    worker = _Worker(node)
+    whole = await worker.ask(Look(1), Sight)
+    assert whole == Sight(17, dict.fromkeys(worker.data.shards, 0), ring=node.topology.table_epoch)
+    node.replicas.by_group[1].view.installs = 1  # type: ignore[misc]  # a snapshot takes its place
+    node.replicas.by_group[2].view.removed = True  # type: ignore[misc]
+    assert (await worker.ask(LookAgain(2), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
+    assert (await worker.ask(Look(3), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
+
+
+async def test_no_files_are_read_while_the_disk_takes_no_landmark(
+    node: InProcess, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(_: _State) -> int:
+        raise DiskFull("no space left on device")
+
+    monkeypatch.setattr(_State, "landmark", full)
+    assert (await _Worker(node).ask(Look(1), Sight)).installs == {}
+
+
+async def test_a_query_tells_what_it_has_seen_of_each_shard(node: InProcess) -> None:
+    worker = _Worker(node)
+    (written,) = await worker.write(put(1))
+    assert worker.data.reads.sources.session == {node.router.shard_of(uuid(1)): written.version}

@@ -1,0 +1,50 @@
+"""The parts of a distributed query live as long as their query, however slowly its rows are read."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+
+from themis_server.coordinator import fragments
+from themis_server.coordinator.fragments import Begun, Parts
+from themis_server.coordinator.request import Asked
+from themis_server.gateway.provenance import Sources
+
+_BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
+
+
+class _EndlessPart:
+    """A `Runner` whose one part always has more rows."""
+
+    def __init__(self) -> None:
+        self.renewed: asyncio.Queue[str] = asyncio.Queue()
+        self.ended = asyncio.Event()
+
+    async def begin_part(self, node_id: str, asked: Asked) -> Begun:
+        return Begun(_BODY, {})
+
+    async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
+        return _BODY
+
+    async def renew_part(self, text: str) -> None:
+        self.renewed.put_nowait(text)
+
+    async def end_part(self, text: str) -> None:
+        self.ended.set()
+
+
+async def test_a_part_is_renewed_while_its_rows_wait_and_no_longer(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(fragments, "_IDLE_TTL_MIN_S", 0)
+    asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=0.01)
+    runner, before = _EndlessPart(), asyncio.all_tasks()
+    running = Parts("node-1", asked, {"node-2": (1,)}, runner, Sources("node-1"))
+
+    async with asyncio.timeout(30):
+        await running.next()
+        assert [await runner.renewed.get() for _ in range(3)] == ["node-2-a-2"] * 3
+        tasks = asyncio.all_tasks() - before
+        running.close()
+        await asyncio.wait(tasks)
+
+    assert runner.ended.is_set()

@@ -1,0 +1,122 @@
+"""Filters of vector searches: their AQL and their predicates against a model in plain Python."""
+
+from __future__ import annotations
+
+import operator
+from typing import Any
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from server.tests.unit.query.asking import ask
+from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.coordinator.vector_filters import COMPARISONS_MAX, DEPTH_MAX, Comparison, as_aql, parse
+from themis_server.errors import ErrorCode, ThemisServerError
+
+SCALARS: list[Any] = [False, True, 0, 1, 1.0, 2.5, 2**53 + 1, "", "1", "é"]
+VALUES: list[Any] = [*SCALARS, None, [], [1], {"a": 1}]
+DOCUMENTS = [{"_key": f"k{at}", "x": x, "y": {"z": VALUES[at * 5 % len(VALUES)]}} for at, x in enumerate(VALUES)]
+DOCUMENTS.append({"_key": "bare"})
+RANGES = {"$gt": operator.gt, "$gte": operator.ge, "$lt": operator.lt, "$lte": operator.le}
+
+_scalars, _values = st.sampled_from(SCALARS), st.sampled_from(VALUES)
+_comparisons = st.dictionaries(st.sampled_from(["$eq", "$ne"]), _values, min_size=1) | st.one_of(
+    st.dictionaries(st.sampled_from(list(RANGES)), _scalars, min_size=1, max_size=2),
+    st.dictionaries(st.sampled_from(["$in", "$nin"]), _scalars | st.lists(_values, max_size=3), min_size=1),
+)
+_operands = _values | _comparisons | st.fixed_dictionaries({"$not": _comparisons})
+_filters = st.recursive(
+    st.dictionaries(st.sampled_from(["x", "y.z"]), _operands, min_size=1),
+    lambda inner: (
+        st.fixed_dictionaries({"$not": inner})
+        | st.dictionaries(st.sampled_from(["$and", "$or"]), st.lists(inner, min_size=1, max_size=3), min_size=1)
+    ),
+    max_leaves=5,
+)
+
+
+def same_type(one: Any, other: Any) -> bool:
+    return type(one) is type(other) or {type(one), type(other)} == {int, float}
+
+
+def holds(value: Any, name: str, operand: Any) -> bool:
+    if name == "$not":
+        return not all(holds(value, *one) for one in operand.items())
+    if name in RANGES:
+        return same_type(value, operand) and RANGES[name](value, operand)
+    members = operand if name in ("$in", "$nin") and isinstance(operand, list) else [operand]
+    return any(same_type(value, one) and value == one for one in members) is (name in ("$eq", "$in"))
+
+
+def attribute(document: dict[str, Any], path: str) -> Any:
+    return document.get("x") if path == "x" else document.get("y", {}).get("z")
+
+
+def matches(document: dict[str, Any], where: dict[str, Any]) -> bool:
+    def member(name: str, operand: Any) -> bool:
+        if name == "$not":
+            return not matches(document, operand)
+        if name in ("$and", "$or"):
+            return (all if name == "$and" else any)(matches(document, one) for one in operand)
+        operators = operand if isinstance(operand, dict) and "a" not in operand else {"$eq": operand}
+        return all(holds(attribute(document, name), *one) for one in operators.items())
+
+    return all(member(*one) for one in where.items())
+
+
+def found_by_aql(where: dict[str, Any]) -> set[str]:
+    store = MemoryStore()
+    store.create("things", DOCUMENTS)
+    text, params = as_aql(parse(where))
+    return set(ask(f"FOR d IN things {text} RETURN d._key", store, params).rows)
+
+
+@settings(max_examples=200, deadline=None)
+@given(_filters)
+def test_the_query_and_the_predicates_find_what_the_model_finds(where: dict[str, Any]) -> None:
+    wanted = {one["_key"] for one in DOCUMENTS if matches(one, where)}
+    assert found_by_aql(where) == wanted
+    conditions = parse(where)
+    tests = [(".".join(one.names), one.predicate()) for one in conditions if isinstance(one, Comparison)]
+    if len(tests) == len(conditions):
+        assert {one["_key"] for one in DOCUMENTS if all(test(attribute(one, path)) for path, test in tests)} == wanted
+
+
+def nested(depth: int) -> dict[str, Any]:
+    return {"x": "é"} if depth == 0 else {"$or": [nested(depth - 1), {"x": {"$gt": "z"}}], "y": {"$ne": 1}}
+
+
+def test_filters_at_the_limits_run() -> None:
+    ranges = [{"x": {"$gt": "z" * (at + 1)}} for at in range(COMPARISONS_MAX)]
+    for where in (nested(DEPTH_MAX), {"$or": ranges}, {"$and": ranges}):
+        assert found_by_aql(where) == {"k9"}
+
+
+@pytest.mark.parametrize(
+    ("where", "said"),
+    [
+        ({"$nor": [{"x": 1}]}, "cannot join filters"),
+        ({"$eq": 1}, "cannot join filters"),
+        ({"$or": []}, "at least one filter"),
+        ({"$and": {"x": 1}}, "needs an array"),
+        ({"$or": [{}]}, "a filter is an object"),
+        ({"$not": [{"x": 1}]}, "a filter is an object"),
+        ({"x": {"$not": 1}}, "needs comparisons"),
+        ({"x": {"$regex": "a"}}, "is no comparison"),
+        ({"x": {"$or": [1, 2]}}, "is no comparison"),
+        ({"x": {"$gt": 1, "lt": 5}}, "is no comparison"),
+        ({"x": {"gte": 1}}, "is no comparison"),
+        ({"x": {"$nin": None}}, "cannot compare"),
+        ({"x": {"$gt": {"$date": "2020"}}}, "cannot compare"),
+        ({"y": {"z": {"$gt": 1}}}, "inside a value"),
+        ({"x": {"$in": [{"$gt": 1}]}}, "inside a value"),
+        ({"x.$gt": 1}, "operator in its path"),
+        (nested(DEPTH_MAX + 1), "more than 16 deep"),
+        ({"$or": [{"x": at} for at in range(COMPARISONS_MAX + 1)]}, "more than 256 comparisons"),
+    ],
+)
+def test_what_is_malformed_is_an_error(where: dict[str, Any], said: str) -> None:
+    with pytest.raises(ThemisServerError, match=said) as raised:
+        parse(where)
+    assert raised.value.code is ErrorCode.INVALID_BODY
