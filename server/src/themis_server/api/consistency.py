@@ -8,7 +8,7 @@ from typing import Final
 from themis_server.api.call import Call, QueryValue
 from themis_server.errors import ThemisServerError
 from themis_server.gateway import session
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 MAX_LAG_MS_DEFAULT: Final = 5000
@@ -46,7 +46,7 @@ def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
     return Consistency(level_of(str(level)), max_lag_ms, {} if token is None else session.parse(token))
 
 
-def head_of(served: Served) -> str:
+def head_of(served: ServedBy) -> str:
     """Return the head lines that say who answered a read of one shard, and what it has seen."""
     if served.lag_ms == 0 and served.version:
         return (
@@ -58,7 +58,7 @@ def head_of(served: Served) -> str:
     return f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n{lag}{seen}"
 
 
-def head_of_write(served: Served) -> str:
+def head_of_write(served: ServedBy) -> str:
     """Return the head lines that say who took a write, and which version it gave."""
     return (
         f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n"
@@ -66,7 +66,7 @@ def head_of_write(served: Served) -> str:
     )
 
 
-def head_of_many(sources: Sources, *, read: bool = True) -> str:
+def head_of_many(sources: Provenance, *, read: bool = True) -> str:
     """Return the head lines of an answer that several shards may have part in; none if nobody answered."""
     if sources.empty:
         return ""

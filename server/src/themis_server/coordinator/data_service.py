@@ -16,7 +16,7 @@ from themis_server.derived.registry import ColumnsKept, Marks
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.graphs import graph_of
-from themis_server.gateway.provenance import Served
+from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.read_session import UUID_BYTES, Reads, as_known
 from themis_server.gateway.records import Records
 from themis_server.gateway.router import Router
@@ -358,7 +358,7 @@ class QueryData:
         total = 0
         for job, counted in shards.answered(await shards.count([collection.id], everywhere)):
             total += counted.counts[0]
-            self.reads.saw(Served(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+            self.reads.saw(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
         if not total and await self._is_dropped(collection) and (instead := await self.reads.replaced(collection)):
             return await self._count(CountEntities(request.number, instead))
         return total

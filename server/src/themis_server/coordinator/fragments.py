@@ -18,7 +18,7 @@ import msgspec
 
 from themis_server.coordinator.request import Asked
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing import Routing
 from themis_server.query.store import Gathering, Measured
 
@@ -111,7 +111,7 @@ class Parts:
     """The parts of one query. Belongs to the event loop."""
 
     def __init__(
-        self, me: str, asked: Asked, places: Mapping[str, tuple[int, ...]], runner: Runner, sources: Sources
+        self, me: str, asked: Asked, places: Mapping[str, tuple[int, ...]], runner: Runner, sources: Provenance
     ) -> None:
         """Prepare; nothing runs before the first rows are wanted."""
         self._me = me
@@ -155,7 +155,7 @@ class Parts:
         try:
             begun = await self._begun(node_id, msgspec.structs.replace(self._asked, part_of=shards, rows_max=_ROWS))
             for shard_id, version in begun.session.items():
-                self._sources.add(Served(node_id, shard_id, "leader", 0, version))
+                self._sources.add(ServedBy(node_id, shard_id, "leader", 0, version))
             body: bytes | None = begun.body
             scanned = told = 0
             while body is not None:

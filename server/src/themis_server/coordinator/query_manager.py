@@ -196,7 +196,7 @@ class Queries:
         if query.is_replay:
             for job in await shards.count((), STRONG):
                 if job.answer is not None:
-                    sources.wrote(job.node_id, job.place.shard_id, job.answer.version)
+                    sources.add_write(job.node_id, job.place.shard_id, job.answer.version)
         return session.render(sources.session)
 
     async def _prove_all(self, reads: Reads) -> bool:

@@ -10,7 +10,7 @@ from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import Writer, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import TURNS_MAX, Checked, conforming, revision_of
@@ -85,7 +85,7 @@ class Changes:
         self,
         collection: Collection,
         changes: Sequence[Change],
-        sources: Sources,
+        sources: Provenance,
         *,
         atomic: bool,
         key: str | None = None,
@@ -119,7 +119,7 @@ class Changes:
         self,
         collection: catalog.Collection,
         changes: Sequence[Change],
-        sources: Sources,
+        sources: Provenance,
         *,
         atomic: bool,
         key: str | None,
@@ -149,7 +149,7 @@ class Changes:
                     ends[place] = _ended(ended, b"" if write.document == changes[place].document else write.document)
                     written += ended.status <= Status.DELETED
                     greatest = max(greatest, ended.version)
-                sources.wrote(node_id, part.shard_id, greatest)
+                sources.add_write(node_id, part.shard_id, greatest)
             if failed is not None:
                 return Made([], written, failed)
         return Made([ended for ended in ends if ended is not None], written)

@@ -18,7 +18,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.coordinator.request import Asked
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.shards import Shards, is_strong
 from themis_server.metadata.catalog import Catalog
 from themis_server.shard.read_guard import STRONG
@@ -73,7 +73,7 @@ class Remembered:
         self._kept: OrderedDict[Key, _Kept] = OrderedDict()
         self.bytes = 0
 
-    async def look_up(self, asked: Asked, sources: Sources) -> Known:
+    async def look_up(self, asked: Asked, sources: Provenance) -> Known:
         """Return what is known of a question; `sources` learns what was seen of the shards."""
         if not self._may_be_kept(asked) or not is_strong(asked.consistency):
             return _NOTHING
@@ -97,7 +97,7 @@ class Remembered:
         )
         return Known(msgspec.structs.replace(kept.rows, extra=extra))
 
-    async def _versions(self, collections: tuple[int, ...], sources: Sources) -> Versions | None:
+    async def _versions(self, collections: tuple[int, ...], sources: Provenance) -> Versions | None:
         """Return which versions collections have; None if a shard does not say.
 
         None as well if one is empty: it may have been dropped, and another have its name, before this node hears of it.
@@ -110,7 +110,7 @@ class Remembered:
             if counted.versions is None:
                 return None
             shard_id = job.place.shard_id
-            sources.add(Served(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
+            sources.add(ServedBy(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
             found.append((shard_id, tuple(counted.versions)))
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
         return tuple(sorted(found)) if all(totals) else None

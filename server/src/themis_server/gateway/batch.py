@@ -13,7 +13,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, answer_full, entity_not_found
 from themis_server.gateway.commands import Writer, key_in_collection, key_reused, outcome_error
 from themis_server.gateway.features import Feature
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong
 from themis_server.gateway.validation import TURNS_MAX, Checked, conforming, revision_of
@@ -145,10 +145,10 @@ class Batches:
 
     # Reading
 
-    async def read(self, urns: Sequence[str], consistency: Consistency) -> tuple[list[ReadResult], Sources]:
+    async def read(self, urns: Sequence[str], consistency: Consistency) -> tuple[list[ReadResult], Provenance]:
         """Read entities: those of this node by batched reads of storage, the others with few requests to each node."""
         results: list[ReadResult | None] = [None] * len(urns)
-        sources = Sources(self._me)
+        sources = Provenance(self._me)
         near = _Near(self._answering(is_strong(consistency)), self._response_bytes_max)
         far: dict[str, _Far] = {}
         unknown: list[int] = []
@@ -206,7 +206,7 @@ class Batches:
             near.collections[prefix] = collection
 
     async def _read_near(
-        self, near: _Near, results: list[ReadResult | None], far: dict[str, _Far], sources: Sources
+        self, near: _Near, results: list[ReadResult | None], far: dict[str, _Far], sources: Provenance
     ) -> None:
         """Read what is here, after one wait for what its shards have to prove; what cannot be proven becomes far."""
         used = {shard_id: near.replicas[shard_id] for shard_id in set(near.shard_ids)}
@@ -232,7 +232,7 @@ class Batches:
         proven: AbstractSet[str],
         results: list[ReadResult | None],
         far: dict[str, _Far],
-        sources: Sources,
+        sources: Provenance,
     ) -> None:
         before = {shard_id: replica.before(proven=shard_id in proven) for shard_id, replica in used.items()}
         engine = next(iter(used.values())).engine
@@ -245,7 +245,7 @@ class Batches:
         for shard_id, replica in used.items():
             verdict = replica.judge(_STRONG, before[shard_id])
             if isinstance(verdict, Serve):
-                sources.add(Served(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
+                sources.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
             else:
                 unsure.add(shard_id)
         sure, current = not unsure, self._router.is_current
@@ -296,7 +296,7 @@ class Batches:
         far: dict[str, _Far],
         consistency: Consistency,
         results: list[ReadResult | None],
-        sources: Sources,
+        sources: Provenance,
         *,
         again: bool = True,
     ) -> None:
@@ -328,7 +328,7 @@ class Batches:
         misnamed: list[tuple[str, int, str, str, int]],
         consistency: Consistency,
         results: list[ReadResult | None],
-        sources: Sources,
+        sources: Provenance,
     ) -> None:
         """Read again what was looked for in collections that were dropped: others may have their names by now.
 
@@ -357,11 +357,11 @@ class Batches:
 
     async def write(
         self, op: WriteOp, items: Sequence[WriteItem], key: str | None
-    ) -> tuple[list[ItemResult], bool, Sources]:
+    ) -> tuple[list[ItemResult], bool, Provenance]:
         """Write entities, each by itself; return the results, whether all of them were replayed, and who answered."""
         if any([item.name for item in items]):
             self._router.require(Feature.NAMES)
-        sources = Sources(self._me)
+        sources = Provenance(self._me)
         results, replayed, dropped = await self._write(op, items, key, sources)
         for _ in range(TURNS_MAX):
             outdated = [at for at, result in enumerate(results) if _is_outdated(result)]
@@ -398,7 +398,7 @@ class Batches:
         return any([await self._router.renewed(collection) for collection in collections.values()])
 
     async def _write(
-        self, op: WriteOp, items: Sequence[WriteItem], key: str | None, sources: Sources
+        self, op: WriteOp, items: Sequence[WriteItem], key: str | None, sources: Provenance
     ) -> tuple[list[ItemResult], bool, dict[int, Collection]]:
         """Write once; return the results, whether all were replayed, and the items whose collections were dropped."""
         results: list[ItemResult | None] = [None] * len(items)
@@ -467,7 +467,7 @@ class Batches:
                 greatest = max(greatest, ended.version or mutated.version)
                 if ended.status == Status.COLLECTION_DROPPED:
                     dropped[placed.position] = placed.collection
-            sources.wrote(node_id, part.shard_id, greatest)
+            sources.add_write(node_id, part.shard_id, greatest)
         return [result for result in results if result is not None], replayed, dropped
 
     async def _collection(self, op: WriteOp, prefix: str) -> Collection | ThemisServerError:

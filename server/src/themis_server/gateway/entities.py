@@ -10,7 +10,7 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import Writer, key_in_collection, outcome_error
 from themis_server.gateway.features import Feature
-from themis_server.gateway.provenance import Served
+from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong
 from themis_server.gateway.validation import (
@@ -35,7 +35,7 @@ class Found(msgspec.Struct, frozen=True, gc=False):
 
     collection: Collection
     stored: bytes | None
-    served: Served
+    served: ServedBy
 
 
 class Written(NamedTuple):
@@ -44,7 +44,7 @@ class Written(NamedTuple):
     version: int
     created: bool
     replayed: bool
-    served: Served
+    served: ServedBy
     uuid: str
     """Of a new document it may be another one than was asked for: that of its primary key."""
 
@@ -54,7 +54,7 @@ class NotWritten(ThemisServerError):
 
     __slots__ = ("served",)
 
-    def __init__(self, error: ThemisServerError, served: Served, *, replayed: bool) -> None:
+    def __init__(self, error: ThemisServerError, served: ServedBy, *, replayed: bool) -> None:
         super().__init__(error.code, error.detail, **error.fields)
         self.served = served
         self.replayed = replayed
@@ -84,7 +84,7 @@ class Entities:
         stored = replica.get_by_lease(collection.id, uuid_to_bytes(uuid))
         if stored is None:
             return None
-        return Found(collection, stored, Served(self._me, replica.shard_id, "leader", 0, replica.view.version_ahead))
+        return Found(collection, stored, ServedBy(self._me, replica.shard_id, "leader", 0, replica.view.version_ahead))
 
     async def read(self, prefix: str, uuid: str, consistency: Consistency) -> Found:
         """Read an entity wherever it is.
@@ -135,11 +135,13 @@ class Entities:
             # The short form of the rule again, for who has its proof and still leads after the read.
             ours = view.is_leader and not view.removed and view.installs == installs and not installs & 1
             if ours and stored is not None:
-                return Found(collection, stored, Served(self._me, replica.shard_id, "leader", 0, view.version_ahead))
+                return Found(collection, stored, ServedBy(self._me, replica.shard_id, "leader", 0, view.version_ahead))
             stored, served = replica.read_after(proof, lambda: replica.get(collection.id, raw_uuid), _STRONG)
         if stored is None and replica.is_dropped(collection.id):
             return None
-        return Found(collection, stored, Served(self._me, replica.shard_id, served.role, served.lag_ms, served.version))
+        return Found(
+            collection, stored, ServedBy(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
+        )
 
     async def write(
         self,
@@ -212,7 +214,7 @@ class Entities:
                 again = False
                 if await self._router.renewed(collection):  # this node had not heard of the drop
                     continue
-            served = Served(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
+            served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
             failure = outcome_error(outcome, collection, prefix + uuid, self._writer.limits, write)
             if failure is not None:
                 raise NotWritten(failure, served, replayed=result.replayed)

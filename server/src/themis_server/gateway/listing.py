@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from themis_server.gateway.node_calls import ASK_TIMEOUT_S
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing import Place
 from themis_server.gateway.shards import PageWanted, Shards
 from themis_server.metadata.catalog import Collection
@@ -23,7 +23,7 @@ class Page(NamedTuple):
 
     entities: list[tuple[bytes, bytes]]
     next_after: bytes | None
-    sources: Sources
+    sources: Provenance
 
 
 class _Stream:
@@ -58,18 +58,18 @@ class Listing:
         nobody = collection.id.to_bytes(4) + bytes(16)
         return (await self._shards.read_one(place.shard_id, nobody, consistency)).dropped
 
-    async def count(self, collection: Collection, consistency: Consistency) -> tuple[dict[str, int], Sources]:
+    async def count(self, collection: Collection, consistency: Consistency) -> tuple[dict[str, int], Provenance]:
         """Return how many entities a collection has in each shard, and who said so.
 
         Raises:
             ThemisServerError: some shards cannot be asked; it names them.
         """
         jobs = await self._shards.count([collection.id], consistency)
-        sources = Sources(self._shards.routing.me)
+        sources = Provenance(self._shards.routing.me)
         counts: dict[str, int] = {}
         for job, counted in self._shards.answered(jobs):
             counts[job.place.shard_id] = counted.counts[0]
-            sources.add(Served(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+            sources.add(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
         return counts, sources
 
     async def counts_known(self, collections: Iterable[Collection]) -> dict[str, int | None]:
@@ -89,7 +89,7 @@ class Listing:
         Raises:
             ThemisServerError: some shards cannot be read; it names them. Nothing is ever left out of a page.
         """
-        sources = Sources(self._shards.routing.me)
+        sources = Provenance(self._shards.routing.me)
         streams = [_Stream(place, after) for place in self._shards.routing.places()]
         share = max(limit // len(streams) + limit // 8, _SHARE_ITEMS_MIN)
         bytes_max = self._page_bytes_max

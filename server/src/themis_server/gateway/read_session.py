@@ -12,7 +12,7 @@ from typing import Final, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong, need_of
 from themis_server.gateway.snapshot import Here
@@ -47,7 +47,7 @@ class Reads:
         self.session = dict(asked.session)
         """What later reads have to include."""
         self._proven: set[str] = set()
-        self.sources = Sources(shards.routing.me)
+        self.sources = Provenance(shards.routing.me)
         """Who answered, and what was seen of each shard."""
 
     def consistency(self, *shard_ids: str) -> Consistency:
@@ -62,7 +62,7 @@ class Reads:
         self._asked, self._is_strong = STRONG, True
         self._proven.clear()
 
-    def saw(self, served: Served) -> None:
+    def saw(self, served: ServedBy) -> None:
         """Take note of an answer."""
         self.sources.add(served)
         if self._is_strong:
@@ -73,14 +73,14 @@ class Reads:
     def fetch_now(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes] | None:
         """Return entities that are there and that this node may answer without waiting; None if not all are."""
         found: list[bytes] = []
-        me = self.sources.me
+        me = self.sources.local_node_id
         for uuid in uuids:
             replica = self._router.replica_of(uuid_from_bytes(uuid))
             if replica is None:
                 return None
             if self._is_strong and (stored := replica.get_by_lease(collection.id, uuid)) is not None:
                 found.append(stored)
-                self.saw(Served(me, replica.shard_id, "leader", 0, replica.view.version_ahead))
+                self.saw(ServedBy(me, replica.shard_id, "leader", 0, replica.view.version_ahead))
                 continue
             need = need_of(replica.shard_id, self.consistency(replica.shard_id))
             try:
@@ -91,7 +91,7 @@ class Reads:
             if stored is None or served is None:
                 return None
             found.append(stored)
-            self.saw(Served(me, replica.shard_id, served.role, served.lag_ms, served.version))
+            self.saw(ServedBy(me, replica.shard_id, served.role, served.lag_ms, served.version))
         return found
 
     def found_now(self, collection: Collection, index: int, spans: Sequence[Span], count_max: int) -> Pairs | None:
@@ -126,13 +126,15 @@ class Reads:
             if before is None:
                 raise NotProven
             begun.append((replica, need, before))
-        found, seen = read_all(replicas), list[Served]()
+        found, seen = read_all(replicas), list[ServedBy]()
         try:
             for replica, need, before in begun:
                 read = replica.end_read(need, before)
                 if read is None:
                     raise NotProven
-                seen.append(Served(self.sources.me, replica.shard_id, read.role, read.lag_ms, read.version))
+                seen.append(
+                    ServedBy(self.sources.local_node_id, replica.shard_id, read.role, read.lag_ms, read.version)
+                )
         except Refused:
             return None
         if len(self._shards.routing.topology.current.nodes) > 1 and any(

@@ -15,7 +15,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, answer_full
 from themis_server.gateway.dispatcher import Errand, Job, Reach
-from themis_server.gateway.provenance import Served
+from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Place, Routing
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import ROLES, Consistency, Level, Need, Serve
@@ -56,7 +56,7 @@ class Entity(NamedTuple):
     """A stored form (None: there is none), who answered, and whether the shard knows the collection as dropped."""
 
     stored: bytes | None
-    served: Served
+    served: ServedBy
     dropped: bool
 
 
@@ -65,7 +65,7 @@ class Fetched:
     """What was read of one shard: values in the order asked, as many as there are before `error` (if any)."""
 
     values: list[bytes | None] = field(default_factory=list)
-    served: Served | None = None
+    served: ServedBy | None = None
     dropped: set[int] = field(default_factory=set)
     error: ThemisServerError | None = None
 
@@ -253,7 +253,7 @@ class Shards:
         _complete(jobs)
         return [(job, _answer(job)) for job in jobs]
 
-    async def pages(self, wanted: Sequence[PageWanted], consistency: Consistency) -> list[tuple[Paged, Served]]:
+    async def pages(self, wanted: Sequence[PageWanted], consistency: Consistency) -> list[tuple[Paged, ServedBy]]:
         """Read pieces of a collection in several shards, in the order asked.
 
         Raises:
@@ -276,7 +276,7 @@ class Shards:
 
     async def points(
         self, wanted: Sequence[tuple[Place, PointsPart]], consistency: Consistency
-    ) -> list[tuple[Pointed, Served]]:
+    ) -> list[tuple[Pointed, ServedBy]]:
         """Read points in several shards, in the order asked.
 
         Raises:
@@ -286,7 +286,7 @@ class Shards:
 
     async def found(
         self, wanted: Sequence[tuple[Place, FoundPart]], consistency: Consistency
-    ) -> list[tuple[Found, Served]]:
+    ) -> list[tuple[Found, ServedBy]]:
         """Look up entities by an index in several shards, in the order asked; raises as `points`."""
         return await self._together(wanted, consistency, _found)
 
@@ -295,7 +295,7 @@ class Shards:
         wanted: Sequence[tuple[Place, P]],
         consistency: Consistency,
         ask: Callable[[ShardHost, Ask[P]], Awaitable[list[SeenT | Failure]]],
-    ) -> list[tuple[SeenT, Served]]:
+    ) -> list[tuple[SeenT, ServedBy]]:
         need = need_of("", consistency)
         jobs: list[Job[P, SeenT]] = [Job(place, part) for place, part in wanted]
         await self._settle_together(jobs, Errand(ask, need.level, need.max_lag_ms))
@@ -325,8 +325,8 @@ class Shards:
         """Return how old the answer of a job is by now, as far as known."""
         return 0 if job.answer is None else aged(job.answer, self._now_s() - job.answered_s).lag_ms or 0
 
-    def _served(self, shard_id: str, served: Serve) -> Served:
-        return Served(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
+    def _served(self, shard_id: str, served: Serve) -> ServedBy:
+        return ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
 
 class _Seen(Protocol):
@@ -395,11 +395,11 @@ def _page_here(
         return None
 
 
-def _served(job: Job[P, R], seen: _Seen) -> Served:
-    return Served(job.node_id, job.place.shard_id, seen.role, seen.lag_ms, seen.version)
+def _served(job: Job[P, R], seen: _Seen) -> ServedBy:
+    return ServedBy(job.node_id, job.place.shard_id, seen.role, seen.lag_ms, seen.version)
 
 
-def _later(old: Served | None, new: Served) -> Served:
+def _later(old: ServedBy | None, new: ServedBy) -> ServedBy:
     """Put two answers for one shard together: the weaker says how fresh, the later what was seen."""
     if old is None:
         return new

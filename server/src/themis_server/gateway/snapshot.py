@@ -8,7 +8,7 @@ from typing import Final, Protocol
 
 from themis_server.derived.registry import Watched
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.provenance import Served
+from themis_server.gateway.provenance import ServedBy
 from themis_server.observability.log import get_logger
 from themis_server.shard.proof import settled
 from themis_server.shard.read_guard import Need, Serve
@@ -46,9 +46,9 @@ class Here:
         self._flushed_s = -_FLUSH_EVERY_S
         self._flushing: asyncio.Task[None] | None = None
 
-    async def readable(self, wanted: Iterable[tuple[Replica, Need]], timeout_s: float) -> dict[Replica, Served]:
+    async def readable(self, wanted: Iterable[tuple[Replica, Need]], timeout_s: float) -> dict[Replica, ServedBy]:
         """Return the replicas whose state is now as fresh as it needs to be, and as what they answer."""
-        found: dict[Replica, Served] = {}
+        found: dict[Replica, ServedBy] = {}
         waiting: list[tuple[Replica, Need, asyncio.Future[float]]] = []
 
         def take(replica: Replica, need: Need, proof: asyncio.Future[float] | None) -> None:
@@ -74,8 +74,8 @@ class Here:
                 take(replica, need, proof)
         return found
 
-    def _served(self, replica: Replica, served: Serve) -> Served:
-        return Served(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
+    def _served(self, replica: Replica, served: Serve) -> ServedBy:
+        return ServedBy(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
 
     def landmark(self) -> int:
         """Return the number of the last write to the state of this node; raises `EngineError`."""

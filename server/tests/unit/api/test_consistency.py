@@ -14,7 +14,7 @@ from themis_server.api.consistency import (
 )
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
-from themis_server.gateway.provenance import Served, Sources
+from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
@@ -64,41 +64,41 @@ def test_a_session_that_is_none_is_refused_at_every_level(level: str) -> None:
 
 
 def test_an_answer_says_who_gave_it_and_what_it_has_seen() -> None:
-    assert head_of(Served("node-2", "shard_001", "follower", 40, 7)) == (
+    assert head_of(ServedBy("node-2", "shard_001", "follower", 40, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: follower\r\nThemis-Lag-Ms: 40\r\nThemis-Session: shard_001:7\r\n"
     )
-    assert head_of(Served("node-2", "shard_001", "leader", 0, 7)) == (
+    assert head_of(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Lag-Ms: 0\r\nThemis-Session: shard_001:7\r\n"
     )
-    assert head_of(Served("node-2", "shard_001", "learner", None, 0)) == (
+    assert head_of(ServedBy("node-2", "shard_001", "learner", None, 0)) == (
         "Themis-Node: node-2\r\nThemis-Role: learner\r\n"
     )
-    assert head_of_write(Served("node-2", "shard_001", "leader", 0, 7)) == (
+    assert head_of_write(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Session: shard_001:7\r\n"
     )
 
 
 def test_an_answer_of_many_is_as_weak_as_the_weakest() -> None:
-    sources = Sources("node-1")
+    sources = Provenance("node-1")
     assert head_of_many(sources) == ""
-    sources.add(Served("node-2", "shard_002", "leader", 0, 9))
+    sources.add(ServedBy("node-2", "shard_002", "leader", 0, 9))
     assert head_of_many(sources) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Lag-Ms: 0\r\nThemis-Session: shard_002:9\r\n"
     )
-    sources.add(Served("node-3", "shard_001", "learner", 30, 5))
-    sources.add(Served("node-3", "shard_001", "follower", 10, 4))
+    sources.add(ServedBy("node-3", "shard_001", "learner", 30, 5))
+    sources.add(ServedBy("node-3", "shard_001", "follower", 10, 4))
 
     assert head_of_many(sources) == (
         "Themis-Node: node-1\r\nThemis-Role: learner\r\nThemis-Lag-Ms: 30\r\n"
         "Themis-Session: shard_001:5,shard_002:9\r\n"
     )
-    sources.add(Served("node-3", "shard_003", "follower", None, 1))
+    sources.add(ServedBy("node-3", "shard_003", "follower", None, 1))
     assert "Themis-Lag-Ms" not in head_of_many(sources)
     assert "Themis-Lag-Ms" not in head_of_many(sources, read=False)
 
 
 def test_that_there_is_no_such_entity_has_been_seen_too() -> None:
-    error = AnsweredError(entity_not_found("urn"), head_of(Served("node-2", "shard_001", "leader", 0, 7)))
+    error = AnsweredError(entity_not_found("urn"), head_of(ServedBy("node-2", "shard_001", "leader", 0, 7)))
 
     answer = problem(error, instance="/", request_id="r")
 

@@ -9,7 +9,7 @@ import pytest
 from themis_server.coordinator import fragments
 from themis_server.coordinator.fragments import Begun, Parts
 from themis_server.coordinator.request import Asked
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 
 _BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
 
@@ -38,7 +38,7 @@ async def test_a_part_is_renewed_while_its_rows_wait_and_no_longer(monkeypatch: 
     monkeypatch.setattr(fragments, "_IDLE_TTL_MIN_S", 0)
     asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=0.01)
     runner, before = _EndlessPart(), asyncio.all_tasks()
-    running = Parts("node-1", asked, {"node-2": (1,)}, runner, Sources("node-1"))
+    running = Parts("node-1", asked, {"node-2": (1,)}, runner, Provenance("node-1"))
 
     async with asyncio.timeout(30):
         await running.next()

@@ -10,7 +10,7 @@ from server.tests.unit.coordinator.test_data_service import _Worker, put
 from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.request import Asked
 from themis_server.coordinator.result_cache import Remembered
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.worker.messages import Rows
 
 _ASKED = Asked(
@@ -26,7 +26,7 @@ async def node() -> AsyncIterator[InProcess]:
 
 async def _is_hit(cache: Remembered, collection: int) -> bool:
     """Ask as a node does: after a miss the query runs, and reads a collection."""
-    known = await cache.look_up(_ASKED, Sources("node-1"))
+    known = await cache.look_up(_ASKED, Provenance("node-1"))
     if known.rows is None:
         cache.keep(_ASKED, known, Rows(b"1", 1, False, b'{"warnings":[]}', reads=(collection,)), 1.0)
     return known.rows is not None

@@ -12,7 +12,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from themis_server.coordinator.query_writer import Changes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import as_known
 from themis_server.metadata.catalog import NOTHING, schema_key
 from themis_server.metadata.schemas import SchemaRecord
@@ -61,7 +61,7 @@ async def _query(node: InProcess, document: bytes) -> None:
     )
     collection = as_known(node.catalog.by_prefix[prefix().text])
     change = Change(bytes.fromhex(uuid(4).replace("-", "")), "", document)
-    made = await changes.make(collection, [change], Sources(node.me.node_id), atomic=True)
+    made = await changes.make(collection, [change], Provenance(node.me.node_id), atomic=True)
     if made.error is not None:
         raise made.error
 

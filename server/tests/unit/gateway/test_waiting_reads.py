@@ -12,7 +12,7 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, get, leads_all, put
 from themis_server._generated.urn import split_urn
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.replica import PROOF_WAIT_S
@@ -22,20 +22,20 @@ from themis_server.statemachine.version import VERSION_MAX
 
 WAITS_S: Final = 0.25
 
-Reading = Callable[[InProcess, Consistency], Coroutine[None, None, tuple[int, Sources]]]
+Reading = Callable[[InProcess, Consistency], Coroutine[None, None, tuple[int, Provenance]]]
 
 
-async def count(node: InProcess, consistency: Consistency) -> tuple[int, Sources]:
+async def count(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
     counts, sources = await node.listing.count(await node.router.collection(prefix().text), consistency)
     return sum(counts.values()), sources
 
 
-async def page(node: InProcess, consistency: Consistency) -> tuple[int, Sources]:
+async def page(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
     found = await node.listing.page(await node.router.collection(prefix().text), None, 100, consistency)
     return len(found.entities), found.sources
 
 
-async def batch(node: InProcess, consistency: Consistency) -> tuple[int, Sources]:
+async def batch(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
     results, sources = await node.batches.read([urn(number) for number in NUMBERS], consistency)
     return sum(stored is not None for _, stored, _ in results), sources
 

@@ -16,7 +16,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
 from themis_server.gateway.commands import ABSENT, rules_lacking
 from themis_server.gateway.features import Feature
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
@@ -132,7 +132,7 @@ class Appending:
 
     async def append_given(
         self, namespace: str, collection: str, series: Sequence[GivenSeries] | GivenSamples
-    ) -> tuple[int, Sources]:
+    ) -> tuple[int, Provenance]:
         """Append points to a collection of model timeseries, which is made if it may be; return how many they were.
 
         Repeating it changes nothing. Of the same series and time the last value of each field counts.
@@ -162,8 +162,8 @@ class Appending:
             written=written,
         )
 
-    async def _append(self, found: Collection, series: Sequence[GivenSeries] | GivenSamples) -> Sources:
-        sources = Sources(self._shards.routing.me)
+    async def _append(self, found: Collection, series: Sequence[GivenSeries] | GivenSamples) -> Provenance:
+        sources = Provenance(self._shards.routing.me)
         for _ in range(_TRIES):
             table_epoch = self._router.table_epoch
             if isinstance(series, GivenSamples):
@@ -262,7 +262,7 @@ class Appending:
         return known
 
     async def _write(
-        self, collection: Collection, wave: Mapping[str, _Going], table_epoch: int, sources: Sources
+        self, collection: Collection, wave: Mapping[str, _Going], table_epoch: int, sources: Provenance
     ) -> set[int]:
         """Write to shards side by side; return how it ended."""
         replicas = self._shards.routing.replicas.by_shard
@@ -290,7 +290,7 @@ class Appending:
             ended.add(status)
             for known in wave[shard_id].series.values():
                 known.is_there = status == Status.APPENDED
-            sources.wrote(node_id, shard_id, version or mutated.version)
+            sources.add_write(node_id, shard_id, version or mutated.version)
         if failure is not None:
             raise failure
         return ended

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.series.reading import Reading
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.timeseries import aggregates
@@ -46,7 +46,7 @@ class Asking:
     def __init__(self, reading: Reading) -> None:
         self._reading = reading
 
-    async def ask(self, asked: Asked, consistency: Consistency = STRONG) -> tuple[list[Series], Sources]:
+    async def ask(self, asked: Asked, consistency: Consistency = STRONG) -> tuple[list[Series], Provenance]:
         """Return the series that have points; raises `ThemisServerError`."""
         _check(asked)
         try:

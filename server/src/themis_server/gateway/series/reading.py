@@ -13,7 +13,7 @@ import orjson
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.listing import Listing
-from themis_server.gateway.provenance import Sources
+from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import MODEL
 from themis_server.gateway.series.surrounding import extended, surrounding
@@ -52,7 +52,7 @@ class Reading:
         end: int = TIME_MAX,
         consistency: Consistency = STRONG,
         contexts: Sequence[Context] = (),
-    ) -> tuple[list[Series], Sources]:
+    ) -> tuple[list[Series], Provenance]:
         """Return the points with start <= time < end (nanoseconds) of all series that have some tags, in their order.
 
         Args:
@@ -68,7 +68,7 @@ class Reading:
             ThemisServerError: there is no such collection, it is too much for one answer, or shards cannot be read.
         """
         found = await self._collection(namespace, collection)
-        sources = Sources(self._shards.routing.me)
+        sources = Provenance(self._shards.routing.me)
         series = await self._series(found, tags, consistency, sources)
         if not series and await self._is_replaced(found, consistency):
             found = await self._collection(namespace, collection)
@@ -108,7 +108,7 @@ class Reading:
         collection: Collection,
         tags: Mapping[str, str | Sequence[str]],
         consistency: Consistency,
-        sources: Sources,
+        sources: Provenance,
     ) -> dict[bytes, Mapping[str, Any]]:
         """Return the documents of the series that have some tags, by their uuids."""
         wanted = {name: {value} if isinstance(value, str) else set(value) for name, value in tags.items()}
@@ -134,7 +134,7 @@ class Reading:
         self,
         collection: Collection,
         consistency: Consistency,
-        sources: Sources,
+        sources: Provenance,
         series: Sequence[bytes] | None,
         times: tuple[int, int],
         bytes_max: int,
