@@ -54,14 +54,14 @@ class Vectors:
                 lines.write(b"%b\t%b\n" % (uuid5(f"articles/{number}").encode(), msgspec.json.encode(document)))
         return rows
 
-    def matrix(self, path: Path) -> storage.Vectors:
+    def matrix(self, path: Path) -> storage.VectorFile:
         """Write them as the file that a node searches, in which the row of each is its number."""
         stored = [
             (number.to_bytes(16), values.pack(1, msgspec.json.encode(document)))
             for number, document in enumerate(self._documents())
         ]
         storage.write(path, [(1, [stored])], storage.VectorReader("embedding", DIMENSION), DIMENSION)
-        return storage.Vectors(path)
+        return storage.VectorFile(path)
 
     def _documents(self) -> Iterator[dict[str, Any]]:
         for number, (vector, language) in enumerate(zip(self.vectors, self.languages.tolist(), strict=True)):

@@ -169,7 +169,7 @@ def _faiss(stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tupl
 def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tuple[Ask, float]:
     """Do what faiss does: with the filter ready, and without a request or documents."""
     matrix, asked = made.matrix(setting.scratch / "matrix"), made.questions
-    languages = made.languages[matrix.groups.order].astype(np.uint16)
+    languages = made.languages[matrix.lists.order].astype(np.uint16)
     view, reader = MemoryEngine(), VectorReader("embedding", DIMENSION)
     searches = [
         Search(matrix, [], 1, view, reader, passing=Passing([(languages, passes.tobytes())]))
@@ -186,7 +186,7 @@ def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tup
         cpu_s = (time.thread_time() - before_s) / times
         return Cost(cpu_s, cpu_s)
 
-    return measure, _recall([matrix.groups.order[ask(question)].tolist() for question in asked], asked)
+    return measure, _recall([matrix.lists.order[ask(question)].tolist() for question in asked], asked)
 
 
 def _enough(recall: Callable[[int], float], settings: Iterable[int]) -> float:

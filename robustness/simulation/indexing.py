@@ -14,8 +14,8 @@ import orjson
 from robustness.simulation.serving import COLLECTION
 from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import EntryExtractor as EntryReader
 from themis_server.indexes.secondary.entries import Index
-from themis_server.indexes.secondary.entries import Reader as EntryReader
 from themis_server.statemachine.command import Fill, SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
 from themis_server.storage import keys, values
@@ -85,5 +85,5 @@ def wrong_entries(state: Reader, group: int) -> set[bytes]:
         for key, stored in state.scan(*keys.entity_range(group, COLLECTION)):
             if key[-16:] < built.cursor:
                 entries = reader.entries(orjson.loads(values.document_of(stored)))
-                wanted |= {prefix + entry + key[-16:] + reader.excerpt(stored) for entry in entries}
+                wanted |= {prefix + entry + key[-16:] + reader.covering_value(stored) for entry in entries}
     return wanted ^ {key + excerpt for key, excerpt in state.scan(*keys.entries_range(group, COLLECTION))}

@@ -22,8 +22,8 @@ from themis_server.statemachine import tallies
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.rules import NEWEST
 from themis_server.storage import keys
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.secondary import Secondary
 from themis_server.storage.tuning import Role
 from tools import previous
 from tools.cluster import process
@@ -224,8 +224,8 @@ def _all_go_by_newest_rules(cluster: Cluster) -> None:
 
 def _has_gone_on(node: NodeState) -> bool:
     """Look into the files of a node while it runs."""
-    state = Secondary(Path(node.data) / "data", Path(node.data).with_suffix(".notes"))
-    state.reach(0)
+    state = ReadOnlyInstance(Path(node.data) / "data", Path(node.data).with_suffix(".notes"))
+    state.catch_up(0)
     reader = SimpleNamespace(get=lambda key: state.multi_get([key])[0])
     return all(
         load_state(reader, group).rules == NEWEST and reader.get(keys.ownership(group)) is not None

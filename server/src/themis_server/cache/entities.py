@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.lookup import entities_within
+from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.storage import keys as layout
 from themis_server.storage.engine import Engine, Overlay
 
@@ -84,20 +84,20 @@ class EntityCache:
     def with_entry(
         self, shards: Sequence[int], collection: int, index: int, entry: bytes, count_max: int
     ) -> list[bytes] | None:
-        """Return the keys of the entities with a whole entry in an index, as `indexes.secondary.lookup.entities_within`
+        """Return the keys of the entities with a whole entry in an index, as `indexes.secondary.lookup.lookup_keys`
         does."""
         if shards != self._shards:
             with self._lock:
                 if self._shards:
                     self._forget_all()
                 self._shards = shards
-        place = layout.entry_anywhere(collection, index, entry)
+        place = layout.shardless_entry(collection, index, entry)
         kept = self._values.get(place)
         if kept is not None:
             found = [kept[at : at + _KEY_BYTES] for at in range(0, len(kept), _KEY_BYTES)]
             return found if len(found) <= count_max else None
         seen = self._writes
-        read = entities_within(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
+        read = lookup_keys(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
         if read is not None:
             self._keep([(place, b"".join(read))], seen)
         return read
@@ -133,7 +133,7 @@ class EntityCache:
             elif self._values:
                 written = self._values.keys() & overlay.pending.keys()
                 if self._shards:
-                    written.update(filter(self._values.__contains__, layout.entries_anywhere(overlay.pending)))
+                    written.update(filter(self._values.__contains__, layout.shardless_entries(overlay.pending)))
                 for key in written:
                     self._forget(key)
 

@@ -12,7 +12,7 @@ from themis_server._generated.urn import parse_prefix, split_urn
 from themis_server.coordinator.generated_queries import Questions
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import Freshness
-from themis_server.storage.references import normalized_reference, reference_of
+from themis_server.storage.references import canonical_reference, normalized_reference
 
 Direction = Literal["outbound", "inbound", "any"]
 
@@ -108,7 +108,7 @@ class GraphQuestions:
 
 def _place_of(reference: str, what: str, namespace: str) -> str:
     """Return the namespace of an entity: that of its URN, or the one where others are looked for."""
-    found = reference_of(normalized_reference(reference), namespace)
+    found = canonical_reference(normalized_reference(reference), namespace)
     if found is None:
         detail = f"{what} is a URN, or a collection and a key as in airports/JFK"
         raise ThemisServerError(ErrorCode.INVALID_URN, detail, pointer=f"/{what}")

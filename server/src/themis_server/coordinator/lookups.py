@@ -23,7 +23,7 @@ from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong
 from themis_server.indexes.secondary import entries
 from themis_server.indexes.secondary.entries import Index
-from themis_server.indexes.secondary.lookup import entities_within
+from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.query.lookup import ByIndex, Lookup
 from themis_server.query.planning import PLANS_KEPT
 from themis_server.storage import values
@@ -120,10 +120,8 @@ class Lookups:
         entry = entries.entry_of(index, value)
         if entry is not None:
             return self._cache.with_entry(shards, collection, index.number, entry, count_max)
-        spans = entries.spans_of(index, value)
-        return (
-            None if spans is None else entities_within(self._cache, shards, collection, index.number, spans, count_max)
-        )
+        spans = entries.equality_spans(index, value)
+        return None if spans is None else lookup_keys(self._cache, shards, collection, index.number, spans, count_max)
 
     def _by_key(self, lookup: Lookup, text: str) -> tuple[Rows, str] | None:
         began_s = self._now_s()

@@ -23,7 +23,7 @@ from themis_server.derived.registry import ColumnsKept, File
 from themis_server.observability.log import get_logger
 from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
-from themis_server.storage.watch import KEYS_MAX, Watch
+from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
 FORMAT: Final = 2
 """To be raised when one of these files is laid out differently. Those of another release are not trusted either."""
@@ -64,7 +64,7 @@ class Lasting:
         self._noted: dict[Path, tuple[int, tuple[Position, ...]]] = {}
         """Of each file that has a note, its checksum and the positions in it."""
         self._is_closing = False
-        here, left = installs(), list[tuple[Path, Note, Watch]]()
+        here, left = installs(), list[tuple[Path, Note, WriteWatch]]()
         for path, note in manifest.found_in(kept.folder, self._form).items():
             shards = tuple([(one.shard, here[one.shard]) for one in note.positions if one.shard in here])
             if len(shards) < len(note.positions):
@@ -80,7 +80,7 @@ class Lasting:
         self._kept.close()
         await self._task
 
-    async def _run(self, left: list[tuple[Path, Note, Watch]], replay_s: float) -> None:
+    async def _run(self, left: list[tuple[Path, Note, WriteWatch]], replay_s: float) -> None:
         await self._check_all(left, replay_s)
         while True:
             is_last = self._is_closing
@@ -94,7 +94,7 @@ class Lasting:
 
     # After a start
 
-    async def _check_all(self, left: list[tuple[Path, Note, Watch]], replay_s: float) -> None:
+    async def _check_all(self, left: list[tuple[Path, Note, WriteWatch]], replay_s: float) -> None:
         until_s = asyncio.get_running_loop().time() + replay_s
         while left and not self._is_closing:
             path, note, watch = left.pop()  # the latest first
@@ -111,7 +111,7 @@ class Lasting:
         for path, _, _ in left:
             self._kept.set_aside(path)
 
-    async def _lacking(self, path: Path, note: Note, watch: Watch, until_s: float) -> set[bytes]:
+    async def _lacking(self, path: Path, note: Note, watch: WriteWatch, until_s: float) -> set[bytes]:
         """Return the keys that were written after a file was made, and before the watch began."""
         while watch.mark() is None and self._kept.has(path):  # a write that it does not know has yet to be seen
             await asyncio.sleep(_WRITE_S)

@@ -20,7 +20,7 @@ from typing import Final, NamedTuple, Protocol
 from themis_server.derived import manifest
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys
-from themis_server.storage.watch import Watch
+from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound
 
 _NAMES_MAX: Final = 32
@@ -35,18 +35,18 @@ Shards = tuple[tuple[int, int], ...]
 Place = tuple[int, tuple[int, ...], tuple[str, ...]]
 """A collection, the shards that a query reads of it (in a cluster those are all, or what one node leads), and what the
 file is for, if each has one of its own."""
-Marks = Mapping[Place, tuple[Watch, int]]
+Marks = Mapping[Place, tuple[WriteWatch, int]]
 """To their watches, and marks of those."""
 
 
 class Watched(Protocol):
     """A store that tells of writes (see `storage.rocks.RocksEngine`)."""
 
-    def watch(self, watch: Watch) -> None:
+    def watch(self, watch: WriteWatch) -> None:
         """Tell a watch of every write from now on."""
         ...
 
-    def unwatch(self, watch: Watch) -> None:
+    def unwatch(self, watch: WriteWatch) -> None:
         """Tell it no more."""
         ...
 
@@ -67,7 +67,7 @@ class _Known:
     """What is known of a collection."""
 
     shards: Shards
-    watch: Watch
+    watch: WriteWatch
     names: OrderedDict[str, None] = field(default_factory=OrderedDict)
     """The attributes that were asked for, the latest last."""
     path: Path | None = None
@@ -175,7 +175,7 @@ class ColumnsKept:
             manifest.remove(known.path)
         known.path, known.makes, known.earlier = known.makes, None, frozenset()
         known.has, known.mark, known.rows, known.size = frozenset(names), marks[place][1], rows, size
-        known.watch.forget(known.mark)
+        known.watch.trim(known.mark)
         self._make_room()
         self.has_news.set()
 
@@ -193,7 +193,7 @@ class ColumnsKept:
 
     # From one run to the next
 
-    def take_up(self, file: File) -> Watch:
+    def take_up(self, file: File) -> WriteWatch:
         """Watch writes for a file of an earlier run; it is not handed out before it has `caught_up`."""
         place = self._place(file.collection, file.names, file.shards)
         if place in self._known:
@@ -247,7 +247,9 @@ class ColumnsKept:
         self.has_news.set()
 
     def _begin(self, place: Place, shards: Shards) -> _Known:
-        known = self._known[place] = _Known(shards, Watch([keys.entity_prefix(shard, place[0]) for shard, _ in shards]))
+        known = self._known[place] = _Known(
+            shards, WriteWatch([keys.entity_prefix(shard, place[0]) for shard, _ in shards])
+        )
         self._state.watch(known.watch)
         if len(self._known) > _COLLECTIONS_MAX:
             self._forget(next(iter(self._known)))

@@ -7,7 +7,7 @@ import orjson
 
 from themis_server.statemachine import patch
 from themis_server.statemachine.command import Write
-from themis_server.storage.references import ENDS, normalized_reference, reference_of
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
 
 
 def with_normalized_ends(write: Write) -> Write:
@@ -17,8 +17,8 @@ def with_normalized_ends(write: Write) -> Write:
         return write
     members = orjson.loads(document)
     changed = {}
-    for name in ENDS:
+    for name in EDGE_ENDPOINTS:
         end = members.get(name)
-        if isinstance(end, str) and (normal := normalized_reference(end)) != end and reference_of(normal, ""):
+        if isinstance(end, str) and (normal := normalized_reference(end)) != end and canonical_reference(normal, ""):
             changed[name] = normal
     return msgspec.structs.replace(write, document=patch.merge(document, orjson.dumps(changed))) if changed else write

@@ -17,7 +17,7 @@ from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong, need_of
 from themis_server.gateway.snapshot import Here
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.lookup import Pairs, found_together
+from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.metadata import catalog
 from themis_server.query.store import Collection
 from themis_server.shard.read_guard import STRONG, Before, Consistency, Level, Need
@@ -105,7 +105,7 @@ class Reads:
 
         def read(replicas: Sequence[Replica]) -> Pairs | None:
             shards = [replica.group for replica in replicas]
-            return found_together(replicas[0].engine, shards, collection.id, index, spans, count_max)
+            return lookup_documents(replicas[0].engine, shards, collection.id, index, spans, count_max)
 
         return self.all_now(collection, read)
 

@@ -23,7 +23,7 @@ _log = get_logger(__name__).limited()
 class State(Watched, Reader, Protocol):
     """The state database of this node, as its files are concerned (see `storage.rocks.RocksEngine`)."""
 
-    def landmark(self) -> int:
+    def sequence_number(self) -> int:
         """Return the number of the last write."""
         ...
 
@@ -79,7 +79,7 @@ class Here:
 
     def landmark(self) -> int:
         """Return the number of the last write to the state of this node; raises `EngineError`."""
-        return self._state.landmark()
+        return self._state.sequence_number()
 
     def spare_replay(self) -> None:
         """Have what is in memory written to a file if it is much: every worker would keep it in its own memory."""

@@ -26,7 +26,7 @@ from themis_server.schema.keys import NoKey, row_key
 from themis_server.schema.shapes import VIOLATIONS_MAX, Shape, Violation
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.statemachine import patch
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
@@ -97,7 +97,9 @@ class Schema:
     @cached_property
     def _shape(self) -> Shape:
         return Shape(
-            self.record.schema or {}, asserts_formats=self.record.asserts_formats, system=ENDS if self.of_edges else ()
+            self.record.schema or {},
+            asserts_formats=self.record.asserts_formats,
+            system=EDGE_ENDPOINTS if self.of_edges else (),
         )
 
     @cached_property

@@ -48,7 +48,7 @@ class Gauges:
 
     def _look_at_disk(self) -> None:
         space = self._stores.space
-        short = space.short()
+        short = space.is_low()
         self._instruments.disk_free_bytes.set(space.free_bytes)
         if short != self._was_short:
             self._was_short = short

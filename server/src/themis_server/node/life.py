@@ -83,7 +83,7 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import UnreadableEntry
-from themis_server.storage.directory import DirectoryRefused
+from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
 
 _HOUSEKEEPING_S: Final = 1.0
@@ -129,7 +129,7 @@ class Node:
                 await self._open()
                 self._stores.directory.confirm()
                 await self._learn()
-            except (DirectoryRefused, EngineError, UnreadableEntry) as error:
+            except (DataDirectoryError, EngineError, UnreadableEntry) as error:
                 raise StartRefusedError(str(error)) from error
             except ThemisServerError as error:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
@@ -582,7 +582,7 @@ class Node:
         self._gauges.take()
         if not self._handed_over:
             self._wellness.look(self._knowledge.nodes.reports.values())
-        if self._stores.space.short():
+        if self._stores.space.is_low():
             let_go(self._stores.directory.path)
         if self._port is not None:
             self._port.look_at_certificate(self._clock.unix_ms())

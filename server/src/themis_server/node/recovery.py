@@ -42,7 +42,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.storage import keys
-from themis_server.storage.directory import DataDirectory, DirectoryRefused, Identity
+from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -125,7 +125,7 @@ def _opened(path: Path) -> Iterator[_Opened]:
             directory.close()
     except DiskFull as full:
         raise RecoveryRefused(f"the disk is full: make room, and do the same again ({full})") from full
-    except (DirectoryRefused, EngineError, UnreadableEntry) as refused:
+    except (DataDirectoryError, EngineError, UnreadableEntry) as refused:
         raise RecoveryRefused(str(refused)) from refused
 
 

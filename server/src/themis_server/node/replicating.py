@@ -103,7 +103,7 @@ class Replicating:
                 ),
                 deliver=lambda group, sender, message, staged: self.thread.snapshot(group, sender, message, staged),
                 wanted=lambda group: group in self.thread.views,
-                room=lambda: not stores.space.short(),
+                room=lambda: not stores.space.is_low(),
             )
         driver_limits = DriverLimits(
             entry_bytes_max=raft.entry_bytes_max,

@@ -10,7 +10,7 @@ from themis_server.config import Config
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys
-from themis_server.storage.directory import FORMAT, DataDirectory, DirectoryRefused, Identity
+from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import Engine, EngineError, Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
@@ -48,7 +48,7 @@ class Stores:
 
 
 def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_open_files: int | None = None) -> Stores:
-    """Open a node's directory and databases; raises `DirectoryRefused` or `EngineError`.
+    """Open a node's directory and databases; raises `DataDirectoryError` or `EngineError`.
 
     Args:
         config: The node's.
@@ -75,12 +75,14 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
         write_buffer_bytes=storage.write_buffer_bytes,
         max_open_files=max_open_files,
     )
-    if log.cut_bytes:
-        _log.warning("log.tail.cut", bytes=log.cut_bytes, why="a power failure had torn it; nobody was acknowledged")
+    if log.truncated_bytes:
+        _log.warning(
+            "log.tail.cut", bytes=log.truncated_bytes, why="a power failure had torn it; nobody was acknowledged"
+        )
     if log.get(keys.RECOVERY_KEY) is not None:
         log.close()
         directory.close()
-        raise DirectoryRefused(
+        raise DataDirectoryError(
             f"a plan of recovery is being applied to {directory.path} and is not done: `themis-server recover apply` "
             "with the same plan goes on with it"
         )

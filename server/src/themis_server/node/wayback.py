@@ -16,7 +16,7 @@ from themis_server.metadata import releases
 from themis_server.metadata.topology import Topology
 from themis_server.node.stores import Stores
 from themis_server.observability.log import get_logger
-from themis_server.storage.directory import DirectoryRefused
+from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
 
 _KEPT = "before-"
@@ -44,7 +44,7 @@ def keep(stores: Stores, seen: Topology | None) -> None:
     try:
         _keep(stores, home, kept)
     except (EngineError, OSError) as error:
-        raise DirectoryRefused(
+        raise DataDirectoryError(
             f"{home} was written by release {seen.release}, and cannot be kept so before this release changes it: "
             f"{error}"
         ) from error

@@ -37,7 +37,7 @@ class Wellness:
     @property
     def full(self) -> bool:
         """Whether the disk has nothing left but the reserve, if that."""
-        return self._space.short() or self._observer.stalls
+        return self._space.is_low() or self._observer.stalls
 
     def complaints(self) -> list[str]:
         """Return what is wrong with this node, each a sentence for a person."""

@@ -31,7 +31,7 @@ from themis_server.metadata.writeback import Comparison, Known, Other, Stored
 from themis_server.node.external import check_kind, etcd_of
 from themis_server.node.peering import Doorman, PeerPort
 from themis_server.node.stores import LocalNotes
-from themis_server.storage.directory import FORMAT, DataDirectory, DirectoryRefused, Identity
+from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -90,7 +90,7 @@ def _read(config: Config) -> _Directory:
         raise WriteBackRefused(f"{path} is not the data directory of a node")
     try:
         directory = DataDirectory(path)
-    except DirectoryRefused as refused:
+    except DataDirectoryError as refused:
         raise WriteBackRefused(str(refused)) from refused
     try:
         shards = config.shards
@@ -109,7 +109,7 @@ def _read(config: Config) -> _Directory:
             known = writeback.known(notes, etcd.seen_in(notes))
         finally:
             engine.close()
-    except (DirectoryRefused, EngineError) as refused:
+    except (DataDirectoryError, EngineError) as refused:
         raise WriteBackRefused(str(refused)) from refused
     finally:
         directory.close()

@@ -7,7 +7,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Index, field_of
+from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.code.uses import Needs, needs_of, uses_in
 from themis_server.query.execution.measuring import Measures
 from themis_server.query.plan.steps import (
@@ -342,5 +342,5 @@ def _needed(index: Index) -> str:
     if index.is_geo:
         return f"a distance or a shape for {', '.join(index.fields)}"
     # Documents with an empty array have no entry, so each array has to be asked for a member.
-    fields = dict.fromkeys([index.fields[0], *[field for field in index.fields if field_of(field).each]])
+    fields = dict.fromkeys([index.fields[0], *[field for field in index.fields if parse_field(field).each]])
     return f"a value or a range for {' and '.join(fields)}"

@@ -10,7 +10,7 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.columnar.packed_references import Packed
+from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.query.values.relevance import Formula
 from themis_server.timeseries.fills import Fill
@@ -117,7 +117,7 @@ class Ends(NamedTuple):
     """`_from` or `_to` of edges: the number that the value of each has, and the values as references."""
 
     numbers: npt.NDArray[np.integer[Any]]
-    references: Packed
+    references: PackedReferences
 
 
 class Since(NamedTuple):

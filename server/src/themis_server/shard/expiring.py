@@ -20,7 +20,7 @@ import orjson
 
 from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary.entries import Span, value_of
-from themis_server.indexes.secondary.key_encoding import sortable, text_of, text_prefix
+from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
 from themis_server.metadata.catalog import Catalog, Collection, IndexRecord
 from themis_server.query.values import calendar
 from themis_server.shard.replica import Replica
@@ -94,12 +94,12 @@ def _ranges(before_ms: int) -> tuple[Span, ...]:
 
     Each has its own sweep, so that the many entries to skip in the last do not delay the others.
     """
-    deadline = sortable(calendar.write(before_ms))
+    deadline = encode_sortable(calendar.write(before_ms))
     year = calendar.write(before_ms + calendar.DAY)[:4]
     return (
-        Span(sortable(-inf), after_prefix(sortable(before_ms / 1000))),
-        Span(sortable(""), deadline),
-        Span(deadline, after_prefix(text_prefix(year))),
+        Span(encode_sortable(-inf), after_prefix(encode_sortable(before_ms / 1000))),
+        Span(encode_sortable(""), deadline),
+        Span(deadline, after_prefix(string_prefix(year))),
     )
 
 
@@ -116,13 +116,13 @@ def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span:
             left -= 1
             entry = key[len(prefix) : -_UUID_BYTES]
             sweep.cursor = key[len(prefix) :] + b"\0"
-            text = text_of(entry)
+            text = decode_string(entry)
             if text is None or _is_due(text, before_ms):
                 found.append(key[-_UUID_BYTES:])
                 continue
             sweep.skipped += 1
             if _PADDED_DAY.match(text) and text[:10] > last_day:
-                sweep.cursor = after_prefix(text_prefix(text[:10]))
+                sweep.cursor = after_prefix(string_prefix(text[:10]))
                 break
             if entry == previous:
                 sweep.cursor = after_prefix(entry)

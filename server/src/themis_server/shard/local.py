@@ -11,7 +11,7 @@ import orjson
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.indexes.secondary.lookup import entities_within
+from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import points
 from themis_server.shard.proof import settled
@@ -146,7 +146,7 @@ class LocalHost:
             def take() -> _Counts:
                 tallies = [replica.tally(collection) for collection in part.collections]
                 layouts = map(replica.indexes, part.collections if part.with_indexes else ())
-                built = [{one.index.number: one.part for one in layout.built} for layout in layouts]
+                built = [{one.index.number: one.progress for one in layout.built} for layout in layouts]
                 schemas = None
                 if part.with_schemas:
                     schemas = [(replica.schema(number), replica.conformity.get(number)) for number in part.collections]
@@ -323,7 +323,7 @@ def _within(replica: Replica, places: bytes, room: int) -> tuple[list[bytes | No
 
 
 def _uuids_within(replica: Replica, part: FoundPart) -> bytes | None:
-    found = entities_within(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
+    found = lookup_keys(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
     return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found])
 
 

@@ -9,7 +9,7 @@ from typing import Final, TypeVar
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.layouts import Layout
+from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.pending import Pending
 from themis_server.shard.proof import Proofs, settled
 from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, View, judge, lag_between, role_of
@@ -304,7 +304,7 @@ class Replica:
         """Return what this shard has of a collection: entities, bytes, and the version of the last write."""
         return tallies.decode(self.engine.get(keys.count(self.group, collection)))
 
-    def indexes(self, collection: int) -> Layout:
+    def indexes(self, collection: int) -> IndexLayout:
         """Return which indexes a collection has in this shard, and how far they are built."""
         return layouts.decode(self.engine.get(keys.indexes(self.group, collection)))
 

@@ -15,8 +15,8 @@ import msgspec
 import orjson
 
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import Reader as EntryReader
-from themis_server.indexes.secondary.layouts import COMPLETE, Built, Layout
+from themis_server.indexes.secondary.entries import EntryExtractor as EntryReader
+from themis_server.indexes.secondary.layouts import COMPLETE, IndexLayout, IndexState
 from themis_server.statemachine.changes import Change
 from themis_server.statemachine.command import Fill, SetIndexes
 from themis_server.storage import attributes, keys
@@ -36,11 +36,11 @@ class _Kept:
 
     __slots__ = ("built", "entries", "excerpt", "prefix", "texts_of")
 
-    def __init__(self, prefix: bytes, built: Built, reader: EntryReader, names: Sequence[str]) -> None:
+    def __init__(self, prefix: bytes, built: IndexState, reader: EntryReader, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
         self.entries = reader.entries
-        self.excerpt = reader.excerpt if built.index.stored else None
+        self.excerpt = reader.covering_value if built.index.stored else None
         self.texts_of = itemgetter(*map(names.index, built.index.attributes))
         """Picks what its entries are made of from the attributes with these `names`."""
 
@@ -99,12 +99,12 @@ class Indexes:
     def __init__(self, shard: int, reader: Reader, *, legacy_geo: bool) -> None:
         self._shard = shard
         self._legacy_geo = legacy_geo
-        self._layouts: dict[int, Layout] = {}
+        self._layouts: dict[int, IndexLayout] = {}
         self._indexed: dict[int, _Indexed] = {}
         for key, stored in reader.scan(*keys.indexes_range(shard)):
             self._take_up(int.from_bytes(key[-4:]), layouts.decode(stored))
 
-    def _take_up(self, collection: int, layout: Layout) -> None:
+    def _take_up(self, collection: int, layout: IndexLayout) -> None:
         self._layouts[collection] = layout
         names = tuple(dict.fromkeys([name for built in layout.built for name in built.index.attributes]))
         kept = [
@@ -120,7 +120,7 @@ class Indexes:
         others = [one for one in kept if not (one.built.is_complete and one.built.index.is_plain)]
         self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row, _writer(complete), others)
 
-    def _store(self, collection: int, layout: Layout, overlay: Overlay) -> None:
+    def _store(self, collection: int, layout: IndexLayout, overlay: Overlay) -> None:
         self._layouts[collection] = layout
         overlay.put(keys.indexes(self._shard, collection), layouts.encode(layout))
 
@@ -146,7 +146,7 @@ class Indexes:
             for at, index in enumerate([one.index for one in built]):
                 if index.is_geo and len(index.fields) == 1:
                     self._clear(collection, index.number, overlay)
-                    built[at] = Built(index, self._first_cursor(collection, overlay))
+                    built[at] = IndexState(index, self._first_cursor(collection, overlay))
             rebuilt = msgspec.structs.replace(layout, built=tuple(built), legacy_geo=False)
             self._store(collection, rebuilt, overlay)
             self._take_up(collection, rebuilt)
@@ -154,7 +154,7 @@ class Indexes:
     def set(self, command: SetIndexes, overlay: Overlay) -> None:
         """Take over which indexes a collection has; what others had is removed."""
         collection = command.collection
-        layout = self._layouts.get(collection, Layout())
+        layout = self._layouts.get(collection, IndexLayout())
         if command.revision <= layout.revision:
             return
         known = {built.index.number: built for built in layout.built}
@@ -162,8 +162,8 @@ class Indexes:
         for number in known.keys() - wanted:
             self._clear(collection, number, overlay)
         new = self._first_cursor(collection, overlay)
-        built = tuple([known.get(index.number, Built(index, new)) for index in command.indexes])
-        layout = Layout(command.revision, command.namespace, built, self._legacy_geo)
+        built = tuple([known.get(index.number, IndexState(index, new)) for index in command.indexes])
+        layout = IndexLayout(command.revision, command.namespace, built, self._legacy_geo)
         self._store(collection, layout, overlay)
         self._take_up(collection, layout)
 
@@ -191,9 +191,9 @@ class Indexes:
             pending.update(kept.rows_of(others))
         filled = Filled(len(taken), len(pending) - pending_before)
         if len(taken) < command.entities and size < _FILL_BYTES:
-            kept.built = Built(kept.built.index, COMPLETE)
+            kept.built = IndexState(kept.built.index, COMPLETE)
         elif taken:
-            kept.built = Built(kept.built.index, taken[-1][0][-_UUID_BYTES:] + b"\0")
+            kept.built = IndexState(kept.built.index, taken[-1][0][-_UUID_BYTES:] + b"\0")
         layout = msgspec.structs.replace(self._layouts[collection], built=tuple([one.built for one in indexed.kept]))
         self._store(collection, layout, overlay)
         if kept.built.is_complete:  # writes keep it in another way from now on
@@ -221,7 +221,7 @@ class Indexes:
                 for one in reached
                 if one.texts_of(had_texts) != one.texts_of(has_texts)
                 # Those texts do not tell null from nothing.
-                or (one.excerpt and before and after and one.excerpt(before) != one.excerpt(after))
+                or (one.excerpt and before and after and one.covering_value(before) != one.covering_value(after))
             ]
             if not reached:
                 return
@@ -234,7 +234,7 @@ class Indexes:
             for entry in had:
                 if entry not in has:
                     pending[index.prefix + entry + uuid] = None
-            excerpt = index.excerpt(after) if index.excerpt and after else b""
+            excerpt = index.covering_value(after) if index.excerpt and after else b""
             for entry in has:
                 if entry not in had or index.excerpt:
                     pending[index.prefix + entry + uuid] = excerpt

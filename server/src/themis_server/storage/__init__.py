@@ -1,6 +1,7 @@
-"""Bytes in, bytes out: an ordered key-value engine, and the layout of every key in it.
+"""The ordered key-value engine and the layout of its keys and values.
 
-Its one job: keep pairs of byte strings durably and in order, behind the `Engine` protocol.
-Invariant: a `WriteBatch` is applied whole or not at all; nothing is durable before `sync()` returned.
-Must not know: what a document, a shard or a Raft entry means. Only `rocks` imports rocksdict.
+Stores pairs of byte strings durably and in order, behind the `Engine` protocol (`rocks` on disk, `memory` in tests).
+Invariant: a write batch is applied atomically; nothing is durable until `sync()` has returned.
+Must not know: what a document, a shard or a Raft entry means. Only `rocks`, `read_only_instance` and `tuning` import
+rocksdict.
 """

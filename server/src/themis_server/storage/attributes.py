@@ -1,8 +1,7 @@
-"""Stored entities without decoding them: some attributes of each, or all as the JSON of an answer.
+"""Extracts attributes from stored entities, or writes them as response JSON, without decoding whole documents.
 
-`themis_native` does it, and asks here for what is rare: a value that is nested, escaped or very large, and entities of
-a
-form that it does not know, which may be refused.
+`themis_native` does the work and calls back here for rare cases: nested, escaped or very large values, and storage
+formats that it does not know, which may be rejected.
 """
 
 from __future__ import annotations
@@ -25,24 +24,24 @@ _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
 def reader(names: Sequence[str]) -> AttributeReader:
-    """Return what reads attributes, None where there is none; it raises `UnreadableValue`."""
+    """Return a reader of decoded attributes (None if missing); the reader raises `UnreadableValue`."""
     return AttributeReader(names, _value, partial(_values_of, names))
 
 
 def text_reader(names: Sequence[str]) -> AttributeReader:
-    """Return what reads attributes as the JSON that they are written in, `null` where there is none."""
+    """Return a reader of attributes as raw JSON (`null` if missing)."""
     return AttributeReader(names, None, partial(_texts_of, names))
 
 
 def writer(collection: str) -> DocumentWriter:
-    """Return what writes entities of a collection as documents; it raises `UnreadableValue`."""
-    return DocumentWriter(collection, values.opened)
+    """Return a writer that serializes a collection's entities as documents; it raises `UnreadableValue`."""
+    return DocumentWriter(collection, values.parse_header)
 
 
 def entry_writer(indexes: Sequence[tuple[bytes, Sequence[str], bool]]) -> EntryWriter:
-    """Return what keeps indexes, given what their keys begin with, their attributes, and whether they are sparse."""
-    names = list(dict.fromkeys([name for _, some, _ in indexes for name in some]))
-    numbered = [(prefix, list(map(names.index, some)), is_sparse) for prefix, some, is_sparse in indexes]
+    """Return a writer that maintains index entries, given each index's key prefix, attributes and sparse flag."""
+    names = list(dict.fromkeys([name for _, attributes, _ in indexes for name in attributes]))
+    numbered = [(prefix, list(map(names.index, attributes)), is_sparse) for prefix, attributes, is_sparse in indexes]
     return EntryWriter(text_reader(names), numbered)
 
 

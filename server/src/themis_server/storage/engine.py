@@ -1,4 +1,4 @@
-"""The engine protocol, the errors an engine raises, and the overlay that collects one atomic write."""
+"""The storage engine protocol, its errors, and the overlay that collects one atomic write."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Protocol
 
 
 class EngineError(Exception):
-    """The engine could not do what it was asked; the store must be presumed damaged or its disk failing."""
+    """An engine operation failed; assume that the store is damaged or its disk is failing."""
 
 
 class DiskFull(EngineError):
@@ -23,11 +23,11 @@ class DirectoryLocked(EngineError):
 
 
 class ViewLost(EngineError):
-    """The view was released, or the store under it was closed or opened again: there is nothing to read any more."""
+    """The view was released, or its store was closed or reopened."""
 
 
 class Reader(Protocol):
-    """What a state machine sees of storage: point reads, a scan, and nothing that could change it."""
+    """Read-only access to storage, as a state machine sees it: point reads and range scans."""
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key`, or None."""
@@ -39,45 +39,44 @@ class Reader(Protocol):
 
 
 class BatchReader(Reader, Protocol):
-    """What serves reads of many keys at once."""
+    """A reader with batched reads."""
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
         """Return the values at `keys`, in that order; None where there is none."""
         ...
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        """Return the keys of some ranges, range after range, `limit` at most: one look at the store for all of them."""
+        """Return at most `limit` keys from `ranges`, range by range, all from one consistent view."""
         ...
 
 
 class ReadView(Reader, Protocol):
-    """A store as it was at one moment, readable from any thread while writes go on.
+    """A point-in-time snapshot of a store, readable from any thread while writes continue.
 
-    It keeps the store from reclaiming what was replaced since, so it is held for as long as needed and no longer.
-    Reading it raises `ViewLost` once it was released, or the store was closed or opened again.
+    It prevents the store from reclaiming overwritten data, so release it promptly. Reads raise `ViewLost` after it is
+    released or the store is closed or reopened.
     """
 
     def release(self) -> None:
-        """Let go of it. Idempotent; waits for a read of another thread to end its slice."""
+        """Release the snapshot. Idempotent; waits for another thread's read to finish its slice."""
         ...
 
 
 class BulkLoad(Protocol):
-    """Pairs that are being laid down beside a store, to be taken over whole by `Engine.replace`.
+    """Sorted pairs staged outside a store, to be ingested by `Engine.replace`.
 
-    Belongs to one thread at a time. Not visible in the store before that, and cheap for it: no write-ahead log, no
-    table in memory.
+    Use from one thread at a time. Invisible until ingested, and bypasses the write-ahead log and the memtable.
     """
 
     size_bytes: int
     """Bytes of keys and values added so far."""
 
     def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
-        """Add pairs; keys ascend, over all calls. Raises `DiskFull` or `EngineError`: then `discard` it."""
+        """Add pairs; keys must ascend across all calls. After `DiskFull` or `EngineError`, call `discard`."""
         ...
 
     def seal(self) -> None:
-        """End it. When this returns it survives a crash, and nothing can be added. Raises as `add`."""
+        """Finish the load and make it durable; nothing more can be added. Raises as `add`."""
         ...
 
     def discard(self) -> None:
@@ -100,19 +99,19 @@ class Engine(BatchReader, Protocol):
         ...
 
     def sync_in_slices(self) -> Iterator[None]:
-        """Do as `sync`, for one whose other work cannot wait for the disk; durable when the iterator is exhausted."""
+        """Like `sync`, but yields while waiting for the disk; durable once the iterator is exhausted."""
         ...
 
     def snapshot(self) -> ReadView:
-        """Return the store as it is now. Takes well below a millisecond, whatever the size."""
+        """Return a point-in-time view. Takes well under a millisecond at any size."""
         ...
 
     def bulk_load(self, name: str) -> BulkLoad:
-        """Begin to lay down pairs under `name`; what was there under that name is discarded."""
+        """Start a bulk load, discarding any previous one of that name."""
         ...
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return the names of the loads that are there, also from before a crash, and whether each was sealed."""
+        """Return whether each existing load is sealed, by name, including loads from before a crash."""
         ...
 
     def discard_load(self, name: str) -> None:
@@ -120,21 +119,21 @@ class Engine(BatchReader, Protocol):
         ...
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Empty `ranges`, then let the pairs of the sealed load `name` appear in them.
+        """Delete `ranges`, then ingest the sealed load `name` into them.
 
-        Done in slices: each `next` blocks for a few milliseconds at most, and other writes may go on in between, but
-        none to `ranges`, which nobody should read. When the iterator is exhausted, all of it is there and durable.
-        After a crash before that `ranges` may be as before, empty, or full, in whole or in part: repeat it, which is
-        why the load stays until `discard_load`.
+        Works in slices: each `next` blocks for at most a few milliseconds. Other writes may run in between, but
+        `ranges` must be neither written nor read. Once the iterator is exhausted, the result is complete and durable.
+        After a crash, `ranges` may be unchanged, empty or partly filled: repeat the call. The load stays until
+        `discard_load` for this reason.
 
         Args:
-            ranges: [start, end) of what the load replaces; all its keys lie in them.
+            ranges: the [start, end) ranges to replace; they contain all keys of the load.
             name: a sealed load.
-            verify: read the load through and compare checksums first, as after a crash.
+            verify: verify the load's checksums first, as after a crash.
 
         Raises:
-            CorruptionError: the load is not there, not sealed, or (`verify`) not what was sealed; nothing was changed.
-            DiskFull: no space; may be repeated later, from the start.
+            CorruptionError: the load is missing, unsealed or fails verification; nothing was changed.
+            DiskFull: no space; may be retried from the start.
         """
         ...
 
@@ -155,12 +154,11 @@ class Engine(BatchReader, Protocol):
 
 
 class Overlay:
-    """One atomic write in the making, readable before it is written.
+    """An atomic write batch that can be read before it is written.
 
-    Commands that are applied together must see each other's effects, although storage sees none of them until the
-    end. A later put of a key replaces the earlier one here, so a counter that changes a thousand times is written
-    once. Ranges are deleted before the puts are made: a put into a deleted range after the deletion survives, one
-    before it does not.
+    Commands applied together must see each other's effects, although storage sees none until the end. A later put
+    replaces an earlier one, so a counter that changes a thousand times is written once. Range deletions are applied
+    before puts: a put made after `delete_range` survives it, an earlier one does not.
     """
 
     __slots__ = ("_base", "pending", "ranges")
@@ -190,11 +188,11 @@ class Overlay:
         """Remove every key with start <= key < end."""
         for key in [k for k in self.pending if start <= k < end]:
             del self.pending[key]
-        if start < end:  # RocksDB takes a range that ends before it begins for an error, which here would be fatal
+        if start < end:  # RocksDB treats an inverted range as an error, which would be fatal here
             self.ranges.append((start, end))
 
     def take(self, other: Overlay) -> None:
-        """Make the changes of `other` as well, which was made on top of this one."""
+        """Merge in the changes of `other`, an overlay on top of this one."""
         for start, end in other.ranges:
             self.delete_range(start, end)
         self.pending.update(other.pending)
@@ -240,5 +238,5 @@ class Overlay:
 
 
 def multi_get_in_order(reader: Reader, keys: Sequence[bytes]) -> list[bytes | None]:
-    """Read `keys` one by one: what an engine without a batched read does."""
+    """Read `keys` one by one, for engines without a batched read."""
     return [reader.get(key) for key in keys]

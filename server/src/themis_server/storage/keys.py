@@ -1,40 +1,39 @@
-"""The whole key layout, drawn. Every integer is big-endian, so byte order is numeric order.
+"""The layout of all storage keys. Integers are big-endian, so byte order is numeric order.
 
-    data/   (the state; one row a kind of key)
+    data/   (the state; one row per kind of key)
       'A' shard:2 collection:4 index:2 entry... uuid:16
-                                              a document has this entry in an index (see indexing.py)
+                                              secondary index entry (see indexes/secondary/entries.py)
       'E' shard:2 collection:4 uuid:16        entity: header (see values.py) + the JSON as received
-      'B' shard:2 collection:4                what the shard has to know of the collection: where it is in the catalog
-      'C' shard:2 collection:4                what the shard has of it: entities, bytes, version of the last write
-      'D' shard:2 collection:4                the collection was dropped: later writes to it are refused
-      'F' shard:2 version:8                   event: which row the write of that version has changed
-      'G' shard:2                             which hashes the shard has, and since which epoch
-      'G' shard:2 'F'                         the version of the first event that was not forgotten
-      'I' shard:2 digest:16                   what an idempotent write answered
-      'J' shard:2 expires_ms:8 digest:16      the same records by the time they expire
-      'O' shard:2 collection:4                the indexes of the collection, and how far each is built
-      'U' shard:2 collection:4                by which schema what is written to the collection has to be checked
-      'M' group:2                             state of a group's machine: applied index and term, last version
+      'B' shard:2 collection:4                the collection's location in the catalog
+      'C' shard:2 collection:4                collection statistics: entities, bytes, version of the last write
+      'D' shard:2 collection:4                tombstone of a dropped collection: later writes are rejected
+      'F' shard:2 version:8                   change feed event: the row that this version changed
+      'G' shard:2                             the hash ranges that the shard owns, and since which epoch
+      'G' shard:2 'F'                         the version of the oldest retained event
+      'I' shard:2 digest:16                   the result of an idempotent write
+      'J' shard:2 expires_ms:8 digest:16      the same records by expiry time
+      'O' shard:2 collection:4                the collection's indexes and their backfill progress
+      'U' shard:2 collection:4                the schema that writes to the collection must be validated against
+      'M' group:2                             state machine position: applied index and term, last version
       'K' key...                              metadata: key -> value with revisions (group 0 only)
       'R'                                     revision of the metadata
-      'T' name...                             what this node has last seen of the metadata; its own, in no group
+      'T' name...                             this node's cached metadata; local, not replicated
       'W' shard:2 collection:4 bucket:4 series:16 version:8
-                                              points of a day, by series (see timeseries): those of a nil series
-                                              are of many, as they came; in bucket 0 it says up to which version the
-                                              points of a series were deleted with it
+                                              one day's points by series (see timeseries); the nil series holds points
+                                              of many series in arrival order; bucket 0 holds the version up to which
+                                              the points of a deleted series are deleted
+      'Q' 'V' shard:2                         reserved: part of a shard's state, not written yet
 
-      'Q' 'V' shard:2                         set aside: part of a shard's state as the others are, and not written yet
-
-    raft/   (the log; 'L' is what is synced before a write is acknowledged)
+    raft/   (the log; 'L' is synced before a write is acknowledged)
       'L' group:2 index:8                     log entry: checksum + encoded entry
       'H' group:2                             hard state: term, vote, commit
-      'S' group:2                             where the log begins: index, term, membership
-      'N' group:2                             a snapshot is being installed: which one, until it is done
-      'X' group:2                             the group is being removed, until it is done
-      'P'                                     a plan of recovery is being applied: which one, until it is done
+      'S' group:2                             start of the log: index, term, membership
+      'N' group:2                             marker: the snapshot being installed
+      'X' group:2                             marker: the group is being removed
+      'P'                                     marker: the recovery plan being applied
 
-A shard's state is a handful of contiguous ranges, so it can be counted, sent as a snapshot or dropped by range.
-Within a collection keys are in uuid order, which is the order in which a listing presents them.
+A shard's state is a few contiguous ranges, so it can be counted, sent as a snapshot or dropped by range. Within a
+collection, keys are in uuid order, which is also the order of a listing.
 """
 
 from __future__ import annotations
@@ -46,7 +45,7 @@ _SHARD_COLLECTION = struct.Struct(">cHI")
 _GROUP_NUMBER = struct.Struct(">cHQ")
 _GROUP = struct.Struct(">cH")
 _INDEX = struct.Struct(">cHIH")
-_ANYWHERE = struct.Struct(">cIH")
+_SHARDLESS = struct.Struct(">cIH")
 _POINTS = struct.Struct(">cHII16sQ")
 
 ENTITY_PREFIX_BYTES = 7
@@ -54,13 +53,10 @@ METADATA_REVISION_KEY = b"R"
 METADATA_PREFIX = b"K"
 METADATA_GROUP = 0
 TOPOLOGY_KEY = b"T"
-"""Where a node keeps the last topology that it has seen, and begins the keys of what else it must not forget.
-
-Its own: part of no snapshot, and of no group.
-"""
+"""Key of the node's cached topology, and prefix of its other local state; not replicated and in no snapshot."""
 
 RECOVERY_KEY = b"P"
-"""Where the log database says that a plan of recovery is being applied: the node must not start before it is done."""
+"""Marks in the log database that a recovery plan is being applied; the node must not start until it is done."""
 
 _SHARD_KINDS = (b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"O", b"Q", b"U", b"V", b"W")
 
@@ -78,32 +74,32 @@ def entity_range(shard: int, collection: int) -> tuple[bytes, bytes]:
 
 
 def collection(shard: int, collection: int) -> bytes:
-    """Key of what a shard has to know of a collection."""
+    """Key of a shard's record of a collection."""
     return _SHARD_COLLECTION.pack(b"B", shard, collection)
 
 
 def collections_range(shard: int) -> tuple[bytes, bytes]:
-    """[start, end) of what a shard has to know of collections."""
+    """[start, end) of a shard's collection records."""
     return _GROUP.pack(b"B", shard), after_prefix(_GROUP.pack(b"B", shard))
 
 
 def count(shard: int, collection: int) -> bytes:
-    """Key of what a shard has of a collection: how many entities, and more."""
+    """Key of a collection's statistics in a shard."""
     return _SHARD_COLLECTION.pack(b"C", shard, collection)
 
 
 def counts_range(shard: int) -> tuple[bytes, bytes]:
-    """[start, end) of what a shard has of all collections."""
+    """[start, end) of a shard's collection statistics."""
     return _GROUP.pack(b"C", shard), after_prefix(_GROUP.pack(b"C", shard))
 
 
 def indexes(shard: int, collection: int) -> bytes:
-    """Key of what a shard has to know of the indexes of a collection."""
+    """Key of a collection's index layout in a shard."""
     return _SHARD_COLLECTION.pack(b"O", shard, collection)
 
 
 def indexes_range(shard: int) -> tuple[bytes, bytes]:
-    """[start, end) of what a shard has to know of all indexes."""
+    """[start, end) of a shard's index layouts."""
     return _GROUP.pack(b"O", shard), after_prefix(_GROUP.pack(b"O", shard))
 
 
@@ -112,13 +108,13 @@ def index_prefix(shard: int, collection: int, index: int) -> bytes:
     return _INDEX.pack(b"A", shard, collection, index)
 
 
-def entry_anywhere(collection: int, index: int, entry: bytes) -> bytes:
-    """The key of an entry without shard and uuid: never stored, it stands for all documents that have the entry."""
-    return _ANYWHERE.pack(b"A", collection, index) + entry
+def shardless_entry(collection: int, index: int, entry: bytes) -> bytes:
+    """An index entry key without shard and uuid. Never stored; it stands for all documents with this entry."""
+    return _SHARDLESS.pack(b"A", collection, index) + entry
 
 
-def entries_anywhere(written: Iterable[bytes]) -> list[bytes]:
-    """`entry_anywhere` of each of some keys that is one of an entry."""
+def shardless_entries(written: Iterable[bytes]) -> list[bytes]:
+    """Return the `shardless_entry` of each index entry key in `written`."""
     kind, between = ord("A"), slice(_GROUP.size, -16)
     return [b"A" + key[between] for key in written if key and key[0] == kind]
 
@@ -141,7 +137,7 @@ def points_range(shard: int, collection: int) -> tuple[bytes, bytes]:
 
 
 def schema(shard: int, collection: int) -> bytes:
-    """Key of what says by which schema writes to a collection have to be checked."""
+    """Key of the record that names the schema for validating writes to a collection."""
     return _SHARD_COLLECTION.pack(b"U", shard, collection)
 
 
@@ -166,12 +162,12 @@ def event(shard: int, version: int) -> bytes:
 
 
 def ownership(shard: int) -> bytes:
-    """Key of what says which hashes a shard has."""
+    """Key of the hash ranges that a shard owns."""
     return _GROUP.pack(b"G", shard)
 
 
 def horizon(shard: int) -> bytes:
-    """Key of what says from which version on events are there."""
+    """Key of the version of the oldest retained change feed event."""
     return _GROUP.pack(b"G", shard) + b"F"
 
 
@@ -201,9 +197,9 @@ def metadata(key: str) -> bytes:
 
 
 def group_ranges(group: int) -> tuple[tuple[bytes, bytes], ...]:
-    """Every [start, end) of the state of a group, in byte order: what a snapshot holds, and what removing it removes.
+    """All [start, end) ranges of a group's state, in byte order: what a snapshot holds and a removal deletes.
 
-    Of group 0 they are the metadata, of any other those of the shard with that number.
+    Group 0 holds the metadata; any other group holds the shard of that number.
     """
     machine = machine_state(group), machine_state(group) + b"\0"
     if group == METADATA_GROUP:

@@ -1,7 +1,7 @@
-"""An engine in memory with the same promises, for unit tests and the simulator.
+"""An in-memory engine with the same guarantees as RocksDB, for unit tests and the simulator.
 
-Unlike a disk it can be told what a crash leaves behind: `crash()` forgets what was not synced, or keeps the older part
-of it, as a power failure does. For that it notes what each unsynced write replaced; a sync forgets the notes.
+`crash()` simulates a power failure by discarding some or all unsynced writes. For this the engine keeps an undo log,
+which each sync clears.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ class MemoryEngine:
         self._values: dict[bytes, bytes] = {}
         self._keys: list[bytes] = []
         self._shared = False
-        """Whether a view looks at `_values` and `_keys`: whoever changes them then makes copies first."""
+        """Whether a view shares `_values` and `_keys`, which must then be copied before a write."""
         self._unsynced: list[_Undo] = []
         self._views: list[MemoryView] = []
         self._loads: dict[str, MemoryLoad] = {}
@@ -52,21 +52,21 @@ class MemoryEngine:
         yield from _selected(self._values, self._keys, start, end, limit)
 
     def write(self, overlay: Overlay) -> None:
-        """Apply what `overlay` collected; `DiskFull` when told that the disk is full."""
-        self._refuse_when_full()
+        """Apply `overlay`; raises `DiskFull` if `full` is set."""
+        self._check_space()
         undo: _Undo = []
-        self._own()
+        self._copy_if_shared()
         for start, end in overlay.ranges:
             self._clear(start, end, undo)
         for key, value in overlay.pending.items():
             self._set(key, value, undo)
         self._unsynced.append(undo)
 
-    def _refuse_when_full(self) -> None:
+    def _check_space(self) -> None:
         if self.full:
-            raise DiskFull("the memory engine was told to be full")
+            raise DiskFull("simulated full disk in the memory engine")
 
-    def _own(self) -> None:
+    def _copy_if_shared(self) -> None:
         if self._shared:
             self._values, self._keys, self._shared = dict(self._values), list(self._keys), False
 
@@ -92,7 +92,7 @@ class MemoryEngine:
         self._unsynced.clear()
 
     def sync_in_slices(self) -> Iterator[None]:
-        """Do as `sync`, after a slice in which nothing is durable yet."""
+        """Like `sync`, but yields once before anything is durable."""
         yield
         self.sync()
 
@@ -102,14 +102,14 @@ class MemoryEngine:
         return len(self._unsynced)
 
     def crash(self, keep: int = 0) -> None:
-        """Forget what was not synced, as a power failure would.
+        """Discard unsynced writes, as a power failure would.
 
         Args:
-            keep: how many of the unsynced writes, the oldest first, had reached the disk all the same. (A process that
-                is killed loses none: `unsynced` of them.)
+            keep: how many of the oldest unsynced writes survive. Pass `unsynced` to simulate a killed process, which
+                loses none.
         """
-        self._lose_views()
-        self._own()
+        self._release_views()
+        self._copy_if_shared()
         while len(self._unsynced) > keep:
             for key, old in reversed(self._unsynced.pop()):
                 self._set(key, old, [])
@@ -117,7 +117,7 @@ class MemoryEngine:
         self._loads = {name: load for name, load in self._loads.items() if load.sealed}
 
     def snapshot(self) -> MemoryView:
-        """Return the store as it is now, by letting the next write copy it."""
+        """Return a copy-on-write view of the store."""
         self._shared = True
         view = MemoryView(self._values, self._keys)
         self._views = [other for other in self._views if not other.released] + [view]
@@ -128,18 +128,18 @@ class MemoryEngine:
         """How many views were taken and not released."""
         return sum(not view.released for view in self._views)
 
-    def _lose_views(self) -> None:
+    def _release_views(self) -> None:
         for view in self._views:
             view.release()
         self._views.clear()
 
     def bulk_load(self, name: str) -> MemoryLoad:
-        """Begin to lay down pairs under `name`."""
+        """Start a bulk load."""
         load = self._loads[name] = MemoryLoad(self, name)
         return load
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return the loads that are there, and whether each was sealed."""
+        """Return whether each existing load is sealed, by name."""
         return {name: load.sealed for name, load in sorted(self._loads.items())}
 
     def discard_load(self, name: str) -> None:
@@ -147,7 +147,7 @@ class MemoryEngine:
         self._loads.pop(name, None)
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Empty `ranges`, then let the sealed load `name` appear in them: in slices, to crash in between."""
+        """Delete `ranges` and ingest the sealed load `name`, yielding between steps so that tests can crash there."""
         load = self._loads.get(name)
         if load is None or not load.sealed:
             raise CorruptionError(f"there is no sealed load {name!r}")
@@ -161,12 +161,11 @@ class MemoryEngine:
         yield
         self.sync()
         yield
-        # Durable by itself, as a file is that RocksDB takes over: a crash loses writes before it, not this. In two
-        # parts, as if it were two files.
+        # Durable without a sync, like a file that RocksDB ingests. Two parts simulate two files.
         half = len(load.pairs) // 2
         for part in (load.pairs[:half], load.pairs[half:]):
-            self._refuse_when_full()
-            self._own()
+            self._check_space()
+            self._copy_if_shared()
             for key, value in part:
                 self._set(key, value, [])
             yield
@@ -175,12 +174,12 @@ class MemoryEngine:
         """Nothing to reclaim in memory."""
 
     def reopen(self) -> None:
-        """Nothing to open, but views are lost as on a disk."""
-        self._lose_views()
+        """Invalidate all views, as reopening RocksDB does."""
+        self._release_views()
 
     def close(self) -> None:
         """Nothing to close but views."""
-        self._lose_views()
+        self._release_views()
 
 
 class MemoryView:
@@ -192,7 +191,7 @@ class MemoryView:
 
     @property
     def released(self) -> bool:
-        """Whether there is nothing to read any more."""
+        """Whether the view was released."""
         return self._values is None
 
     def get(self, key: bytes) -> bytes | None:
@@ -211,13 +210,13 @@ class MemoryView:
         return self._values
 
     def release(self) -> None:
-        """Let go of the state."""
+        """Release the view."""
         self._values = None
         self._keys = []
 
 
 class MemoryLoad:
-    """Pairs on their way into a `MemoryEngine`; sealed, they survive its crashes."""
+    """A bulk load for a `MemoryEngine`; once sealed, it survives crashes."""
 
     def __init__(self, engine: MemoryEngine, name: str) -> None:
         self._engine = engine
@@ -229,7 +228,7 @@ class MemoryLoad:
     def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
         """Add pairs in key order."""
         if self._engine.full:
-            raise DiskFull("the memory engine was told to be full")
+            raise DiskFull("simulated full disk in the memory engine")
         for key, value in pairs:
             if self.pairs and key <= self.pairs[-1][0]:
                 raise EngineError("the keys of a load must ascend")
@@ -237,9 +236,9 @@ class MemoryLoad:
             self.size_bytes += len(key) + len(value)
 
     def seal(self) -> None:
-        """End it: from now on a crash leaves it there."""
+        """Finish the load; it now survives a crash."""
         if self._engine.full:
-            raise DiskFull("the memory engine was told to be full")
+            raise DiskFull("simulated full disk in the memory engine")
         self.sealed = True
 
     def discard(self) -> None:

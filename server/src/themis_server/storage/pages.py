@@ -1,6 +1,6 @@
-"""Entities many at a time, and never many bytes at a time: 500 documents may be half a gigabyte.
+"""Reads entities in pages bounded by count and by bytes: 500 documents can be half a gigabyte.
 
-Nobody knows the size of a value before it is read. So a few are read and weighed, and then the next few.
+A value's size is unknown until it is read, so values are read in small steps and the size is checked after each.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ Pair = tuple[bytes, bytes]
 """A key or a uuid, and the stored form of its entity."""
 
 STEP: Final = 25
-"""So many values are read before they are weighed."""
+"""Values read between size checks."""
 _PAGE_BYTES: Final = 4 << 20
 """A page ends with the step that brings it to this size."""
 _PAGE_ITEMS: Final = 500
@@ -23,8 +23,8 @@ _UUID_BYTES: Final = 16
 _stored: Final = itemgetter(1)
 
 
-class Reading(Protocol):
-    """What reads entities by their keys."""
+class KeyReader(Protocol):
+    """Anything that reads entities by key."""
 
     def multi_get(self, keys: list[bytes], /) -> list[bytes | None]:
         """Return stored forms; None where there is none."""
@@ -38,15 +38,15 @@ def paged(pairs: Iterable[Pair]) -> Iterator[list[Pair]]:
 
 def paged_values(values: Iterable[bytes]) -> Iterator[list[bytes]]:
     """Yield values in pages, none of them empty."""
-    return _paged(iter(values), lambda some: sum(map(len, some)))
+    return _paged(iter(values), lambda batch: sum(map(len, batch)))
 
 
 def _paged(items: Iterator[T], weigh: Callable[[list[T]], int]) -> Iterator[list[T]]:
     page: list[T] = []
     size = 0
-    while some := list(islice(items, STEP)):
-        page += some
-        size += weigh(some)
+    while batch := list(islice(items, STEP)):
+        page += batch
+        size += weigh(batch)
         if len(page) >= _PAGE_ITEMS or size >= _PAGE_BYTES:
             yield page
             page, size = [], 0
@@ -59,29 +59,29 @@ def bytes_of(pairs: Iterable[Pair]) -> int:
     return sum(map(len, map(_stored, pairs)))
 
 
-def fitting(count: int, size: int) -> int:
-    """Return how many entities make a page, one at least, if they are like `count` that had `size` bytes together."""
+def page_capacity(count: int, size: int) -> int:
+    """Return how many entities (at least one) fill a page, given that `count` of them took `size` bytes."""
     return _PAGE_BYTES * count // size + 1 if size else _PAGE_BYTES
 
 
-def values_at(reader: Reading, keys: list[bytes]) -> Iterator[bytes | None]:
-    """Return what is at each key, read as it is taken."""
+def values_at(reader: KeyReader, keys: list[bytes]) -> Iterator[bytes | None]:
+    """Lazily read the value at each key."""
     return chain.from_iterable(reader.multi_get(keys[at : at + STEP]) for at in range(0, len(keys), STEP))
 
 
-def entities_at(reader: Reading, keys: list[bytes]) -> Iterator[Pair]:
-    """Return uuid and stored form of the entities that there are at some keys, read as they are taken."""
+def entities_at(reader: KeyReader, keys: list[bytes]) -> Iterator[Pair]:
+    """Lazily read (uuid, stored value) of the entities that exist at `keys`."""
     found = zip(keys, values_at(reader, keys), strict=True)
     return ((key[-_UUID_BYTES:], stored) for key, stored in found if stored is not None)
 
 
-def values_within(reader: Reading, keys: list[bytes], room: int) -> tuple[list[bytes | None], int]:
-    """Return what is at the first keys, until the step that uses up `room` bytes; and the room that is left."""
+def values_within(reader: KeyReader, keys: list[bytes], room: int) -> tuple[list[bytes | None], int]:
+    """Read a prefix of `keys` until `room` bytes are used up; return the values and the remaining room."""
     values: list[bytes | None] = []
     for at in range(0, len(keys), STEP):
         if room <= 0:
             break
-        some = reader.multi_get(keys[at : at + STEP])
-        room -= sum(map(len, filter(None, some)))
-        values += some
+        batch = reader.multi_get(keys[at : at + STEP])
+        room -= sum(map(len, filter(None, batch)))
+        values += batch
     return values, room

@@ -1,6 +1,6 @@
-"""The ends of edges, and whatever else names a document, in one spelling: `airports/5198d141-...`.
+"""The canonical form of document references such as `_from` and `_to`: `airports/5198d141-...`.
 
-An edge may spell them as an `_id` with a name or a uuid, or as a URN. Comparisons and indexes take this one.
+An edge may write a reference as an `_id` with a name or a uuid, or as a URN. Comparisons and indexes use this form.
 """
 
 from __future__ import annotations
@@ -11,25 +11,24 @@ from typing import Final
 from themis_server._generated.names import InvalidName, exact_key_of, normalized
 from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn
 
-ENDS: Final = ("_from", "_to")
+EDGE_ENDPOINTS: Final = ("_from", "_to")
 """The attributes of an edge that are references."""
 UUID_CHARACTERS: Final = 36
-_KEPT: Final = 65_536
+_CACHE_SIZE: Final = 65_536
 
 
-@lru_cache(_KEPT)
-def reference_of(text: str, namespace: str) -> str | None:
-    """Return the one spelling of a reference, seen from a namespace; None if it is none.
+@lru_cache(_CACHE_SIZE)
+def canonical_reference(text: str, namespace: str) -> str | None:
+    """Return the canonical form of a reference relative to a namespace; None if `text` is not a reference.
 
-    `airports/JFK`, the same with the uuid for the name, and the URN become the collection with the uuid; a URN of
-    another namespace stays one.
+    `airports/JFK`, `airports/<uuid>` and the URN all become `airports/<uuid>`; a URN of another namespace stays a URN.
     """
     if text.startswith("urn:"):
         try:
             prefix, uuid = split_urn(text)
         except InvalidUrn:
             return None
-        return seen_from(prefix, namespace) + uuid
+        return canonical_prefix(prefix, namespace) + uuid
     collection, slash, key = text.partition("/")
     if not slash:
         return None
@@ -40,13 +39,13 @@ def reference_of(text: str, namespace: str) -> str | None:
 
 
 def normalized_reference(text: str) -> str:
-    """Return an `_id` with its name in NFC. Index entries are computed by `reference_of`, which accepts no other."""
+    """Return an `_id` with its name in NFC, the only form that `canonical_reference` accepts for index entries."""
     collection, slash, key = text.partition("/")
     return f"{collection}{slash}{normalized(key)}"
 
 
-def seen_from(prefix: str, namespace: str) -> str:
-    """Return the one spelling of what stands before a uuid, seen from a namespace."""
+def canonical_prefix(prefix: str, namespace: str) -> str:
+    """Return the canonical form of the part before the uuid, relative to a namespace."""
     if not prefix.startswith("urn:"):
         return prefix
     named = parse_prefix(prefix)

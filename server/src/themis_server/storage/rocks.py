@@ -1,9 +1,9 @@
 """The RocksDB engine (rocksdict, raw mode).
 
-Measured, and the reason for much of what is here: `write()` holds the GIL, through an fsync and through a write stall;
-`flush_wal`, `flush` and `compact_range` release it. So writes are never synced by themselves, and large loads go
-around the write path: into table files that RocksDB takes over, which holds the GIL for 2 to 4 ms a file whatever its
-size (provided that nothing in memory lies in the way, which would have to be flushed first).
+Much of the design follows from measured GIL behavior: `write()` holds the GIL, even through an fsync or a write stall;
+`flush_wal`, `flush` and `compact_range` release it. So writes are synced separately, and bulk loads bypass the write
+path as SST files. Ingesting one holds the GIL for 2 to 4 ms at any size, provided that no overlapping memtable must be
+flushed first.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from rocksdict import (  # type: ignore[attr-defined, unused-ignore]
     WriteBatch,
 )
 
-from themis_server.storage import loads, torn
+from themis_server.storage import bulk_loads, torn_writes
 from themis_server.storage.engine import (
     CorruptionError,
     DirectoryLocked,
@@ -41,23 +41,23 @@ from themis_server.storage.engine import (
     Overlay,
     ViewLost,
 )
-from themis_server.storage.tuning import Role, tuned
-from themis_server.storage.watch import Watch
+from themis_server.storage.tuning import Role, options_for
+from themis_server.storage.watch import WriteWatch
 
 _SCAN_READAHEAD_BYTES = 256 << 10
 _OPEN_BYTES = 4 << 20
-"""What an open writes beside the contents of the write-ahead logs."""
+"""What opening a database writes, in addition to the contents of the write-ahead logs."""
 _RELEASED_WITHIN_S = 10.0
 _VIEW_SLICE_PAIRS = 256
 _VIEW_SLICE_BYTES = 1 << 20
 _LOAD_FILE_BYTES = 256 << 20
-_NOBODYS_KEY = b""
-_ASIDE_WAIT_S = 0.0002
-"""How long a slice waits for another thread: hardly felt by others, and who does nothing else does not spin."""
+_UNUSED_KEY = b""
+_BACKGROUND_WAIT_S = 0.0002
+"""How long a slice waits for a background thread: short enough not to stall others, long enough not to spin."""
 _LOAD_SYNC_BYTES = 4 << 20
-"""A load is synced each time it has grown so much. The end of a file syncs what is left of it with the GIL held."""
-_LOAD_FILES_ABOVE = 4
-"""Files of a load that may come to lie above what is there already; see `_emptied`."""
+"""A load is synced after this many bytes, because finishing a file syncs the remainder with the GIL held."""
+_LEVEL0_FILES_MAX = 4
+"""A load of more files than this compacts its ranges first; see `_delete_ranges`."""
 
 
 class RocksEngine:
@@ -73,15 +73,15 @@ class RocksEngine:
         max_open_files: int = 512,
         loads_path: Path | None = None,
     ) -> None:
-        """Open a database, or make it.
+        """Open or create a database.
 
         Args:
             path: its directory.
-            role: which of the two databases of a node it is.
-            block_cache_bytes: memory for blocks of table files (state only).
-            write_buffer_bytes: size at which a table in memory is written to a file.
-            max_open_files: table files kept open.
-            loads_path: where bulk loads are laid down, on the same file system; `snapshots` beside `path` unless given.
+            role: which of a node's two databases it is.
+            block_cache_bytes: size of the block cache (state only).
+            write_buffer_bytes: size at which a memtable is flushed.
+            max_open_files: SST files kept open.
+            loads_path: where bulk loads are staged, on the same file system; defaults to `snapshots` beside `path`.
         """
         path.mkdir(parents=True, exist_ok=True)
         self._path = path
@@ -90,24 +90,28 @@ class RocksEngine:
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
         self._reopening = threading.Lock()
         self._watching = threading.Lock()
-        self._watches: tuple[Watch, ...] = ()
+        self._watches: tuple[WriteWatch, ...] = ()
         self._writing = 0
         self._closed = False
         self._in_total_order = ReadOptions()
         self._in_total_order.set_total_order_seek(True)
-        self.cut_bytes = 0
-        """How much of the write-ahead log was cut when it was opened, because a power failure had torn it."""
+        self.truncated_bytes = 0
+        """Bytes of torn write-ahead log that were truncated on open, after a power failure."""
         self._open()
 
     def _open(self) -> None:
         try:
-            self._db = Rdict(str(self._path), tuned(*self._settings))
+            self._db = Rdict(str(self._path), options_for(*self._settings))
         except Exception as error:
-            why = _translated(error, f"{self._path} does not open")
-            cut = torn.cut(self._path) if self._settings[0] is Role.LOG and isinstance(why, CorruptionError) else 0
+            translated = _translate_error(error, f"cannot open {self._path}")
+            cut = (
+                torn_writes.truncate_torn_tail(self._path)
+                if self._settings[0] is Role.LOG and isinstance(translated, CorruptionError)
+                else 0
+            )
             if not cut:
-                raise why from error
-            self.cut_bytes += cut
+                raise translated from error
+            self.truncated_bytes += cut
             self._open()
             return
         self._get = self._db.get
@@ -119,9 +123,9 @@ class RocksEngine:
             value: bytes | None = self._get(key)
         except Exception as error:
             if _is_reopened(error):
-                with self._reopening:  # by another thread: wait for that
+                with self._reopening:  # wait for the other thread to finish reopening
                     return self._get(key)
-            raise _translated(error, "a read failed") from error
+            raise _translate_error(error, "a read failed") from error
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -132,7 +136,7 @@ class RocksEngine:
             if _is_reopened(error):
                 with self._reopening:
                     return self._get(keys)  # type: ignore[return-value, arg-type]
-            raise _translated(error, "a read failed") from error
+            raise _translate_error(error, "a read failed") from error
         return values
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
@@ -144,12 +148,12 @@ class RocksEngine:
             options.set_readahead_size(_SCAN_READAHEAD_BYTES)
         cursor = self._cursor(options)
         cursor.seek(start)
-        key_now, value_now, go_on = cursor.key, cursor.value, cursor.next
+        current_key, current_value, advance = cursor.key, cursor.value, cursor.next
         for _ in count() if limit is None else range(limit):
-            if (key := key_now()) is None:
+            if (key := current_key()) is None:
                 break
-            yield key, value_now()
-            go_on()
+            yield key, current_value()
+            advance()
         _check(cursor)
 
     def _cursor(self, options: ReadOptions) -> RdictIter:
@@ -164,13 +168,13 @@ class RocksEngine:
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
         """Return the keys of some ranges, range after range, `limit` at most."""
         cursor = self._cursor(self._in_total_order)
-        seek, key_now, go_on = cursor.seek, cursor.key, cursor.next
+        seek, current_key, advance = cursor.seek, cursor.key, cursor.next
         found: list[bytes] = []
         for start, end in ranges:
             seek(start)
-            while (key := key_now()) is not None and key < end and len(found) < limit:
+            while (key := current_key()) is not None and key < end and len(found) < limit:
                 found.append(key)
-                go_on()
+                advance()
             if key is None:  # the next seek would forget an error
                 _check(cursor)
             if len(found) == limit:
@@ -196,23 +200,23 @@ class RocksEngine:
         try:
             self._db.write(batch)
         except Exception as error:
-            why = _translated(error, "a write failed")
-            self._found_full = isinstance(why, DiskFull)
-            raise why from error
+            translated = _translate_error(error, "a write failed")
+            self._found_full = isinstance(translated, DiskFull)
+            raise translated from error
         finally:
             with self._watching:
                 self._writing -= 1
                 for watch in self._watches:
                     watch.end()
 
-    def watch(self, watch: Watch) -> None:
-        """Tell a watch of every write from now on."""
+    def watch(self, watch: WriteWatch) -> None:
+        """Report all subsequent writes to `watch`."""
         with self._watching:
             watch.join(self._writing)
             self._watches = (*self._watches, watch)
 
-    def unwatch(self, watch: Watch) -> None:
-        """Tell it no more."""
+    def unwatch(self, watch: WriteWatch) -> None:
+        """Stop reporting writes to `watch`."""
         with self._watching:
             self._watches = tuple([other for other in self._watches if other is not watch])
 
@@ -222,19 +226,19 @@ class RocksEngine:
         try:
             self._db.flush_wal(True)
         except Exception as error:
-            raise _translated(error, "the write-ahead log could not be synced") from error
+            raise _translate_error(error, "the write-ahead log could not be synced") from error
 
     def sync_in_slices(self) -> Iterator[None]:
-        """Do as `sync`, on another thread."""
-        return _aside(self.sync)
+        """Like `sync`, on a background thread."""
+        return _run_in_background(self.sync)
 
     def _check_log(self) -> None:
-        """Raise `DiskFull` while the write-ahead log stays in error, whoever's write found the disk full."""
+        """Raise `DiskFull` while the write-ahead log is in its error state after any write found the disk full."""
         if self._found_full:
-            raise DiskFull(f"{self._path} found the disk full, and has to be opened again")
+            raise DiskFull(f"{self._path} ran out of disk space and must be reopened")
 
     def snapshot(self) -> RocksView:
-        """Return the store as it is now. About 10 us; the files and tables of this moment are kept until released."""
+        """Return a point-in-time view in about 10 us. It pins the current files and memtables until released."""
         options = ReadOptions()
         options.set_total_order_seek(True)
         options.set_readahead_size(_SCAN_READAHEAD_BYTES)
@@ -244,37 +248,37 @@ class RocksEngine:
             self._views.add(view)
         return view
 
-    def _lose_views(self) -> None:
+    def _release_views(self) -> None:
         for view in list(self._views):
             view.release()
 
     def bulk_load(self, name: str) -> RocksLoad:
-        """Begin to lay down pairs under `name`, in table files outside the database."""
-        return RocksLoad(loads.LoadDirectory(self._loads_path / name), tuned(*self._settings))
+        """Start a bulk load, staged as SST files outside the database."""
+        return RocksLoad(bulk_loads.LoadDirectory(self._loads_path / name), options_for(*self._settings))
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return the loads that are there, and whether each was sealed."""
-        return loads.found(self._loads_path)
+        """Return whether each existing load is sealed, by name."""
+        return bulk_loads.list_loads(self._loads_path)
 
     def discard_load(self, name: str) -> None:
         """Remove a load."""
-        loads.LoadDirectory(self._loads_path / name).remove()
+        bulk_loads.LoadDirectory(self._loads_path / name).remove()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Empty `ranges`, then let RocksDB take over the table files of the load `name`, one a slice."""
-        directory = loads.LoadDirectory(self._loads_path / name)
+        """Delete `ranges`, then ingest the SST files of the load `name`, one per slice."""
+        directory = bulk_loads.LoadDirectory(self._loads_path / name)
         return self._replace(ranges, directory, directory.files(verify=verify))
 
     def _replace(
-        self, ranges: Sequence[tuple[bytes, bytes]], directory: loads.LoadDirectory, files: list[Path]
+        self, ranges: Sequence[tuple[bytes, bytes]], directory: bulk_loads.LoadDirectory, files: list[Path]
     ) -> Iterator[None]:
         for watch in self._watches:
-            watch.lose()
-        yield from self._emptied(ranges, compact=len(files) > _LOAD_FILES_ABOVE)
+            watch.invalidate()
+        yield from self._delete_ranges(ranges, compact=len(files) > _LEVEL0_FILES_MAX)
         try:
             linked = directory.link(files)
         except OSError as error:
-            raise _translated(error, f"{directory.path} cannot be linked") from error
+            raise _translate_error(error, f"{directory.path} cannot be linked") from error
         options = IngestExternalFileOptions()
         options.set_move_files(True)
         for file in linked:  # one at a time: each holds the GIL for 2 ms, with its sync
@@ -282,59 +286,62 @@ class RocksEngine:
             try:
                 self._db.ingest_external_file([str(file)], options)
             except Exception as error:
-                raise _translated(error, f"{file} cannot be taken over") from error
-        # Who reads the files of this store, as workers do, sees what was taken over when there is a later write.
-        self._write_nothing()
+                raise _translate_error(error, f"cannot ingest {file}") from error
+        # Read-only instances (the workers) see ingested files only after a later write.
+        self._write_noop()
         yield
 
-    def _emptied(self, ranges: Sequence[tuple[bytes, bytes]], *, compact: bool) -> Iterator[None]:
-        """Delete what is in `ranges`, durably.
+    def _delete_ranges(self, ranges: Sequence[tuple[bytes, bytes]], *, compact: bool) -> Iterator[None]:
+        """Delete `ranges` durably.
 
-        The deletion must be in a table file before a load is taken over: RocksDB would flush it itself, with the GIL
-        held. With `compact` it is also carried out: else all files of the load would have to lie above it, in level 0,
-        where many files make RocksDB hold up every write.
+        The tombstones must be flushed before ingestion, or RocksDB flushes them itself with the GIL held. With
+        `compact`, the ranges are also compacted; otherwise all files of the load would land in level 0, where many
+        files cause write stalls.
         """
-        emptied = Overlay(self)
+        deletions = Overlay(self)
         for start, end in ranges:
             if next(self.scan(start, end, 1), None) is not None:
-                emptied.delete_range(start, end)
-        if emptied:
-            self.write(emptied)
+                deletions.delete_range(start, end)
+        if deletions:
+            self.write(deletions)
             yield
-        yield from _aside(self.flush)
-        if emptied and compact:
-            yield from _aside(*(partial(self.compact, start, end) for start, end in emptied.ranges))
+        yield from _run_in_background(self.flush)
+        if deletions and compact:
+            yield from _run_in_background(*(partial(self.compact, start, end) for start, end in deletions.ranges))
 
     def flush(self) -> None:
-        """Write what is in memory to a table file. Takes its time; releases the GIL."""
+        """Flush the memtables to an SST file. Slow; releases the GIL."""
         try:
             self._db.flush(True)
         except Exception as error:
-            raise _translated(error, "a flush failed") from error
+            raise _translate_error(error, "a flush failed") from error
 
-    def landmark(self) -> int:
-        """Return the number of the last write, which is in the newest log: see `storage.secondary`."""
+    def sequence_number(self) -> int:
+        """Return the sequence number of the last write, ensuring that it is in the newest write-ahead log.
+
+        See `storage.read_only_instance`.
+        """
         if not self.property("rocksdb.num-entries-active-mem-table"):
-            self._write_nothing()
+            self._write_noop()
         with self._reopening:
             return int(self._db.latest_sequence_number())
 
-    def _write_nothing(self) -> None:
+    def _write_noop(self) -> None:
         overlay = Overlay(self)
-        overlay.delete(_NOBODYS_KEY)
+        overlay.delete(_UNUSED_KEY)
         self.write(overlay)
 
     @property
     def unflushed_bytes(self) -> int:
-        """How much was written that is in no table file yet."""
+        """Bytes in memtables that are not flushed yet."""
         return self.property("rocksdb.cur-size-all-mem-tables") or 0
 
     def checkpoint(self, path: Path) -> None:
-        """Make a database at `path`, which must not exist, with what is in this one now: of hard links to its files."""
+        """Create a checkpoint of hard links at `path`, which must not exist."""
         try:
             Checkpoint(self._db).create_checkpoint(str(path))
         except Exception as error:
-            raise _translated(error, f"no checkpoint can be made at {path}") from error
+            raise _translate_error(error, f"cannot create a checkpoint at {path}") from error
 
     def property(self, name: str) -> int | None:
         """Return one of RocksDB's integer properties; None for one that it does not have."""
@@ -343,33 +350,33 @@ class RocksEngine:
         return None if value is None else int(value)
 
     def compact(self, start: bytes, end: bytes) -> None:
-        """Compact a range, which frees the space of deleted keys. Takes its time; releases the GIL."""
+        """Compact a range to free the space of deleted keys. Slow; releases the GIL."""
         options = CompactOptions()
         options.set_exclusive_manual_compaction(False)
         try:
             self._db.compact_range(start, end, options)
         except Exception as error:
-            raise _translated(error, "a compaction failed") from error
+            raise _translate_error(error, "a compaction failed") from error
 
     def reopen(self) -> None:
-        """Close and open again. RocksDB's write-ahead log stays in error once a write to it found the disk full.
+        """Close and reopen, which clears the error state of the write-ahead log after a full disk.
 
-        Raises `DiskFull` without closing, so that reads go on, while there is no room for what an open writes.
+        If there is not enough space to reopen, raises `DiskFull` without closing, so that reads continue.
         """
         needed = _OPEN_BYTES + sum(log.stat().st_size for log in self._path.glob("*.log"))
         free = shutil.disk_usage(self._path).free
         if free < needed:
-            raise DiskFull(f"{self._path}: {free} bytes are free, and to open it again takes up to {needed}")
-        self._lose_views()
+            raise DiskFull(f"cannot reopen {self._path}: {free} bytes are free, up to {needed} are needed")
+        self._release_views()
         with self._reopening:
             self._open_when_released()
 
     def _open_when_released(self) -> None:
-        """Close and open; a read that another thread is in the middle of keeps the old one open a little longer."""
+        """Close and open, waiting for other threads' reads to release the old instance."""
         give_up_s = time.monotonic() + _RELEASED_WITHIN_S
         while True:
-            # A close that cannot flush is no loss here: what was written is in the write-ahead log. One that a read is
-            # in the way of has done nothing.
+            # A close that cannot flush loses nothing: the data is in the write-ahead log. A close that is blocked by a
+            # read has no effect.
             with contextlib.suppress(Exception):
                 self._db.close()
             try:
@@ -383,18 +390,18 @@ class RocksEngine:
         """Flush and close. Idempotent. What cannot be flushed is in the write-ahead log; raises `EngineError` then."""
         if not self._closed:
             self._closed = True
-            self._lose_views()
+            self._release_views()
             try:
                 self._db.close()
             except Exception as error:
-                raise _translated(error, f"{self._path} did not close cleanly") from error
+                raise _translate_error(error, f"{self._path} did not close cleanly") from error
 
 
 class RocksView:
-    """A `RocksEngine` as it was when the view was taken. Read in slices, between which it may be released.
+    """A point-in-time view of a `RocksEngine`. Read in slices, between which it may be released.
 
-    It is a cursor, which sees the store as of its making wherever it is moved. (rocksdict's `Snapshot` would hold less,
-    but its `iter`, `items` and `keys` show the store as it is now: 0.3.29.)
+    Implemented as an iterator, which keeps its creation-time view across seeks. rocksdict's `Snapshot` would pin less,
+    but in 0.3.29 its `iter`, `items` and `keys` show the current state.
     """
 
     def __init__(self, cursor: RdictIter, released: Callable[[RocksView], None]) -> None:
@@ -422,7 +429,7 @@ class RocksView:
         with self._reading:
             cursor = self._cursor
             if cursor is None:
-                raise ViewLost("the view was released, or its store was closed or opened again")
+                raise ViewLost("the view was released, or its store was closed or reopened")
             cursor.seek(start)
             found: list[tuple[bytes, bytes]] = []
             size = 0
@@ -437,24 +444,23 @@ class RocksView:
             try:
                 cursor.status()
             except Exception as error:
-                raise _translated(error, "a view could not be read") from error
+                raise _translate_error(error, "a view could not be read") from error
             return found
 
     def release(self) -> None:
-        """Let go of the state; waits for the slice that is being read."""
+        """Release the view, waiting for a slice that is being read."""
         with self._reading:
             self._cursor = None
         self._released(self)
 
 
 class RocksLoad:
-    """Pairs on their way into a `RocksEngine`, in table files of up to 256 MiB.
+    """A bulk load for a `RocksEngine`, in SST files of up to 256 MiB.
 
-    A file ends where the kind of key changes: no file spans keys of other groups, which would bring it to lie across
-    their files.
+    A new file starts at each kind of key, so that no file's key range overlaps the files of other groups.
     """
 
-    def __init__(self, directory: loads.LoadDirectory, options: Options) -> None:
+    def __init__(self, directory: bulk_loads.LoadDirectory, options: Options) -> None:
         self._directory = directory
         self._options = options
         self._writer: SstFileWriter | None = None
@@ -464,9 +470,9 @@ class RocksLoad:
         self._last = b""
         self.size_bytes = 0
         try:
-            directory.make()
+            directory.create()
         except OSError as error:
-            raise _translated(error, f"{directory.path} cannot be made") from error
+            raise _translate_error(error, f"cannot create {directory.path}") from error
 
     def add(self, pairs: Sequence[tuple[bytes, bytes]]) -> None:
         """Add pairs in key order."""
@@ -490,7 +496,7 @@ class RocksLoad:
         except EngineError:
             raise
         except Exception as error:
-            raise _translated(error, f"{self._directory.path} cannot be written") from error
+            raise _translate_error(error, f"{self._directory.path} cannot be written") from error
 
     def _finish_file(self) -> None:
         writer, self._writer, self._file_bytes = self._writer, None, 0
@@ -499,8 +505,8 @@ class RocksLoad:
             writer.finish()
 
     def _sync(self) -> None:
-        """Write to the disk what RocksDB has given to the file so far, with the GIL released."""
-        # It would do so itself (bytes_per_sync), but the one in rocksdict 0.3.29 is built without sync_file_range.
+        """Sync what RocksDB has written to the current file, with the GIL released."""
+        # RocksDB's bytes_per_sync would do this, but rocksdict 0.3.29 is built without sync_file_range.
         file = os.open(self._file, os.O_RDONLY)
         try:
             os.fdatasync(file)
@@ -509,12 +515,12 @@ class RocksLoad:
         self._unsynced_bytes = 0
 
     def seal(self) -> None:
-        """End it: its files are synced, and their checksums noted."""
+        """Sync the files and record their checksums."""
         try:
             self._finish_file()
             self._directory.seal()
         except Exception as error:
-            raise _translated(error, f"{self._directory.path} cannot be written") from error
+            raise _translate_error(error, f"{self._directory.path} cannot be written") from error
 
     def discard(self) -> None:
         """Remove its files."""
@@ -522,24 +528,24 @@ class RocksLoad:
         self._directory.remove()
 
 
-def _aside(*calls: Callable[[], None]) -> Iterator[None]:
-    """Make calls that release the GIL on another thread, one after the other; yield until they have ended."""
+def _run_in_background(*calls: Callable[[], None]) -> Iterator[None]:
+    """Run GIL-releasing calls in order on a background thread; yield until they have finished."""
     with ThreadPoolExecutor(1, "storage-aside") as thread:
-        under_way = [thread.submit(call) for call in calls]
-        while wait(under_way, _ASIDE_WAIT_S).not_done:
+        futures = [thread.submit(call) for call in calls]
+        while wait(futures, _BACKGROUND_WAIT_S).not_done:
             yield
-        for call in under_way:
+        for call in futures:
             call.result()
 
 
 def _is_reopened(error: Exception) -> bool:
-    """Whether a store could not be read because another thread closes or has closed it, to open it again."""
-    # While it closes, which lets other threads run, PyO3 refuses them the object with a RuntimeError of this text.
+    """Whether a read failed because another thread is reopening the store."""
+    # During a close, which releases the GIL, PyO3 rejects access from other threads with this RuntimeError.
     return isinstance(error, DbClosedError) or (type(error) is RuntimeError and "mutably borrowed" in str(error))
 
 
-def _translated(error: Exception, what: str) -> EngineError:
-    """Return the error of our own kind for what rocksdict raised: it knows one class and tells them apart by text."""
+def _translate_error(error: Exception, what: str) -> EngineError:
+    """Classify a rocksdict error by its message; rocksdict raises only one class."""
     text = str(error)
     lowered = text.lower()
     if "no space left" in lowered or "space limit reached" in lowered:
@@ -554,8 +560,8 @@ def _translated(error: Exception, what: str) -> EngineError:
 
 
 def _check(cursor: RdictIter) -> None:
-    """Make sure that a cursor has not stopped at an error."""
+    """Raise if an iterator stopped because of an error."""
     try:
         cursor.status()
     except Exception as error:
-        raise _translated(error, "a scan failed") from error
+        raise _translate_error(error, "a scan failed") from error

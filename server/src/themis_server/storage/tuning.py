@@ -1,4 +1,4 @@
-"""How the two databases of a node are tuned: one for the logs of Raft, one for the state that they make."""
+"""RocksDB options for a node's two databases: the Raft log and the state."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ class Role(Enum):
     """Which of a node's two databases is opened: they fail, and are tuned, in different ways."""
 
     LOG = "raft"
-    """Synced before every acknowledgement. A torn tail is cut; damage before the tail refuses to open."""
+    """Synced before every acknowledgment. A torn tail is truncated; earlier corruption prevents opening."""
     STATE = "data"
     """Its write-ahead log is not synced. After a crash it is a prefix of the applied log, which replays the rest."""
 
 
-def tuned(role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int) -> Options:
-    """Return the options of a database of a node; see `RocksEngine` for what they are made of."""
+def options_for(role: Role, block_cache_bytes: int, write_buffer_bytes: int, max_open_files: int) -> Options:
+    """Return the options for a database; `RocksEngine` documents the arguments."""
     options = Options(raw_mode=True)
     options.create_if_missing(True)
     options.set_max_open_files(max_open_files)

@@ -1,18 +1,18 @@
-"""The header that stands before the JSON of a stored entity, and what may stand between the two.
+"""The stored form of an entity: a header, optional sections, and the JSON document.
 
     format 1    format:1  flags:1=0  key_id:2=0  version:8  document...
     format 2    format:1  flags:1    key_id:2    version:8  [length:1  name...]  [length:4  clear...]  document...
 
-A document is stored as it was received, so a read hands out a slice and parses nothing. Format 2 is for what has more
-to it: each flag names a section, or says what was done to the document. What needs no flag is written as format 1.
+A document is stored as received, so a read returns a slice without parsing. In format 2, each flag adds a section or
+describes a transformation of the document. A value without flags is written as format 1.
 
     NAMED      the name by which the entity was written (UTF-8)
     CLEAR      JSON of the fields that stay readable beside an encrypted document
     DEFLATED   the document is compressed                                  no release writes it yet
     ENCRYPTED  the document is encrypted, after that, with key `key_id`    no release writes it yet
 
-Every value that begins with this header goes through here. What this program does not know is refused: a document that
-was taken for JSON and is none would reach users.
+All such values are read through this module. Unknown formats and flags are rejected, so that bytes that are not JSON
+never reach a client as a document.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ _version = struct.Struct(">4xQ").unpack_from
 
 
 class UnreadableValue(Exception):
-    """A stored value that this program cannot read: damage, or a form newer than it."""
+    """A stored value is corrupt or in a newer format than this release reads."""
 
 
 def pack(version: int, document: bytes, name: str = "") -> bytes:
@@ -73,8 +73,8 @@ def name_of(value: bytes) -> str:
     return name.decode()
 
 
-def opened(value: bytes) -> tuple[int, str, int]:
-    """Return version, name, and where the JSON begins: all at once, and without a copy; raises `UnreadableValue`."""
+def parse_header(value: bytes) -> tuple[int, str, int]:
+    """Return the version, name and document offset without copying; raises `UnreadableValue`."""
     if value[0] == _PLAIN and not value[1]:
         return _version(value)[0], "", _HEADER_BYTES
     flags, name, document_at = _sections(value)
@@ -91,7 +91,7 @@ def _sections(value: bytes) -> tuple[int, bytes, int]:
     """Return the flags, the name, and where the document begins."""
     flags = value[1]
     if value[0] != _SECTIONED or flags & ~_KNOWN:
-        raise UnreadableValue(f"a stored value has format {value[0]} and flags {flags:#04x}, which are not known here")
+        raise UnreadableValue(f"a stored value has unknown format {value[0]} or flags {flags:#04x}")
     at, name = _HEADER_BYTES, b""
     if flags & NAMED:
         end = at + 1 + value[at]
@@ -99,5 +99,5 @@ def _sections(value: bytes) -> tuple[int, bytes, int]:
     if flags & CLEAR:
         at += 4 + int.from_bytes(value[at : at + 4])
     if at > len(value):
-        raise UnreadableValue(f"a stored value of {len(value)} bytes has sections of {at}")
+        raise UnreadableValue(f"a stored value of {len(value)} bytes is truncated: its sections need {at}")
     return flags, name, at

@@ -1,4 +1,4 @@
-"""Which keys were written since a moment: for whoever keeps something that was made of many values."""
+"""Tracks which keys have been written since a point in time, to keep derived indexes up to date."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from typing import Final
 from themis_server.storage.engine import Overlay
 
 KEYS_MAX: Final = 100_000
-"""Who lacks more keys had better begin anew."""
+"""Beyond this many changed keys, rebuilding is cheaper than catching up."""
 
 
-class Watch:
-    """The keys below some prefixes, all of one length, that an engine was given to write, in order.
+class WriteWatch:
+    """An ordered log of the keys written under a set of equal-length prefixes.
 
-    A key is here before its write can be seen. A mark is a place behind which every write is that could not yet be seen
-    when the mark was taken; there may be others, too.
+    A key is logged before its write becomes visible. A mark is a log position: every write that was not yet visible
+    when the mark was taken comes after it, and some visible ones may too.
     """
 
     def __init__(self, prefixes: Collection[bytes], keys_max: int = KEYS_MAX) -> None:
@@ -26,52 +26,52 @@ class Watch:
         self._lock = threading.Lock()
         self._keys: list[bytes] = []
         self._before = 0
-        """How many keys were forgotten."""
+        """The number of keys trimmed from the front of the log."""
         self._writing = 0
         self._mark: int | None = None
         self.is_lost = False
-        """Whether more has changed than is known here."""
+        """Whether the log is incomplete."""
 
-    # The engine tells
+    # Called by the engine
 
     def join(self, writing: int) -> None:
-        """Begin while some writes are being made: they are not known here, but their ends will be told."""
+        """Start while `writing` writes are in flight; their keys are unknown, but `end` will be called for each."""
         self._writing = writing
         self._mark = None if writing else 0
 
     def begin(self, overlay: Overlay) -> None:
-        """Take note of a write that is about to be made."""
+        """Log a write that is about to be applied."""
         size, prefixes = self._size, self.prefixes
         found = [key for key in overlay.pending if key[:size] in prefixes]
         with self._lock:
             self._writing += 1
             self._keys += found
             if len(self._keys) > self._keys_max or any(self._touches(*cut) for cut in overlay.ranges):
-                self._lose()
+                self._invalidate()
 
     def end(self) -> None:
-        """Take note that a write was made, or was not."""
+        """Record that a write has finished or failed."""
         with self._lock:
             self._writing -= 1
             if not self._writing:
                 self._mark = self._before + len(self._keys)
 
-    def lose(self) -> None:
-        """Take note that anything may have changed."""
+    def invalidate(self) -> None:
+        """Mark the log as incomplete: anything may have changed."""
         with self._lock:
-            self._lose()
+            self._invalidate()
 
-    def _lose(self) -> None:
+    def _invalidate(self) -> None:
         self.is_lost = True
         self._keys.clear()
 
     def _touches(self, start: bytes, end: bytes) -> bool:
         return any(start < prefix + b"\xff" * 17 and prefix < end for prefix in self.prefixes)
 
-    # Others ask
+    # Called by consumers
 
     def mark(self) -> int | None:
-        """Return the place of this moment; None while a write is being made that is not known here."""
+        """Return the current position; None while an unlogged write is in flight."""
         return self._mark
 
     def since(self, mark: int) -> set[bytes]:
@@ -79,8 +79,8 @@ class Watch:
         with self._lock:
             return set(self._keys[mark - self._before :])
 
-    def forget(self, mark: int) -> None:
-        """Forget what is before a mark: nobody will ask for it."""
+    def trim(self, mark: int) -> None:
+        """Trim the log before a mark that no consumer needs any more."""
         with self._lock:
             del self._keys[: mark - self._before]
             self._before = mark

@@ -17,11 +17,18 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.columnar.column_file import UUID_BYTES, Builder, Columns, Numbers, Texts, TooVaried
-from themis_server.indexes.vector.vector_file import Vectors
+from themis_server.indexes.columnar.column_file import (
+    UUID_BYTES,
+    BytesArray,
+    CardinalityExceeded,
+    ColumnFile,
+    ColumnFileBuilder,
+    IntArray,
+)
+from themis_server.indexes.vector.vector_file import VectorFile
 from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, Test
 from themis_server.storage import keys
-from themis_server.storage.pages import STEP, Reading
+from themis_server.storage.pages import STEP, KeyReader
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
@@ -51,13 +58,13 @@ class ColumnFiles:
     """The files that a worker has open, from one query to the next."""
 
     def __init__(self) -> None:
-        self._open: OrderedDict[str, Columns] = OrderedDict()
+        self._open: OrderedDict[str, ColumnFile] = OrderedDict()
 
-    def opened(self, path: str) -> Columns:
+    def opened(self, path: str) -> ColumnFile:
         """Return the columns in a file; raises `OSError`."""
         found = self._open.get(path)
         if found is None:
-            found = self._open[path] = Columns(Path(path))
+            found = self._open[path] = ColumnFile(Path(path))
             if len(self._open) > _OPEN_MAX:
                 self._open.popitem(last=False)
         self._open.move_to_end(path)
@@ -93,7 +100,7 @@ class ColumnsOf:
         return CurrentColumns(columns, wanted, changed, collection, view, self._limit)
 
     def passing(
-        self, collection: int, tests: Sequence[tuple[str, Test]], view: View, entities: Vectors
+        self, collection: int, tests: Sequence[tuple[str, Test]], view: View, entities: VectorFile
     ) -> Passing | None:
         """Return what knows which entities of a collection may pass tests of attributes; None if nobody does yet."""
         names = tuple(dict.fromkeys([name for name, _ in tests]))
@@ -105,15 +112,15 @@ class ColumnsOf:
     def _make(self, wanted: ColumnsFound, collection: int, view: View) -> bool:
         channel = self._channel
         old = self._files.opened(wanted.old) if wanted.old else None
-        builder, size = Builder(wanted.makes, _VALUES_MAX, old), 0
+        builder, size = ColumnFileBuilder(wanted.makes, _VALUES_MAX, old), 0
         try:
             if old is None:
                 for shard in sorted(view.shards):
-                    builder.shard(shard, view.scan(collection, shard))
+                    builder.add_shard(shard, view.scan(collection, shard))
             else:
                 CurrentColumns(old, wanted.makes, wanted.changed, collection, view, self._limit).merged(builder)
             size = builder.write(Path(wanted.path))
-        except TooVaried:
+        except CardinalityExceeded:
             pass
         except OSError:
             size = NOT_WRITTEN
@@ -131,11 +138,11 @@ class ColumnsOf:
 class _Fresh(NamedTuple):
     """What was written to a shard since its columns were made."""
 
-    replaced: Numbers
+    replaced: IntArray
     """Rows that do not hold any more."""
-    orders: Numbers
+    orders: IntArray
     """Where the entities stand that are there now: 2 * row + 1 in the place of a row, 2 * row before it."""
-    uuids: Texts
+    uuids: BytesArray
     read: list[tuple[Any, ...]]
     """Their attributes."""
 
@@ -145,11 +152,11 @@ class CurrentColumns:
 
     def __init__(
         self,
-        columns: Columns,
+        columns: ColumnFile,
         names: Sequence[str],
         changed: Sequence[bytes],
         collection: int,
-        view: Reading,
+        view: KeyReader,
         limit: Limit | None = None,
     ) -> None:
         """Prepare; `changed` are keys, and `limit` is not for what stays for later queries."""
@@ -165,7 +172,7 @@ class CurrentColumns:
     def pieces(self, read: ReadStored, tests: Sequence[tuple[int, Test]]) -> Iterator[Columned]:
         """Yield the attributes of all entities, many at a time and in the order of a scan."""
         columns = self._columns
-        numbers = [columns.numbers(name) for name in self._names]
+        numbers = [columns.codes(name) for name in self._names]
         values = [self._values(name) for name in self._names]
         passing = [
             (numbers[at], np.fromiter([bool(test(value)) for value in values[at]], np.bool_, len(values[at])))
@@ -191,7 +198,7 @@ class CurrentColumns:
                     found = [[column[at] for at in order] for column in both]
                 yield Columned(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
 
-    def passing(self, tests: Sequence[tuple[str, Test]], entities: Vectors) -> Passing:
+    def passing(self, tests: Sequence[tuple[str, Test]], entities: VectorFile) -> Passing:
         """Return what knows which of some entities may pass tests of attributes."""
         passed = []
         for name, test in tests:
@@ -199,16 +206,16 @@ class CurrentColumns:
             if len(values) <= _TRIED_MAX:
                 numbers = self.derived(("numbers", name, entities.path), partial(self._numbers_of, name, entities))
                 passed.append((numbers, bytes([bool(test(value)) for value in values])))
-        return Passing(passed, entities.places_of(self._collection, list(chain(*self._changed.values()))))
+        return Passing(passed, entities.positions_of(self._collection, list(chain(*self._changed.values()))))
 
-    def _numbers_of(self, name: str, entities: Vectors) -> npt.NDArray[np.uint16]:
+    def _numbers_of(self, name: str, entities: VectorFile) -> npt.NDArray[np.uint16]:
         """Return the numbers of the values of entities, in the order of their vectors, as a search reads them."""
-        rows = self._rows_of(entities)[entities.groups.order]
+        rows = self._rows_of(entities)[entities.lists.order]
         found = np.full(len(rows), _TRIED_MAX, np.uint16)  # that of no value
-        found[rows >= 0] = self._columns.numbers(name)[rows[rows >= 0]]
+        found[rows >= 0] = self._columns.codes(name)[rows[rows >= 0]]
         return found
 
-    def _rows_of(self, entities: Vectors) -> Numbers:
+    def _rows_of(self, entities: VectorFile) -> IntArray:
         """Return the row of each entity, -1 if there is none."""
         found = np.full(len(entities.uuids), -1, np.int32)
         for shard, (first, end) in entities.shards.items():
@@ -231,11 +238,11 @@ class CurrentColumns:
 
     def coded(self, name: str) -> Coded:
         """Return an attribute as it is in the file."""
-        return Coded(self._columns.numbers(name), self._values(name))
+        return Coded(self._columns.codes(name), self._values(name))
 
     def ends(self, name: str) -> Ends:
         """Return `_from` or `_to` as it is in the file."""
-        return Ends(self._columns.numbers(name), self._columns.references(name))
+        return Ends(self._columns.codes(name), self._columns.references(name))
 
     def _values(self, name: str) -> npt.NDArray[np.object_]:
         return self.derived(("values", name), lambda: self._columns.values(name))
@@ -255,10 +262,10 @@ class CurrentColumns:
             [row for one in found for row in one.read],
         )
 
-    def merged(self, builder: Builder) -> None:
+    def merged(self, builder: ColumnFileBuilder) -> None:
         """Have new columns made of all that there is now."""
         for shard, (first, end) in self._columns.shards.items():
-            fresh = self._fresh(shard, first, end, builder.read)
+            fresh = self._fresh(shard, first, end, builder.encode)
             rows = np.delete(np.arange(first, end), fresh.replaced - first)
             places = np.searchsorted(2 * rows + 1, fresh.orders) + np.arange(len(fresh.orders))
             builder.merge(shard, rows, fresh.uuids, fresh.read, places)
@@ -281,7 +288,7 @@ class CurrentColumns:
         return _Fresh(rows[was_there] + first, orders[is_there], uuids[is_there], found)
 
 
-def _within(found: Numbers, low: int, high: int) -> slice:
+def _within(found: IntArray, low: int, high: int) -> slice:
     """Return where numbers in ascending order are between two bounds."""
     begin, end = np.searchsorted(found, (low, high)).tolist()
     return slice(begin, end)

@@ -21,7 +21,7 @@ from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
-from themis_server.storage.secondary import Secondary
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.worker.channel import Channel
 from themis_server.worker.indexes import IndexView
 from themis_server.worker.memory import Limit
@@ -50,7 +50,7 @@ class View:
 
     def __init__(
         self,
-        state: Secondary,
+        state: ReadOnlyInstance,
         shards: frozenset[int],
         columns: Collection[int] = (),
         placement: Callable[[], Placement | None] = lambda: None,
@@ -105,7 +105,7 @@ class Files:
     def __init__(self, data: Path) -> None:
         """Prepare; `data` is the directory of the node."""
         self._data = data
-        self._state: Secondary | None = None
+        self._state: ReadOnlyInstance | None = None
         self._placement: Placement | None = None
 
     def view(self, channel: Channel, limit: Limit) -> View | None:
@@ -117,7 +117,7 @@ class Files:
             try:
                 with limit.lifted():
                     state = self._opened()
-                    is_there = state.reach(sight.landmark)
+                    is_there = state.catch_up(sight.landmark)
             except EngineError as error:
                 self._state = None
                 channel.send(Complaint(str(error)))
@@ -127,9 +127,9 @@ class Files:
         channel.send(Complaint("the state of the node did not stand still long enough to be read from its files"))
         return None
 
-    def _opened(self) -> Secondary:
+    def _opened(self) -> ReadOnlyInstance:
         if self._state is None:
-            self._state = Secondary(self._data / "data", self._data / "queries")
+            self._state = ReadOnlyInstance(self._data / "data", self._data / "queries")
         return self._state
 
     def _placed(self, epoch: int, channel: Channel) -> Placement | None:
@@ -138,7 +138,7 @@ class Files:
             self._placement = Placement(_ring.decode(channel.answer(channel.ask(FindRing(channel.next_number())))))
         return self._placement if self._placement.epoch == epoch else None
 
-    def _whole(self, state: Secondary, sight: Sight, channel: Channel) -> View | None:
+    def _whole(self, state: ReadOnlyInstance, sight: Sight, channel: Channel) -> View | None:
         """Return what can be read of a state. If there is more in it than what was looked at, a shard may be half
         there: a snapshot takes the place of what it had."""
         shards = frozenset(sight.installs)

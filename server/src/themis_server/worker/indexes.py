@@ -10,10 +10,10 @@ from typing import Final
 
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
-from themis_server.indexes.secondary.layouts import Layout, decode
+from themis_server.indexes.secondary.layouts import IndexLayout, decode
 from themis_server.storage import keys
 from themis_server.storage.pages import Pair, entities_at, paged, values_at
-from themis_server.storage.secondary import Secondary
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 
 _FETCHED: Final = 256
 _FIRST: Final = 16
@@ -34,11 +34,11 @@ Pairs = list[tuple[bytes, bytes]]
 class IndexView:
     """The indexes of some shards, as they were at one moment."""
 
-    def __init__(self, state: Secondary, shards: Sequence[int]) -> None:
+    def __init__(self, state: ReadOnlyInstance, shards: Sequence[int]) -> None:
         self._state = state
         self._shards = shards
 
-    def layout(self, shard: int, collection: int) -> Layout:
+    def layout(self, shard: int, collection: int) -> IndexLayout:
         """Return which indexes a collection has in a shard, and how far they are built."""
         (stored,) = self._state.multi_get([keys.indexes(shard, collection)])
         return decode(stored)

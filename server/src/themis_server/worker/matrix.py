@@ -7,11 +7,11 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import Final
 
-from themis_server.indexes.vector.ivf import found_in
+from themis_server.indexes.vector.ivf import lists_to_probe
 from themis_server.indexes.vector.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
-from themis_server.indexes.vector.vector_file import VectorReader, Vectors
+from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
 from themis_server.query.store import Near
-from themis_server.storage.pages import Pair, Reading, entities_at, values_at
+from themis_server.storage.pages import KeyReader, Pair, entities_at, values_at
 from themis_server.worker.columns import Passing
 
 _PART_MAX: Final = 0.25
@@ -30,10 +30,10 @@ class Search:
 
     def __init__(
         self,
-        vectors: Vectors,
+        vectors: VectorFile,
         changed: Sequence[bytes],
         collection: int,
-        view: Reading,
+        view: KeyReader,
         reader: VectorReader,
         *,
         passing: Passing | None = None,
@@ -54,11 +54,11 @@ class Search:
         self._view = view
         self._collection = collection
         self._numbers_left = numbers_max
-        self._sieve = Sieve(len(vectors.uuids), *(passing or Passing()), vectors.places_of(collection, changed))
+        self._sieve = Sieve(len(vectors.uuids), *(passing or Passing()), vectors.positions_of(collection, changed))
         written = sorted(changed)
         there = [(key, stored) for key, stored in zip(written, values_at(view, written), strict=True) if stored]
         self._fresh_keys = [key for key, _ in there]
-        self._fresh = Matrix(*vectors.fresh.read(there, reader)) if there else None
+        self._fresh = Matrix(*vectors.delta.read(there, reader)) if there else None
 
     def pages(self, near: Near, *, with_nulls: bool = True) -> Iterator[Iterator[Pair]]:
         """Yield entities in the order of `ranked`, read as they are taken."""
@@ -84,15 +84,15 @@ class Search:
 
     def _groups(self, near: Near, measure: Measure) -> Spans:
         """Return where the groups are that are likely to have what is wanted; none if all are to be looked at."""
-        groups, starts = self._vectors.groups, self._vectors.starts
-        if near.recall == 1 or not len(groups.middles):
+        groups, starts = self._vectors.lists, self._vectors.starts
+        if near.recall == 1 or not len(groups.centroids):
             return []
         part = self._sieve.part(_TRIED)
-        looks = found_in(groups.looks[near.metric], near.first / part, near.recall) if part else None
-        if looks is None or looks > len(groups.middles) * min(part, _PART_MAX):
+        looks = lists_to_probe(groups.probe_counts[near.metric], near.first / part, near.recall) if part else None
+        if looks is None or looks > len(groups.centroids) * min(part, _PART_MAX):
             return []
         nearest, found = Ranking(looks), list[int]()
-        self._vectors.middles.rank(nearest, measure)
+        self._vectors.centroids.rank(nearest, measure)
         for page in pages(nearest):
             found += page.tolist()
             if len(found) >= looks:

@@ -9,7 +9,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.indexes.vector.vector_file import VectorReader, Vectors, write
+from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
 from themis_server.query.store import Near
 from themis_server.storage.pages import Pair
 from themis_server.worker.channel import Channel
@@ -27,13 +27,13 @@ class VectorFiles:
     """The files that a worker has open, from one query to the next."""
 
     def __init__(self) -> None:
-        self._open: OrderedDict[str, Vectors] = OrderedDict()
+        self._open: OrderedDict[str, VectorFile] = OrderedDict()
 
-    def opened(self, path: str) -> Vectors:
+    def opened(self, path: str) -> VectorFile:
         """Return the vectors in a file; raises `OSError`."""
         found = self._open.get(path)
         if found is None:
-            found = self._open[path] = Vectors(Path(path))
+            found = self._open[path] = VectorFile(Path(path))
             if len(self._open) > _OPEN_MAX:
                 self._open.popitem(last=False)
         self._open.move_to_end(path)

@@ -11,7 +11,7 @@ import msgspec
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.secondary.entries import Reader
+from themis_server.indexes.secondary.entries import EntryExtractor
 from themis_server.storage import values
 from themis_server.worker.files import View
 from themis_server.worker.messages import Verified
@@ -63,12 +63,12 @@ class _Shard:
         built = next((one for one in self._layout.built if one.index.number == self._index), None)
         if built is None:
             return
-        reader = Reader(built.index, self._layout.namespace, legacy_geo=self._layout.legacy_geo)
+        reader = EntryExtractor(built.index, self._layout.namespace, legacy_geo=self._layout.legacy_geo)
         for uuid, stored in chain.from_iterable(self._view.scan(self._collection, self._shard)):
             if uuid >= built.cursor:
                 return
             self.documents += 1
-            excerpt = reader.excerpt(stored)
+            excerpt = reader.covering_value(stored)
             for entry in reader.entries(_document(values.document_of(stored))):
                 yield excerpt + entry + uuid
 

@@ -13,12 +13,21 @@ from typing import Any, Final
 import msgspec
 import numpy as np
 
-from themis_server.indexes.fulltext.inverted_index import UUID_BYTES, Field, Rows, Segment, merged, opened, read, write
+from themis_server.indexes.fulltext.inverted_index import (
+    UUID_BYTES,
+    Field,
+    RowMask,
+    Segment,
+    build_segment,
+    merge_segments,
+    open_segment,
+    write,
+)
 from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.store import Every, Has, Some, Wanted, Worth
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
-from themis_server.storage.pages import Pair, Reading, entities_at, paged
+from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
 from themis_server.worker.channel import Channel
 from themis_server.worker.files import View
 from themis_server.worker.memory import Limit
@@ -45,7 +54,7 @@ class WordFiles:
         """Return the words in a file; raises `OSError`."""
         found = self._open.get(path)
         if found is None:
-            found = self._open[path] = opened(Path(path))
+            found = self._open[path] = open_segment(Path(path))
             if len(self._open) > _OPEN_MAX:
                 self._open.popitem(last=False)
         self._open.move_to_end(path)
@@ -55,12 +64,12 @@ class WordFiles:
 class CurrentWords:
     """The words of a collection as a query looks at it."""
 
-    def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, view: Reading) -> None:
+    def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, view: KeyReader) -> None:
         """Prepare; `changed` are the keys that were written since the file was made."""
         self._collection = collection
         self._view = view
         holds = np.ones(len(file.uuids), np.bool_)
-        self.parts: list[tuple[Segment, Rows]] = [(file, holds)]
+        self.parts: list[tuple[Segment, RowMask]] = [(file, holds)]
         """Segments, with the rows of them that still hold."""
         if not changed:
             return
@@ -74,7 +83,7 @@ class CurrentWords:
             same = rows[known][file.uuids[first:end][rows[known]] == uuids[known]]
             holds[same + first] = False
             fresh.append((shard, self._read(mine)))
-        self.parts.append((read(list(file.fields), fresh), np.ones(0, np.bool_)))
+        self.parts.append((build_segment(list(file.fields), fresh), np.ones(0, np.bool_)))
         self.parts[1] = (self.parts[1][0], np.ones(len(self.parts[1][0].uuids), np.bool_))
 
     def _read(self, some: Sequence[bytes]) -> Iterator[Pairs]:
@@ -131,7 +140,7 @@ class CurrentWords:
 class FieldCounts:
     """A `query.store.WordCounts`."""
 
-    def __init__(self, parts: Sequence[tuple[Segment, Rows]], field: Field) -> None:
+    def __init__(self, parts: Sequence[tuple[Segment, RowMask]], field: Field) -> None:
         self._parts = [(segment.fields[field], holds) for segment, holds in parts]
         lengths = [words.lengths[holds] for words, holds in self._parts]
         self.texts = sum([int(np.count_nonzero(some)) for some in lengths])
@@ -142,7 +151,7 @@ class FieldCounts:
         return sum([int(np.count_nonzero(holds[words.find(word).rows])) for words, holds in self._parts])
 
 
-def _meeting(segment: Segment, wanted: Wanted) -> Rows:
+def _meeting(segment: Segment, wanted: Wanted) -> RowMask:
     """Return which rows may meet a condition."""
     match wanted:
         case Has(attribute, analyzer, some, least):
@@ -153,7 +162,7 @@ def _meeting(segment: Segment, wanted: Wanted) -> Rows:
             return found >= least
         case Every(parts) | Some(parts):
             joined = np.logical_and if isinstance(wanted, Every) else np.logical_or
-            met: Rows = joined.reduce([_meeting(segment, part) for part in parts])
+            met: RowMask = joined.reduce([_meeting(segment, part) for part in parts])
             return met
 
 
@@ -209,9 +218,9 @@ class WordsOf:
         try:
             if wanted.old:
                 old = CurrentWords(self._files.opened(wanted.old), wanted.changed, collection, view)
-                segment = merged(old.parts)
+                segment = merge_segments(old.parts)
             else:
-                segment = read(
+                segment = build_segment(
                     [_field(name) for name in wanted.makes],
                     [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)],
                 )

@@ -14,7 +14,7 @@ from themis_server._generated import models
 from themis_server._generated.patterns import rule_of
 from themis_server.api.codec import decode_body
 from themis_server.errors import ThemisServerError
-from themis_server.storage.references import reference_of
+from themis_server.storage.references import canonical_reference
 
 
 @pytest.mark.parametrize(
@@ -55,4 +55,4 @@ def test_every_pattern_of_a_parameter_has_words() -> None:
 
 def test_the_index_entry_of_a_stored_edge_does_not_depend_on_normalisation() -> None:
     """Replicas of release 0.3 compute the same entries."""
-    assert reference_of("files/cafe\u0301", "default") is None
+    assert canonical_reference("files/cafe\u0301", "default") is None

@@ -9,8 +9,8 @@ import pytest
 from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index, Span
-from themis_server.indexes.secondary.key_encoding import sortable
-from themis_server.indexes.secondary.lookup import entities_within
+from themis_server.indexes.secondary.key_encoding import encode_sortable
+from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.statemachine.command import DropCollection, Fill, SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -28,9 +28,14 @@ class _Shard:
         self.fed = Fed(CoherentEngine(self.engine, self.cache))
 
     def having(self, value: object, index: int = 1, shards: tuple[int, ...] = (SHARD,)) -> list[int] | None:
-        found = self.cache.with_entry(shards, 1, index, sortable(value), _MANY)
-        assert found == entities_within(
-            self.engine, shards, 1, index, [Span(sortable(value), keys.after_prefix(sortable(value)))], _MANY
+        found = self.cache.with_entry(shards, 1, index, encode_sortable(value), _MANY)
+        assert found == lookup_keys(
+            self.engine,
+            shards,
+            1,
+            index,
+            [Span(encode_sortable(value), keys.after_prefix(encode_sortable(value)))],
+            _MANY,
         )
         return None if found is None else [key[-1] for key in found]
 
@@ -48,7 +53,9 @@ def test_a_write_leaves_the_entries_of_other_values_in_memory(shard: _Shard, mon
     shard.fed.mutate(put(4, b'{"a":2}'), put(1, b'{"a":1,"b":1}'))
     monkeypatch.delattr(MemoryEngine, "keys_within")
 
-    kept = [shard.cache.with_entry((SHARD,), 1, 1, sortable(value), most) for value, most in ((1, 2), (9, 2), (1, 1))]
+    kept = [
+        shard.cache.with_entry((SHARD,), 1, 1, encode_sortable(value), most) for value, most in ((1, 2), (9, 2), (1, 1))
+    ]
 
     assert [found and len(found) for found in kept] == [2, [], None]
 
@@ -70,7 +77,7 @@ def test_what_is_written_while_entries_are_read_is_not_missed_later(
         return found
 
     monkeypatch.setattr(shard.engine, "keys_within", read_and_write)
-    shard.cache.with_entry((SHARD,), 1, 1, sortable(1), _MANY)
+    shard.cache.with_entry((SHARD,), 1, 1, encode_sortable(1), _MANY)
 
     assert shard.having(1) == [1, 2, 4]
 

@@ -29,7 +29,7 @@ from themis_server.query.store import Change, Collection, End, Ended
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
 from themis_server.storage.memory import MemoryEngine
-from themis_server.storage.watch import Watch
+from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import (
     CountEntities,
     EndScan,
@@ -54,13 +54,13 @@ class _State(MemoryEngine):
 
     unflushed_bytes = 0
 
-    def landmark(self) -> int:
+    def sequence_number(self) -> int:
         return 17
 
     def flush(self) -> None:
         raise AssertionError("there is little to flush")
 
-    def watch(self, watch: Watch) -> None:
+    def watch(self, watch: WriteWatch) -> None:
         raise AssertionError("no columns are kept")
 
     unwatch = watch
@@ -204,7 +204,7 @@ async def test_no_files_are_read_while_the_disk_takes_no_landmark(
     def full(_: _State) -> int:
         raise DiskFull("no space left on device")
 
-    monkeypatch.setattr(_State, "landmark", full)
+    monkeypatch.setattr(_State, "sequence_number", full)
     assert (await _Worker(node).ask(Look(1), Sight)).installs == {}
 
 

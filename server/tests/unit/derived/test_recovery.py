@@ -19,7 +19,7 @@ from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
-from themis_server.storage.watch import Watch
+from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import ColumnsFound
 
 MINE, OTHER = 1, 2
@@ -30,16 +30,16 @@ class _State(MemoryEngine):
 
     def __init__(self, content: dict[bytes, bytes]) -> None:
         super().__init__()
-        self.watches: list[Watch] = []
+        self.watches: list[WriteWatch] = []
         overlay = Overlay(self)
         overlay.pending.update(content)
         self.write(overlay)
 
-    def watch(self, watch: Watch) -> None:
+    def watch(self, watch: WriteWatch) -> None:
         watch.join(0)
         self.watches.append(watch)
 
-    def unwatch(self, watch: Watch) -> None:
+    def unwatch(self, watch: WriteWatch) -> None:
         self.watches.remove(watch)
 
     def write(self, overlay: Overlay) -> None:
@@ -253,7 +253,7 @@ async def test_a_shard_that_has_left_takes_the_file_with_it(node: _Node, left: P
 
 async def test_a_snapshot_that_comes_while_the_file_is_checked_ends_it(node: _Node, left: Path) -> None:
     node.start()
-    node.state.watches[0].lose()
+    node.state.watches[0].invalidate()
     node.installs = {SHARD: 2}
     assert await node.makes_anew(left)
 

@@ -10,7 +10,7 @@ import pytest
 from themis_server.derived.registry import ColumnsKept
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.storage.watch import Watch
+from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import NOT_WRITTEN
 
 HERE = ((1, 0), (2, 0))
@@ -20,13 +20,13 @@ class _State:
     """Tells watches of writes, and keeps nothing."""
 
     def __init__(self) -> None:
-        self.watches: list[Watch] = []
+        self.watches: list[WriteWatch] = []
 
-    def watch(self, watch: Watch) -> None:
+    def watch(self, watch: WriteWatch) -> None:
         watch.join(0)
         self.watches.append(watch)
 
-    def unwatch(self, watch: Watch) -> None:
+    def unwatch(self, watch: WriteWatch) -> None:
         self.watches.remove(watch)
 
     def write(self, *numbers: int) -> None:

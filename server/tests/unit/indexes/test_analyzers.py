@@ -11,7 +11,7 @@ import Stemmer  # type: ignore[import-not-found]
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, texts_in, words_in
+from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY, index_terms, query_terms, strings_in, tokenize
 from tools.matrices import is_sampled
 
 
@@ -26,18 +26,18 @@ from tools.matrices import is_sampled
     ],
 )
 def test_a_text_becomes_words(analyzer: str, text: str, words: list[str]) -> None:
-    assert analyzed(text, analyzer) == words
+    assert query_terms(text, analyzer) == words
 
 
 @given(st.text("abAZ09_.,;:'- \n\t\"\x00/", max_size=12))
 def test_words_of_ascii_texts_are_those_of_unicode(text: str) -> None:
     by_unicode = regex.findall(r"\b\w.*?\b", text.lower(), regex.V1 | regex.WORD | regex.DOTALL)
-    assert words_in(text) == by_unicode
+    assert tokenize(text) == by_unicode
 
 
 def test_texts_are_found_in_arrays() -> None:
-    assert list(texts_in(["a", 1, ["b", None, {"c": "d"}]])) == ["a", "b"]
-    assert list(texts_in({"a": "b"})) == []
+    assert list(strings_in(["a", 1, ["b", None, {"c": "d"}]])) == ["a", "b"]
+    assert list(strings_in({"a": "b"})) == []
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ def test_texts_are_found_in_arrays() -> None:
     ids=lambda value: ascii(value[:12]),
 )
 def test_spellings_of_the_same_words(analyzer: str, one: str, other: str) -> None:
-    assert analyzed(one, analyzer) == analyzed(other, analyzer)
+    assert query_terms(one, analyzer) == query_terms(other, analyzer)
 
 
 @pytest.mark.parametrize("analyzer", ["text_en", "text_ru"])
@@ -70,7 +70,7 @@ def test_spellings_of_the_same_words(analyzer: str, one: str, other: str) -> Non
     "words", ["ハン バン パン", "かき かぎ", "दिन दीन दान दन", "பல பல்", "ไม ไม่ ไม้", "война воина", "강 간"]
 )
 def test_marks_that_make_another_letter_are_kept(analyzer: str, words: str) -> None:
-    assert len({tuple(analyzed(word, analyzer)) for word in words.split()}) == len(words.split())
+    assert len({tuple(query_terms(word, analyzer)) for word in words.split()}) == len(words.split())
 
 
 _LANGUAGES = {
@@ -128,11 +128,13 @@ def test_terms_are_the_stems_of_snowball(analyzer: str) -> None:
     stems = [_folded(stem) for stem in Stemmer.Stemmer(_LANGUAGES[analyzer][0]).stemWords(words)]
     gaps = [" ", ", ", ".\n", "\u00a0", "\u202f! ", " \u2014 ", "-", "\u201d \u201c", "\u2026", "\u200b"]
     for spellings in (words, [_typed(word, random) for word in words]):
-        found = analyzed("".join(word + random.choice(gaps) for word in spellings), analyzer)
+        found = query_terms("".join(word + random.choice(gaps) for word in spellings), analyzer)
         assert [one for one in zip(spellings, found, stems, strict=True) if one[1] != one[2]][:5] == []
 
 
 @pytest.mark.parametrize("analyzer", _LANGUAGES)
 def test_a_word_typed_without_accents_finds_the_word(analyzer: str) -> None:
     words = _vocabulary(analyzer, Random(analyzer))
-    assert [word for word in words if analyzed(_folded(word), analyzer)[0] not in indexed(word, analyzer)][:5] == []
+    assert [word for word in words if query_terms(_folded(word), analyzer)[0] not in index_terms(word, analyzer)][
+        :5
+    ] == []

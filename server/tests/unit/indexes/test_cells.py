@@ -10,8 +10,8 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from themis_server.indexes.geo.cells import NOWHERE, box_of, entries_of, ranges_over
-from themis_server.indexes.geo.geojson import BadShape, read_shape
+from themis_server.indexes.geo.cells import INVALID_SHAPE, bounding_box, covering_ranges, entries_of
+from themis_server.indexes.geo.geojson import InvalidShape, parse_shape
 from themis_server.query.geometry import figure
 from themis_server.query.geometry.measures import boxes_around, distance_m
 
@@ -31,7 +31,7 @@ def _is_found(entries: set[bytes], ranges: list[tuple[bytes, bytes]]) -> bool:
 def test_all_places_within_a_distance_are_found(
     place: tuple[float, float], other: tuple[float, float], metres: float
 ) -> None:
-    ranges = ranges_over(boxes_around(place, metres))
+    ranges = covering_ranges(boxes_around(place, metres))
 
     assert _is_found(entries_of(list(place)), ranges)
     if distance_m(place, other) <= metres:
@@ -57,14 +57,14 @@ def test_shapes_that_have_a_point_in_common_are_found(
     figures = []
     for shape in shapes:
         try:
-            figures.append((shape, read_shape(shape), figure.Figure(read_shape(shape))))
-        except BadShape:
+            figures.append((shape, parse_shape(shape), figure.Figure(parse_shape(shape))))
+        except InvalidShape:
             assert entries_of(shape), "what is no shape has an entry, too"
     for _, asked, one_figure in figures:
-        box = box_of(asked)
+        box = bounding_box(asked)
         for shape, _, other_figure in figures:
             if box is not None and one_figure.intersects(other_figure):
-                assert _is_found(entries_of(shape), ranges_over([box]))
+                assert _is_found(entries_of(shape), covering_ranges([box]))
 
 
 _FRACTIONS = st.floats(0.05, 0.95)
@@ -83,9 +83,9 @@ def test_a_thin_triangle_has_a_box_only_if_it_is_not_the_rest_of_the_earth(
         [at[0] + way[0] * along + east, at[1] + way[1] * along] for along, east in ((0, 0), (part, aside), (1, 0))
     ]
     for ring in (corners, corners[::-1]):
-        with suppress(BadShape):
-            shape = read_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]], "oriented": True})
-            assert figure.Figure(shape).steradians() < 2 * math.pi or box_of(shape) is None
+        with suppress(InvalidShape):
+            shape = parse_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]], "oriented": True})
+            assert figure.Figure(shape).steradians() < 2 * math.pi or bounding_box(shape) is None
 
 
 @pytest.mark.parametrize("side", [1e-6, 0.001, 1, 10])
@@ -94,26 +94,26 @@ def test_an_ordinary_triangle_has_a_box(side: float) -> None:
 
     for corners, oriented in ((ring, True), (ring, False), (ring[::-1], False)):
         polygon = {"type": "Polygon", "coordinates": [[*corners, corners[0]]], "oriented": oriented}
-        assert box_of(read_shape(polygon)) is not None
+        assert bounding_box(parse_shape(polygon)) is not None
 
 
 def test_a_hole_outside_of_its_polygon_is_found_as_the_area_that_it_is() -> None:
     rings = [[[x, 50], [x + 0.1, 50], [x, 50.1], [x, 50]] for x in (7, 70)]
 
     assert _is_found(
-        entries_of({"type": "Polygon", "coordinates": rings}), ranges_over(boxes_around((70.01, 50.01), 1))
+        entries_of({"type": "Polygon", "coordinates": rings}), covering_ranges(boxes_around((70.01, 50.01), 1))
     )
 
 
 def test_what_is_no_shape_is_nowhere_and_found_with_everything() -> None:
     nothing: list[Any] = [None, 7, "Bonn", [], [200, 0], [1], {"type": "Point"}, {"type": []}]
     for value in nothing:
-        assert entries_of(value) == {NOWHERE}
-    assert _is_found({NOWHERE}, ranges_over([]))
+        assert entries_of(value) == {INVALID_SHAPE}
+    assert _is_found({INVALID_SHAPE}, covering_ranges([]))
 
 
 def test_a_small_box_has_few_ranges_which_leave_out_what_is_far() -> None:
-    ranges = ranges_over(boxes_around((7.1, 50.7), 1000))
+    ranges = covering_ranges(boxes_around((7.1, 50.7), 1000))
 
     assert len(ranges) < 60
     assert _is_found(entries_of([7.11, 50.7]), ranges)

@@ -9,7 +9,14 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.indexes.fulltext.inverted_index import Field, Segment, merged, opened, read, write
+from themis_server.indexes.fulltext.inverted_index import (
+    Field,
+    Segment,
+    build_segment,
+    merge_segments,
+    open_segment,
+    write,
+)
 from themis_server.storage import values
 
 BODY = Field("body", "text_en")
@@ -22,7 +29,7 @@ def segment(texts: list[str], first: int = 0) -> Segment:
         ((first + at).to_bytes(16), values.pack(1, msgspec.json.encode({"body": text}), ""))
         for at, text in enumerate(texts)
     ]
-    return read([BODY], [(3, [pairs[::2]]), (5, [pairs[1::2]])])
+    return build_segment([BODY], [(3, [pairs[::2]]), (5, [pairs[1::2]])])
 
 
 def content(of: Segment) -> dict[tuple[int, bytes], dict[str, int]]:
@@ -30,7 +37,7 @@ def content(of: Segment) -> dict[tuple[int, bytes], dict[str, int]]:
     words, found = of.fields[BODY], {}
     for shard, (start, end) in of.shards.items():
         for row in range(start, end):
-            having = {word: words.find(word) for word in words.numbers}
+            having = {word: words.find(word) for word in words.term_ids}
             counts = {word: int(one.counts[one.rows == row].sum()) for word, one in having.items()}
             found[shard, of.uuids[row].ljust(16, b"\0")] = {word: count for word, count in counts.items() if count}
             assert sum(counts.values()) == words.lengths[row]
@@ -46,7 +53,7 @@ def test_words_are_counted_by_their_stems() -> None:
 def test_a_file_is_read_as_it_was_written(tmp_path: Path) -> None:
     of = segment(["A dog and dogs", "", "dog", "Füchse"])
     assert write(tmp_path / "words", of) == (tmp_path / "words").stat().st_size
-    assert content(opened(tmp_path / "words")) == content(of)
+    assert content(open_segment(tmp_path / "words")) == content(of)
 
 
 @given(old=_TEXTS, new=_TEXTS, data=st.data())
@@ -57,7 +64,7 @@ def test_segments_are_put_together(old: list[str], new: list[str], data: st.Data
     known, fresh = content(first), content(second)
     kept = [key for key, one in zip(known, holds & ~replaced, strict=True) if one]
 
-    both = merged([(first, holds & ~replaced), (second, np.ones(len(new), np.bool_))])
+    both = merge_segments([(first, holds & ~replaced), (second, np.ones(len(new), np.bool_))])
 
     assert content(both) == {key: known[key] for key in kept} | fresh
     assert list(content(both)) == sorted(content(both))

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from themis_server.indexes.secondary.key_encoding import BYTES_MAX, DEPTH_MAX, ordering_prefix, sortable
+from themis_server.indexes.secondary.key_encoding import BYTES_MAX, DEPTH_MAX, encode_sortable, ordering_prefix
 from themis_server.query.values.order import compare
 
 _TEXTS = st.text(st.characters(codec="utf-8"), max_size=4) | st.sampled_from(["", "a", "ab", "a\0", "a\1", "\0", "\1"])
@@ -28,7 +28,7 @@ _VALUES = st.recursive(
 @example({"a": 1, "b": 2}, {"a": 1})
 @settings(max_examples=1000)
 def test_bytes_compare_as_values_do(one: Any, other: Any) -> None:
-    left, right, wanted = sortable(one), sortable(other), compare(one, other)
+    left, right, wanted = encode_sortable(one), encode_sortable(other), compare(one, other)
 
     if wanted < 0:
         assert left <= right
@@ -41,7 +41,7 @@ def test_bytes_compare_as_values_do(one: Any, other: Any) -> None:
 @given(_SCALARS, _SCALARS)
 @settings(max_examples=500)
 def test_only_numbers_that_no_double_tells_apart_share_their_bytes(one: Any, other: Any) -> None:
-    if sortable(one) == sortable(other):
+    if encode_sortable(one) == encode_sortable(other):
         assert one.__class__ not in (int, float) or float(one) == float(other)
         assert one.__class__ in (int, float) or one == other
 
@@ -49,8 +49,8 @@ def test_only_numbers_that_no_double_tells_apart_share_their_bytes(one: Any, oth
 @given(_VALUES, _VALUES, _VALUES, _VALUES)
 @settings(max_examples=500)
 def test_the_second_field_decides_only_where_the_first_is_the_same(one: Any, two: Any, three: Any, four: Any) -> None:
-    if compare(one, three) < 0 and sortable(one) != sortable(three):
-        assert sortable(one) + sortable(two) < sortable(three) + sortable(four)
+    if compare(one, three) < 0 and encode_sortable(one) != encode_sortable(three):
+        assert encode_sortable(one) + encode_sortable(two) < encode_sortable(three) + encode_sortable(four)
 
 
 def _nested(depth: int, innermost: Any) -> Any:
@@ -73,8 +73,8 @@ def _nested(depth: int, innermost: Any) -> Any:
     ],
 )
 def test_what_is_long_or_deep_is_cut_and_never_in_the_wrong_order(less: Any, greater: Any) -> None:
-    assert sortable(less) <= sortable(greater)
-    assert len(sortable(greater)) <= BYTES_MAX
+    assert encode_sortable(less) <= encode_sortable(greater)
+    assert len(encode_sortable(greater)) <= BYTES_MAX
 
 
 _LOSSY = st.sampled_from(
@@ -99,12 +99,14 @@ _FIELD = (
 def test_the_ordering_prefix_of_several_fields_never_contradicts_their_order(
     one: tuple[Any, Any], other: tuple[Any, Any]
 ) -> None:
-    left, right = [ordering_prefix(b"".join(map(sortable, fields))) for fields in (one, other)]
+    left, right = [ordering_prefix(b"".join(map(encode_sortable, fields))) for fields in (one, other)]
 
     assert left == right or compare(list(one), list(other)) == (-1 if left < right else 1)
 
 
 def test_exact_values_keep_all_their_bytes() -> None:
-    entry = b"".join(map(sortable, [None, True, 2**53 - 1, 0.5, "a\0b", [1, ["x"]], {"": 1, "é": {"b": []}}, 7]))
+    entry = b"".join(map(encode_sortable, [None, True, 2**53 - 1, 0.5, "a\0b", [1, ["x"]], {"": 1, "é": {"b": []}}, 7]))
     assert ordering_prefix(entry) == entry
-    assert ordering_prefix(sortable(2**60) + entry, len(sortable(2**60))) == sortable(2**60) + entry
+    assert (
+        ordering_prefix(encode_sortable(2**60) + entry, len(encode_sortable(2**60))) == encode_sortable(2**60) + entry
+    )

@@ -1,4 +1,4 @@
-"""Packed references say what `reference_of` says, whichever way they were packed."""
+"""Packed references say what `canonical_reference` says, whichever way they were packed."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from themis_server._generated.urn import NIL_UUID, uuid_from_bytes
-from themis_server.indexes.columnar.packed_references import Packer
-from themis_server.storage.references import reference_of, seen_from
+from themis_server.indexes.columnar.packed_references import ReferencePacker
+from themis_server.storage.references import canonical_prefix, canonical_reference
 
 _UUID = "5198d141-0000-4000-8000-00000000ab00"
 _NAMES = st.text("aZ09_-.@", min_size=1, max_size=35)
@@ -27,10 +27,14 @@ _PAGES = st.one_of(
 @given(st.lists(_PAGES, max_size=3))
 @example([["a/b\na/c", "no slash"], ["a/b\n"], ["a/.."]])
 def test_references_are_the_same_when_packed(pages: list[list[Any]]) -> None:
-    packer = Packer()
+    packer = ReferencePacker()
     for page in pages:
-        packer = Packer(packer.packed())  # as a file of columns is made of the one before
+        packer = ReferencePacker(packer.finish())  # as a file of columns is made of the one before
         packer.add(page)
-    members, prefixes = packer.packed()
-    found = [seen_from(prefixes[at], "here") + uuid_from_bytes(uuid) if at else None for uuid, at in members.tolist()]
-    assert found == [reference_of(end, "here") if isinstance(end, str) else None for page in pages for end in page]
+    members, prefixes = packer.finish()
+    found = [
+        canonical_prefix(prefixes[at], "here") + uuid_from_bytes(uuid) if at else None for uuid, at in members.tolist()
+    ]
+    assert found == [
+        canonical_reference(end, "here") if isinstance(end, str) else None for page in pages for end in page
+    ]

@@ -47,7 +47,7 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
-from themis_server.storage.directory import FORMAT, DataDirectory, DirectoryRefused, Identity
+from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
@@ -301,7 +301,7 @@ def test_a_crash_anywhere_is_made_good_by_applying_the_plan_again(survivor: Path
         if keys.RECOVERY_KEY in found[0]:
             begun += 1
             config = load_with_origins(None, {}, {"node.id": "node-1", "node.data_dir": str(crashed)}).config
-            with pytest.raises(DirectoryRefused, match="a plan of recovery is being applied"):
+            with pytest.raises(DataDirectoryError, match="a plan of recovery is being applied"):
                 open_stores(config, SystemClock(), Instruments("0"))
             with pytest.raises(RecoveryRefused, match="is being applied"):
                 recovery.survey(crashed)

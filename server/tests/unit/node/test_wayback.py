@@ -17,7 +17,7 @@ from themis_server.metadata.topology import Topology
 from themis_server.node import wayback
 from themis_server.node.stores import Stores, open_stores
 from themis_server.observability.instruments import Instruments
-from themis_server.storage.directory import DirectoryRefused
+from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import Engine, Overlay
 
 ALONE = replace(topologies.initial(replace(node(1), version="0.1.0"), 2, 1), release="0.1")
@@ -115,5 +115,5 @@ def test_what_cannot_be_kept_is_not_gone_on_from(stores: Stores, monkeypatch: py
 
     monkeypatch.setattr("shutil.copyfile", full)
 
-    with pytest.raises(DirectoryRefused, match=r"release 0\.1, and cannot be kept .*No space left"):
+    with pytest.raises(DataDirectoryError, match=r"release 0\.1, and cannot be kept .*No space left"):
         wayback.keep(stores, ALONE)

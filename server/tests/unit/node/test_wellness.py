@@ -24,7 +24,7 @@ NOBODY_ELSE_WELL = [NodeReport("node-1", "a"), NodeReport("node-2", "b", health=
 class _Space:
     is_short = False
 
-    def short(self) -> bool:
+    def is_low(self) -> bool:
         return self.is_short
 
 

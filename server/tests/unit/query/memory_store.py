@@ -11,10 +11,10 @@ import msgspec
 
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.indexes.columnar.column_file import Builder
-from themis_server.indexes.columnar.column_file import Columns as ColumnFile
-from themis_server.indexes.fulltext.inverted_index import Field, read
-from themis_server.indexes.secondary.entries import Index, Reader, Span
+from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
+from themis_server.indexes.columnar.column_file import ColumnFileBuilder
+from themis_server.indexes.fulltext.inverted_index import Field, build_segment
+from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
 from themis_server.indexes.vector.ranking import Matrix, Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_file import VectorReader
@@ -154,8 +154,8 @@ class MemoryStore:
                 elif at % 5 == 2 and (gone := key[:-1] + bytes([key[-1] ^ 1])) not in stored:
                     before[gone] = first
                     changed.append(gone)
-        builder = Builder(names, 1_000_000)
-        builder.shard(1, [[(key[-16:], before[key]) for key in sorted(before)]])
+        builder = ColumnFileBuilder(names, 1_000_000)
+        builder.add_shard(1, [[(key[-16:], before[key]) for key in sorted(before)]])
         with TemporaryDirectory() as folder:
             builder.write(Path(folder) / "columns")
             file = ColumnFile(Path(folder) / "columns")
@@ -177,7 +177,7 @@ class MemoryStore:
 
     def _in_spans(self, collection: Collection, index: int, spans: Sequence[Span]) -> list[tuple[bytes, bytes]]:
         self.asked.append(f"index {index} of {collection.name}")
-        reader = Reader(collection.indexes[index - 1], self.namespace)
+        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
         found = []
         for uuid, stored in sorted(self.stored[collection.name].items()):
             entries = [entry + uuid for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))]
@@ -190,7 +190,7 @@ class MemoryStore:
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in its order, a few at a time."""
         self.asked.append(f"order {index} of {collection.name}")
-        reader = Reader(collection.indexes[index - 1], self.namespace)
+        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
         found: dict[bytes, list[tuple[bytes, bytes]]] = {}
         for uuid, stored in sorted(self.stored[collection.name].items()):
             for entry in reader.entries(msgspec.json.decode(values.document_of(stored))):
@@ -232,7 +232,7 @@ class MemoryStore:
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
         fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de", "text_fr")]
         early = [(key[-16:], one) for key, one in sorted(stored.items())[::2]]
-        return CurrentWords(read(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored))
+        return CurrentWords(build_segment(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored))
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read by uuid."""

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.indexes.secondary.entries import InvalidField, field_of
+from themis_server.indexes.secondary.entries import InvalidField, parse_field
 from themis_server.query.answer import Question, explain
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
@@ -158,7 +158,7 @@ def test_a_join_of_many_rows_reads_all_once(has_all: bool, asked: int) -> None:
 @pytest.mark.parametrize("text", ["", "a.", ".a", "a..b", "a[*].", "a[*]b", "a[*].b[*]", "_key", "_id.x", "x" * 2000])
 def test_what_is_no_field_is_refused(text: str) -> None:
     with pytest.raises(InvalidField):
-        field_of(text)
+        parse_field(text)
 
 
 @pytest.mark.parametrize("way", ["ASC", "DESC"])

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import MANY, Index, Reader
+from themis_server.indexes.secondary.entries import OVERFLOW_ENTRY, EntryExtractor, Index
 from themis_server.statemachine.command import Command, DropCollection, Fill, Mutate, SetIndexes, Write
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
@@ -21,7 +21,7 @@ BY_A = Index(1, ("a",))
 BY_TAG = Index(2, ("tags[*]", "a"), True)
 
 
-def layout(fed: Fed, collection: int = 1) -> layouts.Layout:
+def layout(fed: Fed, collection: int = 1) -> layouts.IndexLayout:
     return layouts.decode(fed.engine.get(keys.indexes(SHARD, collection)))
 
 
@@ -39,7 +39,7 @@ def is_exact(fed: Fed) -> None:
         for key, stored in fed.engine.scan(*keys.entity_range(SHARD, 1)):
             if key[-16:] < built.cursor:
                 document = orjson.loads(values.document_of(stored))
-                wanted |= {prefix + entry + key[-16:] for entry in Reader(built.index, "app").entries(document)}
+                wanted |= {prefix + entry + key[-16:] for entry in EntryExtractor(built.index, "app").entries(document)}
     assert found.keys() == wanted
 
 
@@ -123,9 +123,9 @@ def test_an_older_revision_changes_nothing_and_a_dropped_index_leaves_nothing() 
     assert len(entries(fed, 2)) == 2
     fed.entry(DropCollection(1))
     assert entries(fed, 2) == []
-    assert layout(fed) == layouts.Layout()
+    assert layout(fed) == layouts.IndexLayout()
     fed.entry(SetIndexes(1, 7, "app", (BY_TAG,)), Fill(1, 2, 10))
-    assert layout(fed) == layouts.Layout(), "a collection that is gone has no indexes any more"
+    assert layout(fed) == layouts.IndexLayout(), "a collection that is gone has no indexes any more"
 
 
 def test_a_document_with_too_many_members_has_one_entry() -> None:
@@ -134,7 +134,7 @@ def test_a_document_with_too_many_members_has_one_entry() -> None:
 
     fed.mutate(put(1, b'{"a":1,"tags":[%b]}' % b",".join([b"%d" % number for number in range(2000)])))
 
-    assert entries(fed, 2) == [MANY + (1).to_bytes(16)]
+    assert entries(fed, 2) == [OVERFLOW_ENTRY + (1).to_bytes(16)]
 
 
 @pytest.mark.parametrize(

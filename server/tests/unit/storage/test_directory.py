@@ -7,7 +7,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from themis_server.storage.directory import FORMAT, DataDirectory, DirectoryRefused, Identity
+from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
 
 INSTANCE = "0123456789abcdef" * 2
 IDENTITY = Identity(format=FORMAT, node_id="node-1", cluster="themis", shards=8, virtual_nodes=150, instance=INSTANCE)
@@ -63,7 +63,7 @@ def test_what_was_decided_at_first_stays_whatever_the_configuration_says_later(t
 
 def test_a_directory_is_used_by_one_process_at_a_time(tmp_path: Path) -> None:
     first = DataDirectory(tmp_path)
-    with pytest.raises(DirectoryRefused, match="another process has the data directory"):
+    with pytest.raises(DataDirectoryError, match="another process has the data directory"):
         DataDirectory(tmp_path)
 
     first.close()
@@ -75,7 +75,7 @@ def test_a_directory_is_used_by_one_process_at_a_time(tmp_path: Path) -> None:
 def test_a_directory_belongs_to_one_node_of_one_cluster(tmp_path: Path, name: str) -> None:
     directory = made(tmp_path)
 
-    with pytest.raises(DirectoryRefused, match=f"belongs to {name} '.*', not 'other'"):
+    with pytest.raises(DataDirectoryError, match=f"belongs to {name} '.*', not 'other'"):
         directory.identify(msgspec.structs.replace(IDENTITY, **{name: "other"}))
     directory.close()
 
@@ -84,7 +84,7 @@ def test_databases_without_an_identity_are_no_whole_directory(tmp_path: Path) ->
     (tmp_path / "raft").mkdir()
     directory = DataDirectory(tmp_path)
 
-    with pytest.raises(DirectoryRefused, match=r"holds databases but no node\.json"):
+    with pytest.raises(DataDirectoryError, match=r"holds databases but no node\.json"):
         directory.identify(IDENTITY)
     assert not (tmp_path / "node.json").exists()
     directory.close()
@@ -95,7 +95,7 @@ def test_a_newer_format_names_what_to_do(tmp_path: Path) -> None:
     (tmp_path / "node.json").write_text('{"format": 3, "made_of": "what this release does not know"}')
     directory = DataDirectory(tmp_path)
 
-    with pytest.raises(DirectoryRefused, match="has format 3, and this release reads format 2"):
+    with pytest.raises(DataDirectoryError, match="has format 3, and this release reads format 2"):
         directory.identify(IDENTITY)
     directory.close()
 
@@ -106,7 +106,7 @@ def test_a_damaged_identity_is_refused_and_kept(tmp_path: Path, text: str) -> No
     (tmp_path / "node.json").write_text(text)
     directory = DataDirectory(tmp_path)
 
-    with pytest.raises(DirectoryRefused, match=r"node\.json cannot be read"):
+    with pytest.raises(DataDirectoryError, match=r"node\.json cannot be read"):
         directory.identify(IDENTITY)
     assert (tmp_path / "node.json").read_text() == text
     directory.close()
@@ -131,7 +131,7 @@ def test_a_directory_that_lost_a_database_is_refused(tmp_path: Path, lost: tuple
     for name in lost:
         (tmp_path / name).rmdir()
 
-    with pytest.raises(DirectoryRefused, match=f"has lost its {' and '.join(lost)} database"):
+    with pytest.raises(DataDirectoryError, match=f"is missing its {' and '.join(lost)} database"):
         directory.identify(IDENTITY)
     directory.close()
 
@@ -139,7 +139,7 @@ def test_a_directory_that_lost_a_database_is_refused(tmp_path: Path, lost: tuple
 def test_a_path_that_is_a_file_is_refused_in_plain_words(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
 
-    with pytest.raises(DirectoryRefused, match="cannot be used"):
+    with pytest.raises(DataDirectoryError, match="cannot be used"):
         DataDirectory(tmp_path / "file")
 
 

@@ -6,7 +6,7 @@ from itertools import chain
 
 import pytest
 
-from themis_server.storage.pages import STEP, entities_at, fitting, paged, paged_values, values_within
+from themis_server.storage.pages import STEP, entities_at, page_capacity, paged, paged_values, values_within
 
 _MIB = 1 << 20
 
@@ -62,4 +62,4 @@ def test_reading_ends_with_the_step_that_uses_up_the_room(room: int, count: int,
 
 
 def test_one_entity_fits_however_large_it_is() -> None:
-    assert [fitting(2, 2 * size) for size in (100 * _MIB, _MIB, 1024)] == [1, 5, 4097]
+    assert [page_capacity(2, 2 * size) for size in (100 * _MIB, _MIB, 1024)] == [1, 5, 4097]

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
-from themis_server.storage.rocks import RocksEngine, _translated
+from themis_server.storage.rocks import RocksEngine, _translate_error
 from themis_server.storage.tuning import Role
 
 
@@ -41,7 +41,7 @@ def test_what_was_written_is_there_after_a_restart(tmp_path: Path, role: Role) -
 def test_a_database_is_opened_once_at_a_time(tmp_path: Path) -> None:
     engine = opened(tmp_path)
 
-    with pytest.raises(DirectoryLocked, match="does not open"):
+    with pytest.raises(DirectoryLocked, match="cannot open"):
         opened(tmp_path)
     engine.close()
 
@@ -256,4 +256,4 @@ def test_properties_are_numbers_or_absent(tmp_path: Path) -> None:
     ],
 )
 def test_errors_are_told_apart_by_what_is_to_be_done(text: str, kind: type[EngineError]) -> None:
-    assert type(_translated(Exception(text), "a write failed")) is kind
+    assert type(_translate_error(Exception(text), "a write failed")) is kind

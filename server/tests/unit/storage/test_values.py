@@ -52,7 +52,7 @@ def test_a_document_that_is_not_plain_json_is_not_handed_out_as_such(flag: int) 
 
 
 def test_a_value_that_ends_within_its_sections_is_refused() -> None:
-    with pytest.raises(values.UnreadableValue, match="has sections of"):
+    with pytest.raises(values.UnreadableValue, match="its sections need"):
         values.document_of(values.pack(1, b"", "a name")[:-1])
 
 

@@ -11,7 +11,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.storage.watch import Watch
+from themis_server.storage.watch import WriteWatch
 
 MINE, OTHER = keys.entity_prefix(1, 7), keys.entity_prefix(1, 8)
 
@@ -31,7 +31,7 @@ def _put(engine: RocksEngine, *names: bytes) -> None:
 
 
 def test_keys_are_told_since_a_mark(engine: RocksEngine) -> None:
-    watch = Watch([MINE])
+    watch = WriteWatch([MINE])
     engine.watch(watch)
     _put(engine, MINE + b"a", OTHER + b"a")
     mark = watch.mark()
@@ -39,7 +39,7 @@ def test_keys_are_told_since_a_mark(engine: RocksEngine) -> None:
     _put(engine, MINE + b"b", b"short")
     assert watch.since(0) == {MINE + b"a", MINE + b"b"}
     assert watch.since(mark) == {MINE + b"b"}
-    watch.forget(mark)
+    watch.trim(mark)
     assert watch.since(mark) == {MINE + b"b"}
     engine.unwatch(watch)
     _put(engine, MINE + b"c")
@@ -47,7 +47,7 @@ def test_keys_are_told_since_a_mark(engine: RocksEngine) -> None:
 
 
 def test_a_write_that_is_being_made_leaves_the_mark_before_it() -> None:
-    watch, overlay = Watch([MINE]), Overlay(Nothing())
+    watch, overlay = WriteWatch([MINE]), Overlay(Nothing())
     overlay.put(MINE + b"a", b"x")
     watch.join(0)
     watch.begin(overlay)
@@ -57,7 +57,7 @@ def test_a_write_that_is_being_made_leaves_the_mark_before_it() -> None:
 
 
 def test_a_watch_that_begins_amidst_a_write_has_no_mark_until_that_has_ended() -> None:
-    watch = Watch([MINE])
+    watch = WriteWatch([MINE])
     watch.join(1)
     assert watch.mark() is None
     watch.end()
@@ -65,7 +65,7 @@ def test_a_watch_that_begins_amidst_a_write_has_no_mark_until_that_has_ended() -
 
 
 def test_what_is_emptied_or_too_much_is_lost(engine: RocksEngine) -> None:
-    small, emptied, others = Watch([MINE], keys_max=2), Watch([MINE]), Watch([OTHER])
+    small, emptied, others = WriteWatch([MINE], keys_max=2), WriteWatch([MINE]), WriteWatch([OTHER])
     for watch in (small, emptied, others):
         engine.watch(watch)
     _put(engine, *[MINE + b"%d" % number for number in range(3)])

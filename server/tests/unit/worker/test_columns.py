@@ -10,13 +10,13 @@ from typing import Any
 import msgspec
 import pytest
 
-from themis_server.indexes.columnar.column_file import Builder, Columns, TooVaried
+from themis_server.indexes.columnar.column_file import CardinalityExceeded, ColumnFile, ColumnFileBuilder
 from themis_server.query.execution.documents import Fields
 from themis_server.query.store import Test
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.secondary import Secondary
 from themis_server.storage.tuning import Role
 from themis_server.worker.columns import CurrentColumns
 from themis_server.worker.files import View
@@ -33,7 +33,7 @@ class _Data:
         self.engine = RocksEngine(folder / "data", Role.STATE)
         self.written: set[bytes] = set()
         self.change(300)
-        self._reader = Secondary(folder / "data", folder / "notes")
+        self._reader = ReadOnlyInstance(folder / "data", folder / "notes")
 
     def change(self, count: int) -> list[bytes]:
         """Write and delete; return the keys."""
@@ -51,7 +51,7 @@ class _Data:
         return list(set(changed))
 
     def view(self) -> View:
-        assert self._reader.reach(self.engine.landmark())
+        assert self._reader.catch_up(self.engine.sequence_number())
         return View(self._reader, frozenset(SHARDS))
 
 
@@ -62,12 +62,12 @@ def data(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[_Data]:
     made.engine.close()
 
 
-def _built(view: View, path: Path, names: Sequence[str]) -> Columns:
-    builder = Builder(names, 1000)
+def _built(view: View, path: Path, names: Sequence[str]) -> ColumnFile:
+    builder = ColumnFileBuilder(names, 1000)
     for shard in SHARDS:
-        builder.shard(shard, view.scan(7, shard))
+        builder.add_shard(shard, view.scan(7, shard))
     assert builder.write(path) == path.stat().st_size
-    return Columns(path)
+    return ColumnFile(path)
 
 
 def _scanned(view: View, names: Sequence[str]) -> list[tuple[Any, ...]]:
@@ -103,11 +103,11 @@ def test_new_columns_are_made_of_old_ones_and_what_was_written_since(data: _Data
     for count in (0, 1, 40, 300):
         changed = data.change(count)
         view = data.view()
-        builder = Builder(names, 1000, columns)
+        builder = ColumnFileBuilder(names, 1000, columns)
         CurrentColumns(columns, names, changed, 7, view).merged(builder)
         path = tmp_path / f"{count}-changed"
         builder.write(path)
-        columns = Columns(path)
+        columns = ColumnFile(path)
         _, rows = _read(CurrentColumns(columns, names, [], 7, view), names)
         assert _exactly(rows) == _exactly(_scanned(view, names))
 
@@ -126,6 +126,6 @@ def test_tests_leave_out_what_fails_them_and_nothing_else(data: _Data, tmp_path:
 
 
 def test_a_column_of_many_values_is_not_made(data: _Data) -> None:
-    builder, view = Builder(["a"], 3), data.view()
-    with pytest.raises(TooVaried):
-        builder.shard(1, view.scan(7, 1))
+    builder, view = ColumnFileBuilder(["a"], 3), data.view()
+    with pytest.raises(CardinalityExceeded):
+        builder.add_shard(1, view.scan(7, 1))

@@ -10,9 +10,9 @@ import msgspec
 import numpy as np
 import pytest
 
-from themis_server.indexes.columnar.column_file import Builder, Columns
+from themis_server.indexes.columnar.column_file import ColumnFile, ColumnFileBuilder
 from themis_server.indexes.vector import ivf, vector_file
-from themis_server.indexes.vector.vector_file import VectorReader, Vectors, write
+from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
 from themis_server.query.store import Near
 from themis_server.storage import keys, values
 from themis_server.worker.columns import CurrentColumns
@@ -43,12 +43,12 @@ class Data:
         self.versions: dict[bytes, int] = {}
         path = folder / "vectors"
         write(path, [(shard, [self.pairs(shard)]) for shard in SHARDS], READER, DIMENSION)
-        self.vectors = Vectors(path)
-        builder = Builder(["n"], COUNT)
+        self.vectors = VectorFile(path)
+        builder = ColumnFileBuilder(["n"], COUNT)
         for shard in SHARDS:
-            builder.shard(shard, [self.pairs(shard)])
+            builder.add_shard(shard, [self.pairs(shard)])
         builder.write(folder / "columns")
-        self.columns = Columns(folder / "columns")
+        self.columns = ColumnFile(folder / "columns")
 
     def pairs(self, shard: int) -> list[tuple[bytes, bytes]]:
         start = keys.entity_prefix(shard, COLLECTION)
@@ -101,9 +101,9 @@ class Data:
 
 @pytest.fixture
 def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Data:
-    monkeypatch.setattr(ivf, "_GROUPED_MIN", 1000)
+    monkeypatch.setattr(ivf, "_PARTITION_MIN", 1000)
     made = Data(tmp_path)
-    assert len(made.vectors.groups.middles) > 50
+    assert len(made.vectors.lists.centroids) > 50
     return made
 
 
@@ -150,7 +150,7 @@ def test_who_wants_none_gets_an_answer(data: Data) -> None:
 
 
 def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(vector_file, "_FRESH_MIN", 20)
+    monkeypatch.setattr(vector_file, "_DELTA_MIN", 20)
     some = list(data.documents)[:30]
     for turn in range(200):
         key = some[turn % len(some)]

@@ -235,7 +235,7 @@ def test_a_shard_whose_state_was_replaced_meanwhile_is_read_from_the_node(tmp_pa
         _stored(engine, 2, b"c", b"d")
         look = node.ask()
         assert isinstance(look, Look)
-        landmark = engine.landmark()
+        landmark = engine.sequence_number()
         _stored(engine, 3, b"e")  # more than the node has spoken of
         node.send(told(look.number, Sight(landmark, {1: 2, 2: 4})))
         again = node.receive()
@@ -279,7 +279,7 @@ def test_what_a_search_shows_is_read_from_the_files_that_have_it(
             engine.write(overlay)
         look = node.ask()
         assert isinstance(look, Look)
-        node.send(told(look.number, Sight(engine.landmark(), {1: 0, 2: 0}, ring=3)))
+        node.send(told(look.number, Sight(engine.sequence_number(), {1: 0, 2: 0}, ring=3)))
         asked = node.receive()
         assert isinstance(asked, FindRing)
         node.send(told(asked.number, ring))
@@ -305,7 +305,7 @@ def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Pa
         engine.write(overlay)
         look = node.ask(remembers=True)
         assert isinstance(look, Look)
-        node.send(told(look.number, Sight(engine.landmark(), {1: 0, 2: 0}, (ITEMS.id,))))
+        node.send(told(look.number, Sight(engine.sequence_number(), {1: 0, 2: 0}, (ITEMS.id,))))
         assert _json(node.receive()) == [None] * 3
         engine.close()
 
@@ -320,7 +320,7 @@ def test_files_that_cannot_be_read_are_complained_of_and_done_without(tmp_path: 
         node.send(told(look.number, Sight(1, {1: 0, 2: 0})))
         complaint = node.receive()
         assert isinstance(complaint, Complaint)
-        assert "does not open" in complaint.detail
+        assert "cannot open" in complaint.detail
         assert isinstance(node.receive(), ReadPage)
 
 

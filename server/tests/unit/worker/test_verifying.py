@@ -9,12 +9,12 @@ import msgspec
 import pytest
 
 from themis_server.indexes.secondary import layouts
-from themis_server.indexes.secondary.entries import Index, Reader, Span
-from themis_server.indexes.secondary.layouts import COMPLETE, Built, Layout
+from themis_server.indexes.secondary.entries import EntryExtractor, Index, Span
+from themis_server.indexes.secondary.layouts import COMPLETE, IndexLayout, IndexState
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.secondary import Secondary
 from themis_server.storage.tuning import Role
 from themis_server.worker.files import View
 from themis_server.worker.messages import Verified
@@ -29,8 +29,8 @@ class _Data:
 
     def __init__(self, folder: Path) -> None:
         self.engine = RocksEngine(folder / "data", Role.STATE)
-        self._reader = Secondary(folder / "data", folder / "notes")
-        entries = Reader(INDEX, "app").entries
+        self._reader = ReadOnlyInstance(folder / "data", folder / "notes")
+        entries = EntryExtractor(INDEX, "app").entries
         overlay = Overlay(self.engine)
         for number in range(COUNT):
             shard, uuid = SHARDS[number % 2], number.to_bytes(16)
@@ -44,12 +44,12 @@ class _Data:
     def build(self, cursor: bytes) -> None:
         overlay = Overlay(self.engine)
         for shard in SHARDS:
-            layout = Layout(1, "app", (Built(INDEX, cursor),))
+            layout = IndexLayout(1, "app", (IndexState(INDEX, cursor),))
             overlay.put(keys.indexes(shard, COLLECTION), layouts.encode(layout))
         self.engine.write(overlay)
 
     def view(self) -> View:
-        assert self._reader.reach(self.engine.landmark())
+        assert self._reader.catch_up(self.engine.sequence_number())
         return View(self._reader, frozenset(SHARDS))
 
     def verified(self) -> Verified:

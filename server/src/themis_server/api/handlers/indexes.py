@@ -26,7 +26,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.indexes import parts_built
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, field_of
+from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import GEO, Collection, IndexRecord
 from themis_server.shard.expiring import TTL
@@ -187,7 +187,7 @@ def _checked(fields: Sequence[str]) -> tuple[str, ...]:
     stars = 0
     for at, text in enumerate(fields):
         try:
-            stars += field_of(text).each
+            stars += parse_field(text).each
         except InvalidField as problem:
             raise ThemisServerError(ErrorCode.INVALID_BODY, str(problem), pointer=f"/fields/{at}") from None
         if text in fields[:at]:
@@ -204,7 +204,7 @@ def _checked_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
         raise ThemisServerError(ErrorCode.INVALID_BODY, "an index of type geo stores no values", pointer="/stored")
     for at, name in enumerate(names):
         with suppress(InvalidField):
-            if field_of(name).names == (name,):
+            if parse_field(name).names == (name,):
                 continue
         detail = "stored names attributes at the top of a document: no paths, nor _key, _id or _rev"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/stored/{at}")
@@ -223,7 +223,7 @@ def _check_expiry(fields: Sequence[str], after_s: int | msgspec.UnsetType, *, ex
 
 
 def _has_star(fields: Sequence[str]) -> bool:
-    return any(field_of(field).each for field in fields)
+    return any(parse_field(field).each for field in fields)
 
 
 def _name_of(fields: Sequence[str]) -> str:

@@ -1,6 +1,6 @@
-"""References by the million, 20 bytes each: the uuid, then the number of the prefix before it (`airports/`).
+"""Document references packed into 20 bytes each: the uuid, then the index of its prefix (`airports/`).
 
-They say what `references.reference_of` does, but are the same from every namespace: the prefix of a URN stays one.
+Equivalent to `references.canonical_reference`, but independent of the namespace: a URN keeps its prefix.
 """
 
 from __future__ import annotations
@@ -19,26 +19,26 @@ from themis_server._generated.urn import NIL_UUID, InvalidUrn, split_urn, uuid_t
 PACKED: Final = np.dtype([("uuid", "V16"), ("prefix", ">u4")])
 
 _PLAIN: Final = re.compile(r"^([\w.-]+/)([\w-][\w@.-]{0,32})$", re.ASCII | re.MULTILINE)
-"""A collection, and a name that is certainly one."""
+"""Matches `collection/name` where the name needs no further validation."""
 _WITH_UUID: Final = re.compile(
     rf"^([\w.-]+/)(?!{NIL_UUID})([0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}})$", re.ASCII | re.MULTILINE
 )
 
 
-class Packed(NamedTuple):
-    """Many references."""
+class PackedReferences(NamedTuple):
+    """An array of packed references and its prefix table."""
 
     members: npt.NDArray[np.void]
-    """Of the type `PACKED`; all zeros for what is no reference."""
+    """Of dtype `PACKED`; all zeros for a value that is not a reference."""
     prefixes: Sequence[str]
-    """By their numbers; the first one is empty."""
+    """The prefix table; entry 0 is empty."""
 
 
-class Packer:
-    """Packs references, some at a time."""
+class ReferencePacker:
+    """Packs references in batches."""
 
-    def __init__(self, before: Packed | None = None) -> None:
-        """Begin with none, or behind some."""
+    def __init__(self, before: PackedReferences | None = None) -> None:
+        """Start empty, or append to `before`."""
         self._prefixes = {prefix: at for at, prefix in enumerate([""] if before is None else before.prefixes)}
         self._bytes = bytearray(b"" if before is None else before.members.tobytes())
 
@@ -46,9 +46,9 @@ class Packer:
         return len(self._bytes) // PACKED.itemsize
 
     def add(self, ends: Collection[Any]) -> None:
-        """Take whatever edges have in `_from` or `_to`, one at least."""
-        plain = _all_like(_PLAIN, ends)
-        prefixes, keys = zip(*(plain or _all_like(_WITH_UUID, ends) or map(_split, ends)), strict=True)
+        """Append `_from` or `_to` values of any type; `ends` must not be empty."""
+        plain = _match_all(_PLAIN, ends)
+        prefixes, keys = zip(*(plain or _match_all(_WITH_UUID, ends) or map(_split, ends)), strict=True)
         for prefix in dict.fromkeys(prefixes):
             self._prefixes.setdefault(prefix, len(self._prefixes))
         members = np.empty(len(ends), PACKED)
@@ -56,9 +56,9 @@ class Packer:
         members["prefix"] = np.fromiter(map(self._prefixes.__getitem__, prefixes), np.uint32, len(ends))
         self._bytes += members.tobytes()
 
-    def packed(self) -> Packed:
-        """Return all, in the order in which they came; no more can be added."""
-        return Packed(np.frombuffer(self._bytes, PACKED), list(self._prefixes))
+    def finish(self) -> PackedReferences:
+        """Return the references in insertion order. Nothing can be added afterwards."""
+        return PackedReferences(np.frombuffer(self._bytes, PACKED), list(self._prefixes))
 
 
 def _split(end: Any) -> tuple[str, str]:
@@ -68,14 +68,14 @@ def _split(end: Any) -> tuple[str, str]:
     try:
         if end.startswith("urn:"):
             return split_urn(end)
-        collection, _, key = end.partition("/")  # without a slash the key is empty, which is no name
+        collection, _, key = end.partition("/")  # without a slash the key is empty, hence invalid
         return collection + "/", names.exact_key_of(key).uuid
     except InvalidUrn:
         return "", NIL_UUID
 
 
-def _all_like(pattern: re.Pattern[str], ends: Collection[Any]) -> list[tuple[str, str]] | None:
-    """Return the prefixes and the keys of references if all are spelled in one usual way: no call is made for each."""
+def _match_all(pattern: re.Pattern[str], ends: Collection[Any]) -> list[tuple[str, str]] | None:
+    """Split all references into prefix and key with one regex call; None unless all match `pattern`."""
     try:
         lines = "\n".join(ends)
     except TypeError:
@@ -85,7 +85,7 @@ def _all_like(pattern: re.Pattern[str], ends: Collection[Any]) -> list[tuple[str
 
 
 def _uuids_of(plain: Sequence[str]) -> bytes:
-    """Return what `names.uuid_of_name` does for plain names, in a third of the time: a first search waits for it."""
+    """Compute `names.uuid_of_name` for plain names in a third of the time; the first graph search waits for this."""
     before = names._NAMESPACE
     digests = b"".join([sha1(before + f'["{name}"]'.encode(), usedforsecurity=False).digest() for name in plain])
     uuids = np.frombuffer(digests, np.uint8).reshape(len(plain), -1)[:, :16].copy()

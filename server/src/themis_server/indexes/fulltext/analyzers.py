@@ -1,6 +1,6 @@
-"""Full-text analysis: normalisation, word segmentation (UAX 29), elision, stemming and accent folding, in that order.
+"""Full-text analysis: normalization, word segmentation (UAX 29), elision, stemming and accent folding, in that order.
 
-Terms depend on the releases of Unicode and of the stemmer, so nothing made of them belongs into a shard's state.
+Terms depend on the Unicode and stemmer versions, so data derived from them must not enter a shard's replicated state.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ import regex
 import Stemmer  # type: ignore[import-not-found]
 
 _REVISION: Final = 2
-"""Raised by any change here that gives a text other terms."""
+"""Increment with any change that alters the terms of some text."""
 VERSION: Final = f"{_REVISION} {unidata_version} {regex.__version__} {Stemmer.version()}"
-"""Text indexes that another version has made are rebuilt."""
+"""Full-text indexes built by another version are rebuilt."""
 
 
 class _Language(NamedTuple):
@@ -29,7 +29,7 @@ class _Language(NamedTuple):
 
 
 IDENTITY: Final = "identity"
-"""The analyzer that takes a value as it is."""
+"""The analyzer that uses the whole value as one term."""
 _LANGUAGES: Final = {
     "text_de": _Language("german", "äöü"),
     "text_en": _Language("english"),
@@ -48,7 +48,7 @@ _LANGUAGES: Final = {
     "text_sv": _Language("swedish", "åäéö"),
 }
 ANALYZERS: Final = (IDENTITY, *_LANGUAGES)
-"""The names of all."""
+"""All analyzer names."""
 
 _APOSTROPHES: Final = re.compile("[\u00b4\u02bc\u2018\u2019\u201b\u2032]")
 _IGNORED: Final = regex.compile(r"[[\p{Default_Ignorable_Code_Point}\p{Me}\u0640]--\u200b]+", regex.V1)
@@ -76,10 +76,10 @@ All others make another letter: Indic and Thai vowel signs and tones, the voicin
 """
 _PLAIN_LETTERS: Final = str.maketrans({"æ": "ae", "œ": "oe", "ø": "o", "ł": "l", "đ": "d", "ħ": "h", "\u0131": "i"})
 """Ligatures and letters with a stroke, which Unicode does not decompose."""
-_CACHED_MAX: Final = 100_000
+_CACHE_SIZE: Final = 100_000
 
 
-def words_in(text: str) -> list[str]:
+def tokenize(text: str) -> list[str]:
     """Return the words of a text, case-folded and in NFKC."""
     if text.isascii():
         return _ASCII_WORDS.findall(text.lower())
@@ -93,11 +93,11 @@ def _without_accents(word: str) -> str:
     return word if word.isascii() else normalize("NFC", _ACCENTS.sub("", normalize("NFD", word)))
 
 
-class Terms(dict[str, tuple[str, ...]]):
-    """The terms under which the words of a language are found, computed when they are first asked for.
+class TermCache(dict[str, tuple[str, ...]]):
+    """Maps a word to its index terms in one language, computed on first use.
 
-    The first is the word's stem. A stemmer needs the accents of an ending, so the word typed without them may have
-    another stem (université: univers; universite: universit). Then that is a second term.
+    The first term is the stem. A stemmer needs the accents of a suffix, so the unaccented spelling may have a different
+    stem (université: univers; universite: universit), which becomes a second term.
     """
 
     def __init__(self, analyzer: str) -> None:
@@ -108,48 +108,48 @@ class Terms(dict[str, tuple[str, ...]]):
         self._foreign = re.compile(f"[^{language.letters}']+")
 
     def __missing__(self, word: str) -> tuple[str, ...]:
-        if len(self) >= _CACHED_MAX:
+        if len(self) >= _CACHE_SIZE:
             self.clear()
         head, _, rest = word.partition("'")
         own = rest if rest and head in self._elisions else word
         if not own.isascii():
-            own = self._foreign.sub(_folded, own)
+            own = self._foreign.sub(_fold_accents, own)
         spellings = dict.fromkeys((own, _without_accents(own)))
-        # A stemmer that knows no possessive takes the s of McDonald's, and leaves the apostrophe.
+        # A stemmer without a possessive rule strips the s of McDonald's and leaves the apostrophe.
         stems = [_without_accents(self._stem(spelling)).rstrip("'") for spelling in spellings]
         found = self[word] = tuple(dict.fromkeys(stems))
         return found
 
 
-def _folded(letters: re.Match[str]) -> str:
+def _fold_accents(letters: re.Match[str]) -> str:
     return _without_accents(letters[0]).translate(_PLAIN_LETTERS)
 
 
-terms: Final = cache(Terms)
-"""Returns the terms of an analyzer that is not the identity."""
+term_cache: Final = cache(TermCache)
+"""Returns the shared `TermCache` of an analyzer other than `identity`."""
 
 
-def analyzed(text: str, analyzer: str) -> list[str]:
-    """Return the terms to search for, one for each word of a text."""
+def query_terms(text: str, analyzer: str) -> list[str]:
+    """Return the query terms of a text, one per word."""
     return [found[0] for found in terms_by_position(text, analyzer)]
 
 
-def indexed(text: str, analyzer: str) -> list[str]:
-    """Return all terms under which a text is found."""
+def index_terms(text: str, analyzer: str) -> list[str]:
+    """Return all terms under which a text is indexed."""
     return [term for found in terms_by_position(text, analyzer) for term in found]
 
 
 def terms_by_position(text: str, analyzer: str) -> list[tuple[str, ...]]:
-    """Return for each word of a text the terms under which it is found."""
+    """Return the index terms of each word of a text."""
     if analyzer == IDENTITY:
         return [(text,)]
-    return list(map(terms(analyzer).__getitem__, words_in(text)))
+    return list(map(term_cache(analyzer).__getitem__, tokenize(text)))
 
 
-def texts_in(value: Any) -> Iterator[str]:
-    """Yield a text, or those in an array."""
+def strings_in(value: Any) -> Iterator[str]:
+    """Yield a string, or the strings in a (nested) array."""
     if value.__class__ is str:
         yield value
     elif value.__class__ is list:
         for member in value:
-            yield from texts_in(member)
+            yield from strings_in(member)

@@ -1,7 +1,7 @@
-"""Reads GeoJSON (RFC 7946): a geometry, a feature, a collection of either, or a bare array [longitude, latitude].
+"""Parses GeoJSON (RFC 7946): a geometry, a feature, a collection of either, or a bare [longitude, latitude] array.
 
 Edges are geodesics, not straight lines on a map. A ring encloses the smaller of the two areas that it separates,
-whichever way it runs. Only with the member `"oriented": true` a polygon lies to the left of its outer ring.
+regardless of winding order. With the member `"oriented": true`, a polygon lies to the left of its outer ring instead.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ Ring = list[Position]
 """The corners of a polygon or hole; the last is joined to the first."""
 ORIENTED: Final = "oriented"
 _CONTAINERS: Final = {"GeometryCollection": "geometries", "Feature": "geometry", "FeatureCollection": "features"}
-"""The types that hold other shapes, and in which member."""
+"""The types that contain other shapes, and the member that holds them."""
 
 
-class BadShape(Exception):
-    """The value is no shape that can be worked with; the message says why."""
+class InvalidShape(Exception):
+    """The value is not a supported shape; the message gives the reason."""
 
 
 class Polygon(NamedTuple):
@@ -49,43 +49,43 @@ class Shape(NamedTuple):
         return list(chain(self.points, *self.lines, *[ring for polygon in self.polygons for ring in polygon.rings]))
 
 
-def read_shape(value: Any) -> Shape:
-    """Read a shape.
+def parse_shape(value: Any) -> Shape:
+    """Parse any supported GeoJSON value.
 
     Raises:
-        BadShape: it is none, or of a type that is not supported.
+        InvalidShape: the value is malformed or its type is not supported.
     """
     if not _is_container(value):
-        return read_geometry(value, is_oriented=_asks_for_orientation(value))
-    whole = Shape([], [], [])
+        return parse_geometry(value, is_oriented=_has_oriented_flag(value))
+    combined = Shape([], [], [])
     pending = [(value, False)]
     while pending:
         member, is_oriented = pending.pop()
-        is_oriented = is_oriented or _asks_for_orientation(member)
+        is_oriented = is_oriented or _has_oriented_flag(member)
         if _is_container(member):
             pending += [(inner, is_oriented) for inner in _members(member)]
         else:
-            part = read_geometry(member, is_oriented=is_oriented)
-            whole.points.extend(part.points)
-            whole.lines.extend(part.lines)
-            whole.polygons.extend(part.polygons)
-    return whole
+            part = parse_geometry(member, is_oriented=is_oriented)
+            combined.points.extend(part.points)
+            combined.lines.extend(part.lines)
+            combined.polygons.extend(part.polygons)
+    return combined
 
 
-def read_geometry(value: Any, *, is_oriented: bool) -> Shape:
-    """Read a position, or a geometry that has coordinates; raises `BadShape`."""
+def parse_geometry(value: Any, *, is_oriented: bool) -> Shape:
+    """Parse a position, or a geometry that has coordinates; raises `InvalidShape`."""
     if value.__class__ is list:
         return Shape([position(value)], [], [])
     kind = value.get("type") if value.__class__ is dict else None
     read = _TYPES.get(kind) if kind.__class__ is str else None
     if read is None:
         kinds = ", ".join([*_TYPES, *_CONTAINERS])
-        raise BadShape(f"GeoJSON of the type {kinds} is needed, or an array [longitude, latitude]")
+        raise InvalidShape(f"expected GeoJSON of type {kinds}, or an array [longitude, latitude]")
     shape = read(value.get("coordinates"))
-    return shape._replace(polygons=[Polygon(one.rings, True) for one in shape.polygons]) if is_oriented else shape
+    return shape._replace(polygons=[Polygon(part.rings, True) for part in shape.polygons]) if is_oriented else shape
 
 
-def _asks_for_orientation(value: Any) -> bool:
+def _has_oriented_flag(value: Any) -> bool:
     return value.__class__ is dict and value.get(ORIENTED) is True
 
 
@@ -99,16 +99,12 @@ def _members(container: dict[str, Any]) -> list[Any]:
     if kind == "Feature":
         return [] if members is None else [members]
     if not isinstance(members, list):
-        raise BadShape(f"a {kind} needs an array in {_CONTAINERS[kind]!r}")
+        raise InvalidShape(f"a {kind} must have an array in {_CONTAINERS[kind]!r}")
     return members
 
 
 def position(coordinates: Any) -> Position:
-    """Read a position; a height is left out.
-
-    Raises:
-        BadShape: it is none on earth.
-    """
+    """Parse a position, ignoring altitude; raises `InvalidShape` if it is malformed or out of range."""
     if coordinates.__class__ is list and 2 <= len(coordinates) <= 3:
         longitude, latitude = coordinates[:2]
         if (
@@ -118,45 +114,33 @@ def position(coordinates: Any) -> Position:
             and -90 <= latitude <= 90
         ):
             return longitude, latitude
-    raise BadShape("a position is an array [longitude, latitude], from -180 to 180 and from -90 to 90 degrees")
+    raise InvalidShape("a position must be [longitude, latitude], within -180 to 180 and -90 to 90 degrees")
 
 
 def line(coordinates: Any) -> list[Position]:
-    """Read a line: two or more positions, the same ones in a row as one.
-
-    Raises:
-        BadShape: it is none.
-    """
-    found = [place for place, _ in groupby(_each(position, coordinates))]
+    """Parse a line of two or more positions, dropping consecutive duplicates; raises `InvalidShape`."""
+    found = [vertex for vertex, _ in groupby(_each(position, coordinates))]
     if len(found) < 2:
-        raise BadShape("a line needs two different positions")
+        raise InvalidShape("a line must have at least two distinct positions")
     return found
 
 
 def ring(coordinates: Any) -> Ring:
-    """Read a ring: three or more different positions, and the first one again.
-
-    Raises:
-        BadShape: it is none.
-    """
+    """Parse a closed ring of three or more distinct positions; raises `InvalidShape`."""
     found = line(coordinates)
     if found[0] != found[-1] or len(set(found)) < 3:
-        raise BadShape("a ring needs three different positions, and ends where it begins")
+        raise InvalidShape("a ring must have at least three distinct positions and end at its first")
     return found[:-1]
 
 
 def polygon(coordinates: Any) -> Polygon:
-    """Read a polygon: its outer ring and its holes.
-
-    Raises:
-        BadShape: it is none.
-    """
+    """Parse a polygon's outer ring and holes; raises `InvalidShape`."""
     return Polygon(_each(ring, coordinates))
 
 
 def _each(read: Callable[[Any], Any], coordinates: Any) -> list[Any]:
     if coordinates.__class__ is not list or not coordinates:
-        raise BadShape("the coordinates are not nested as the type of the shape wants it")
+        raise InvalidShape("the nesting of the coordinates does not match the geometry type")
     return [read(member) for member in coordinates]
 
 

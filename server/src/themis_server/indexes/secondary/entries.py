@@ -1,13 +1,11 @@
-"""Indexes of a collection: what a document has in them, and between which keys values are found.
+"""Secondary index definitions, the entries of a document, and the key ranges that a lookup scans.
 
-    a field     `origin`, `address.city`, `tags[*]`, `parts[*].number`; a star: for each member of the array
-    an entry    for each field its value as sortable bytes; the uuid of the document stands behind
-    its value   empty, or with `stored` an excerpt of the document, in the form of a stored entity of version 0
-    a place     one field with a shape, or two with a latitude and a longitude: its entries are cells
-    (`indexes.geo.cells`)
+    field       `origin`, `address.city`, `tags[*]`, `parts[*].number`; `[*]` indexes each element of an array
+    entry       the order-preserving encoding of each field's value; the document's uuid follows it in the key
+    value       empty, or for a covering index (`stored`) a projection of the document, as a stored entity of version 0
+    geo index   one field with a shape, or a latitude and a longitude; its entries are cells (`indexes.geo.cells`)
 
-Entries may say less than the document (see `indexes.secondary.key_encoding`), so what is found by them is looked at
-again.
+Entries can be lossy (see `indexes.secondary.key_encoding`), so callers recheck the documents that they find.
 """
 
 from __future__ import annotations
@@ -20,19 +18,19 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.geo import cells
-from themis_server.indexes.secondary.key_encoding import ordering_prefix, sortable
+from themis_server.indexes.secondary.key_encoding import encode_sortable, ordering_prefix
 from themis_server.storage.keys import after_prefix
-from themis_server.storage.references import ENDS, reference_of
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 from themis_server.storage.values import document_of, pack
 
 ENTRIES_MAX: Final = 1000
-"""A document that would have more entries in an index has only `MANY`: it is looked at whatever is asked for."""
-MANY: Final = b"\x00"
-_AFTER_MANY: Final = b"\x01"
+"""A document with more entries in one index gets only `OVERFLOW_ENTRY`, which every lookup reads."""
+OVERFLOW_ENTRY: Final = b"\x00"
+_AFTER_OVERFLOW: Final = b"\x01"
 FIELDS_MAX: Final = 16
 FIELD_BYTES_MAX: Final = 1024
 
-_EXCERPT_BYTES_MAX: Final = 1024
+_COVERING_BYTES_MAX: Final = 1024
 _texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SPANS_MAX: Final = 1000
 _STAR: Final = "[*]"
@@ -40,11 +38,11 @@ _SYSTEM: Final = ("_key", "_id", "_rev")
 
 
 class InvalidField(ValueError):
-    """The text names no field that can be indexed; it says why."""
+    """A field path cannot be indexed; the message gives the reason."""
 
 
 class Field(NamedTuple):
-    """Where in a document a value is: the names that lead to it, or to an array and on inside each of its members."""
+    """A parsed field path: attribute names, optionally followed by `[*]` and a path inside each array element."""
 
     names: tuple[str, ...]
     each: bool = False
@@ -52,88 +50,90 @@ class Field(NamedTuple):
 
 
 class Index(msgspec.Struct, array_like=True, frozen=True):
-    """An index as shards and queries know it. Its number is never used again in its collection."""
+    """An index definition, shared by shards and queries. Its number is never reused within the collection."""
 
     number: int
     fields: tuple[str, ...]
     sparse: bool = False
-    """Whether documents are left out in which a field is null or missing."""
+    """Whether documents with a null or missing field are omitted."""
     name: str = ""
     is_geo: bool = False
-    """Whether it says where on the earth documents are, instead of what they have."""
+    """Whether it is a geospatial index."""
     stored: tuple[str, ...] = ()
-    """Attributes that its entries carry, so that a query which needs no others reads no documents."""
+    """Attributes stored with each entry, so that a query that needs no others reads no documents."""
 
     @property
     def attributes(self) -> tuple[str, ...]:
-        """What its entries and their values are made of."""
-        return tuple(dict.fromkeys([*[field_of(field).names[0] for field in self.fields], *self.stored]))
+        """The top-level attributes that its entries and their values depend on."""
+        return tuple(dict.fromkeys([*[parse_field(field).names[0] for field in self.fields], *self.stored]))
 
     @property
     def is_plain(self) -> bool:
-        """Whether its entries are made of attributes as they are, and carry nothing."""
-        are_names = all([field_of(field) == Field((field,)) and field not in ENDS for field in self.fields])
+        """Whether it indexes only unmodified top-level attributes and stores no values."""
+        are_names = all(
+            [parse_field(field) == Field((field,)) and field not in EDGE_ENDPOINTS for field in self.fields]
+        )
         return are_names and not (self.is_geo or self.stored)
 
     def covers(self, attributes: Iterable[str]) -> bool:
-        """Whether its entries carry all of these attributes."""
+        """Whether it is a covering index for these attributes."""
         return bool(self.stored) and set(attributes) <= set(self.attributes)
 
 
-def field_of(text: str) -> Field:
-    """Read a field as it is written; raises `InvalidField`."""
+def parse_field(text: str) -> Field:
+    """Parse a field path; raises `InvalidField`."""
     if len(text.encode("utf-8", "replace")) > FIELD_BYTES_MAX:
-        raise InvalidField(f"a field has at most {FIELD_BYTES_MAX} bytes")
+        raise InvalidField(f"an index field path must not exceed {FIELD_BYTES_MAX} bytes")
     before, star, behind = text.partition(_STAR)
     names = tuple(before.split("."))
     inside = tuple(behind.removeprefix(".").split(".")) if behind else ()
     if not all(names) or not all(inside) or _STAR in behind or (behind and not behind.startswith(".")):
-        raise InvalidField(f"{text!r} is no field: write a name, a.path or an.array[*].name")
+        raise InvalidField(f"invalid index field {text!r}: expected a name, a.path or an.array[*].name")
     if names[0] in _SYSTEM:
-        raise InvalidField(f"{names[0]} needs no index: documents are found by their keys without one")
+        raise InvalidField(f"{names[0]} cannot be indexed: lookups by key need no index")
     return Field(names, bool(star), inside)
 
 
-class Reader:
-    """Says which entries documents have in one index; with `legacy_geo`, in a shard that goes by older rules."""
+class EntryExtractor:
+    """Computes the entries of documents for one index. `legacy_geo` is for shards on an older rules version."""
 
     def __init__(self, index: Index, namespace: str, *, legacy_geo: bool = False) -> None:
-        self._fields = [field_of(field) for field in index.fields]
+        self._fields = [parse_field(field) for field in index.fields]
         self._sparse = index.sparse
         self._is_geo = index.is_geo
         self._legacy_geo = legacy_geo
         self._namespace = namespace
         (name, *deeper), each, _ = self._fields[0]
-        is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in ENDS)
+        is_plain = len(self._fields) == 1 and not (deeper or each or index.is_geo or name in EDGE_ENDPOINTS)
         self._attribute = name if is_plain else None
-        """Most indexes are over one attribute as it is."""
-        self._carried = index.attributes if index.stored else ()
+        """Fast path for the common index on one top-level attribute."""
+        self._covered = index.attributes if index.stored else ()
 
-    def excerpt(self, stored: bytes) -> bytes:
-        """Return the value of a stored entity's entries. Empty if it would be long: then the document is read."""
-        if not self._carried:
+    def covering_value(self, stored: bytes) -> bytes:
+        """Return the covering value of an entity's entries; empty if too large, in which case the document is read."""
+        if not self._covered:
             return b""
         texts = _texts(document_of(stored))
-        excerpt = msgspec.json.encode({name: texts[name] for name in self._carried if name in texts})
-        return pack(0, excerpt) if len(excerpt) <= _EXCERPT_BYTES_MAX else b""
+        excerpt = msgspec.json.encode({name: texts[name] for name in self._covered if name in texts})
+        return pack(0, excerpt) if len(excerpt) <= _COVERING_BYTES_MAX else b""
 
     def entries(self, document: dict[str, Any]) -> Collection[bytes]:
-        """Return the entries of a document, each once and without its uuid."""
+        """Return the distinct entries of a document, without its uuid."""
         if self._attribute is not None:
             value = document.get(self._attribute)
-            return () if value is None and self._sparse else (sortable(value),)
+            return () if value is None and self._sparse else (encode_sortable(value),)
         if self._is_geo:
-            return self._places(document)
+            return self._geo_entries(document)
         found = [self._values(field, document) for field in self._fields]
         if self._sparse:
             found = [[value for value in values if value is not None] for values in found]
         if prod(map(len, found)) > ENTRIES_MAX:
-            return {MANY}
+            return {OVERFLOW_ENTRY}
         if len(found) == 1:
-            return set(map(sortable, found[0]))
-        return set(map(b"".join, product(*[[sortable(value) for value in values] for values in found])))
+            return set(map(encode_sortable, found[0]))
+        return set(map(b"".join, product(*[[encode_sortable(value) for value in values] for values in found])))
 
-    def _places(self, document: dict[str, Any]) -> set[bytes]:
+    def _geo_entries(self, document: dict[str, Any]) -> set[bytes]:
         found = [value_at(document, field.names) for field in self._fields]
         if self._sparse and any(value is None for value in found):
             return set()
@@ -143,18 +143,18 @@ class Reader:
         value = value_at(document, field.names)
         if field.each:
             return [value_at(member, field.inside) for member in value] if value.__class__ is list else []
-        if value.__class__ is str and len(field.names) == 1 and field.names[0] in ENDS:
-            return [reference_of(value, self._namespace) or value]
+        if value.__class__ is str and len(field.names) == 1 and field.names[0] in EDGE_ENDPOINTS:
+            return [canonical_reference(value, self._namespace) or value]
         return [value]
 
 
 def value_of(document: dict[str, Any], field: str) -> Any:
-    """Return what a document has in a field without a star."""
-    return value_at(document, field_of(field).names)
+    """Return a document's value at a field path without `[*]`."""
+    return value_at(document, parse_field(field).names)
 
 
 def value_at(value: Any, names: Sequence[str]) -> Any:
-    """Return what some names lead to in a value; None if there is nothing."""
+    """Return the value at an attribute path, or None."""
     for name in names:
         if value.__class__ is not dict:
             return None
@@ -163,54 +163,56 @@ def value_at(value: Any, names: Sequence[str]) -> Any:
 
 
 class Span(NamedTuple):
-    """Entries from `start` on and before `end`, within their index."""
+    """The entry range [start, end) within an index."""
 
     start: bytes
     end: bytes
 
 
-class Asked(NamedTuple):
-    """What is asked of an index: values of its first fields, and the bounds of the next one, both included."""
+class IndexCondition(NamedTuple):
+    """An index lookup: equality on the leading fields, and optional inclusive bounds on the next."""
 
     equal: Sequence[Sequence[Any]]
-    """For each field the values that it may have."""
+    """The allowed values of each leading field."""
     low: Any = None
     high: Any = None
     has_low: bool = False
     has_high: bool = False
 
 
-def spans(index: Index, asked: Asked) -> list[Span] | None:
-    """Return where the documents are that are asked for, and perhaps others; None if they may be anywhere."""
-    if prod(map(len, asked.equal)) > _SPANS_MAX or (index.sparse and _takes_nulls(index, asked)):
+def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
+    """Return ranges that hold a superset of the matching documents; None if the index cannot serve the lookup."""
+    if prod(map(len, condition.equal)) > _SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
-    found = [Span(MANY, _AFTER_MANY)] if any(_STAR in field for field in index.fields) else []
-    for prefix in set(map(b"".join, product(*[[sortable(value) for value in values] for values in asked.equal]))):
-        start = prefix + ordering_prefix(sortable(asked.low)) if asked.has_low else prefix
-        last = prefix + ordering_prefix(sortable(asked.high)) if asked.has_high else prefix
+    found = [Span(OVERFLOW_ENTRY, _AFTER_OVERFLOW)] if any(_STAR in field for field in index.fields) else []
+    for prefix in set(
+        map(b"".join, product(*[[encode_sortable(value) for value in values] for values in condition.equal]))
+    ):
+        start = prefix + ordering_prefix(encode_sortable(condition.low)) if condition.has_low else prefix
+        last = prefix + ordering_prefix(encode_sortable(condition.high)) if condition.has_high else prefix
         found.append(Span(start, after_prefix(last) if last else b"\xff"))
     return found
 
 
 def entry_of(index: Index, value: str | int) -> bytes | None:
-    """Return the entry of all documents with a value in the first field; None if they may have different ones."""
-    return None if len(index.fields) > 1 or _STAR in index.fields[0] else sortable(value)
+    """Return the single entry shared by all documents with `value` in the first field; None if entries can differ."""
+    return None if len(index.fields) > 1 or _STAR in index.fields[0] else encode_sortable(value)
 
 
-def spans_of(index: Index, value: str | int) -> list[Span] | None:
-    """Return what `spans` does for one value of the first field."""
+def equality_spans(index: Index, value: str | int) -> list[Span] | None:
+    """Return `spans` for equality on the first field."""
     entry = entry_of(index, value)
-    return spans(index, Asked([[value]])) if entry is None else [Span(entry, after_prefix(entry))]
+    return spans(index, IndexCondition([[value]])) if entry is None else [Span(entry, after_prefix(entry))]
 
 
-def spans_over(boxes: Iterable[cells.Box]) -> list[Span]:
-    """Return where the documents are in an index of places that may touch some boxes, and perhaps others."""
-    return [Span(*bounds) for bounds in cells.ranges_over(boxes)]
+def geo_spans(boxes: Iterable[cells.Box]) -> list[Span]:
+    """Return ranges of a geo index that hold a superset of the documents intersecting `boxes`."""
+    return [Span(*bounds) for bounds in cells.covering_ranges(boxes)]
 
 
-def _takes_nulls(index: Index, asked: Asked) -> bool:
-    """Whether documents are asked for of which the index, a sparse one, may have no entry."""
-    has_range = asked.has_low or asked.has_high
-    if len(asked.equal) + has_range < len(index.fields) or (has_range and asked.low is None):
+def _matches_nulls(index: Index, condition: IndexCondition) -> bool:
+    """Whether the lookup can match documents that a sparse index omits."""
+    has_range = condition.has_low or condition.has_high
+    if len(condition.equal) + has_range < len(index.fields) or (has_range and condition.low is None):
         return True
-    return any(value is None for values in asked.equal for value in values)
+    return any(value is None for values in condition.equal for value in values)

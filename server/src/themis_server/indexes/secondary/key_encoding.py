@@ -1,15 +1,15 @@
-"""Values as bytes that compare as AQL does: what the keys of indexes are made of.
+"""Order-preserving encoding of values for index keys: the bytes compare as the values do in AQL.
 
     null, false, true   02, 03, 04
-    number              05, then its double, with bits turned so that bytes compare as numbers
-    text                06, UTF-8 with 00 as 00 FF, then 00 01
-    array               07, its members without nulls at the end, then 01
-    object              08, by name, without nulls: the name turned around, FF, the value; then 01
+    number              05, then the double with bits flipped so that byte order is numeric order
+    string              06, UTF-8 with 00 escaped as 00 FF, then 00 01
+    array               07, the elements without trailing nulls, then 01
+    object              08, the non-null attributes by name: the inverted name, FF, the value; then 01
 
-Equal values have the same bytes, but others may share them: integers beyond 2^53, and what begins with the same
-`BYTES_MAX` bytes or nests deeper than `DEPTH_MAX`. Bytes that follow such a lossy value, in an array or in an entry of
-several fields, say nothing about order: only the `ordering_prefix` of a greater value is never less. So whoever looks
-up by them takes both ends of a range in, and checks what is found.
+Equal values have equal encodings, but the encoding is lossy for integers beyond 2^53, values longer than `BYTES_MAX`
+and values nested deeper than `DEPTH_MAX`. Bytes after a lossy value, in an array or a compound entry, say nothing about
+order: only the `ordering_prefix` of a greater value is never less. Lookups therefore include both bounds and recheck
+what they find.
 """
 
 from __future__ import annotations
@@ -27,44 +27,44 @@ _SIGN: Final = 1 << 63
 _ALL: Final = (1 << 64) - 1
 _SCALARS: Final = {None: b"\x02", False: b"\x03", True: b"\x04"}
 _EXACT: Final = 1 << 53
-_NUMBER, _TEXT, _ARRAY, _OBJECT, _END = 5, 6, 7, 8, 1
+_NUMBER, _STRING, _ARRAY, _OBJECT, _END = 5, 6, 7, 8, 1
 _NUMBER_BYTES: Final = 9
-_TURNED: Final = bytes([0xFF - byte for byte in range(256)])
+_INVERTED: Final = bytes([0xFF - byte for byte in range(256)])
 
 
-class _Enough(Exception):
-    """Nothing more is written: all that goes on from here has the same bytes."""
+class _Truncated(Exception):
+    """The size or depth limit was reached; the rest of the value is not encoded."""
 
 
-def sortable(value: Any) -> bytes:
-    """Return a value as bytes, at most `BYTES_MAX`."""
+def encode_sortable(value: Any) -> bytes:
+    """Encode a value in at most `BYTES_MAX` bytes."""
     kind = value.__class__
     if kind is str:
-        return _text(value)[:BYTES_MAX]
+        return _string(value)[:BYTES_MAX]
     if kind is int or kind is float:
         return _number(value)
     if kind is not list and kind is not dict:
         return _SCALARS[value]
     written = bytearray()
-    with suppress(_Enough):
+    with suppress(_Truncated):
         _write(value, written, DEPTH_MAX)
     return bytes(written[:BYTES_MAX])
 
 
-def text_prefix(text: str) -> bytes:
-    """Return what the bytes of all texts begin with that begin with a short text."""
-    return _text(text)[:-2]
+def string_prefix(text: str) -> bytes:
+    """Return the common prefix of the encodings of all strings that start with a short string."""
+    return _string(text)[:-2]
 
 
-def text_of(entry: bytes) -> str | None:
-    """Return the text that has these bytes; None if they are of another type, or of a text that was cut."""
+def decode_string(entry: bytes) -> str | None:
+    """Decode a string; None if the entry is of another type or was truncated."""
     if entry[:1] != b"\x06" or not entry.endswith(b"\x00\x01"):
         return None
     return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
 
 
 def ordering_prefix(entry: bytes, start: int = 0) -> bytes:
-    """Return sortable values, one behind the other, up to and including the first lossy one from `start` on."""
+    """Return concatenated encodings up to and including the first lossy value at or after `start`."""
     at, is_exact = start, True
     while is_exact and at < len(entry):
         at, is_exact = _extent(entry, at, min(at + BYTES_MAX, len(entry)), DEPTH_MAX)
@@ -79,7 +79,7 @@ def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
     if tag == _NUMBER:
         end = at + _NUMBER_BYTES
         return (end, _number(-_EXACT) < entry[at:end] < _number(_EXACT)) if end <= limit else (limit, False)
-    if tag == _TEXT:
+    if tag == _STRING:
         end = entry.find(b"\x00\x01", at, limit)
         return (limit, False) if end < 0 else (end + 2, True)
     at += 1
@@ -97,14 +97,14 @@ def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
 
 def _write(value: Any, written: bytearray, depth: int) -> None:
     if len(written) > BYTES_MAX:
-        raise _Enough
+        raise _Truncated
     kind = value.__class__
     if kind is not list and kind is not dict:
-        written += sortable(value)
+        written += encode_sortable(value)
         return
     written.append(_ARRAY if kind is list else _OBJECT)
     if not depth:
-        raise _Enough
+        raise _Truncated
     if kind is list:
         count = len(value)
         while count and value[count - 1] is None:
@@ -114,7 +114,7 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
     else:
         for name in sorted(value):
             if value[name] is not None:
-                # Of two first names the later one is less: there the other object has null.
+                # Names are inverted: the object with the later first name sorts lower, as it has null for the other.
                 written += _name(name)
                 _write(value[name], written, depth - 1)
     written.append(_END)
@@ -123,14 +123,14 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
 def _number(value: float) -> bytes:
     try:
         if value > 0:
-            return _tagged(5, -value)  # all that is turned is the sign
+            return _tagged(5, -value)  # only the sign bit is flipped
         bits = int.from_bytes(_double.pack(value + 0.0))  # -0.0 is 0
-    except (OverflowError, struct.error):  # an integer that no double holds
+    except (OverflowError, struct.error):  # an integer beyond the range of a double
         bits = int.from_bytes(_double.pack(float("inf") if value > 0 else float("-inf")))
     return b"\x05" + (bits ^ (_ALL if bits & _SIGN else _SIGN)).to_bytes(8)
 
 
-def _text(value: str) -> bytes:
+def _string(value: str) -> bytes:
     encoded = value[:BYTES_MAX].encode("utf-8", "surrogatepass")
     if b"\0" in encoded:
         encoded = encoded.replace(b"\0", b"\0\xff")
@@ -138,6 +138,6 @@ def _text(value: str) -> bytes:
 
 
 def _name(name: str) -> bytes:
-    turned = name[:BYTES_MAX].encode("utf-8", "surrogatepass").translate(_TURNED)
-    # FF ends it, and what would be FF or FE is written as two bytes.
-    return turned.replace(b"\xfe", b"\xfe\x01").replace(b"\xff", b"\xfe\x02") + b"\xff"
+    inverted = name[:BYTES_MAX].encode("utf-8", "surrogatepass").translate(_INVERTED)
+    # FF terminates the name, so FF and FE are escaped as two bytes.
+    return inverted.replace(b"\xfe", b"\xfe\x01").replace(b"\xff", b"\xfe\x02") + b"\xff"

@@ -1,4 +1,4 @@
-"""What a shard keeps of the indexes of a collection: which there are, and up to where each is built."""
+"""A shard's record of a collection's secondary indexes and the backfill progress of each."""
 
 from __future__ import annotations
 
@@ -9,46 +9,46 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 
 COMPLETE: Final = b"\xff" * 17
-"""The cursor of an index that has all: no uuid is above it."""
+"""The backfill cursor of a complete index: greater than every uuid."""
 
 
-class Built(msgspec.Struct, array_like=True, frozen=True):
-    """An index, and up to which uuid it is built."""
+class IndexState(msgspec.Struct, array_like=True, frozen=True):
+    """An index and the uuid up to which it has been backfilled."""
 
     index: Index
     cursor: bytes = b""
 
     @property
     def is_complete(self) -> bool:
-        """Whether it has all documents."""
+        """Whether the backfill has finished."""
         return self.cursor == COMPLETE
 
     @property
-    def part(self) -> float:
-        """Which part of the documents it has, about: uuids are spread evenly, but for those that begin with a time."""
+    def progress(self) -> float:
+        """The approximate fraction backfilled, assuming uniformly distributed uuids (time-based ones are not)."""
         return 1.0 if self.is_complete else int.from_bytes(self.cursor[:4].ljust(4, b"\0")) / (1 << 32)
 
 
-class Layout(msgspec.Struct, array_like=True, frozen=True):
+class IndexLayout(msgspec.Struct, array_like=True, frozen=True):
     """The indexes of a collection in one shard."""
 
     revision: int = 0
     namespace: str = ""
-    built: tuple[Built, ...] = ()
+    built: tuple[IndexState, ...] = ()
     legacy_geo: bool = True
     """Whether geo indexes have the entries of release 0.3 (see `indexes.geo.cells.entries_of`)."""
 
 
 _encode = msgspec.msgpack.Encoder().encode
-_decoder = msgspec.msgpack.Decoder(Layout)
+_decoder = msgspec.msgpack.Decoder(IndexLayout)
 
 
-def decode(stored: bytes | None) -> Layout:
-    """Return a stored layout; None stands for a collection without indexes."""
-    return Layout() if stored is None else _decoder.decode(stored)
+def decode(stored: bytes | None) -> IndexLayout:
+    """Decode a stored layout; None means a collection without indexes."""
+    return IndexLayout() if stored is None else _decoder.decode(stored)
 
 
-def encode(layout: Layout) -> bytes:
-    """Return a layout as it is stored."""
-    # With legacy entries it has the form that replicas of release 0.3 give it.
+def encode(layout: IndexLayout) -> bytes:
+    """Encode a layout for storage."""
+    # With legacy entries, the encoding must match that of replicas on release 0.3.
     return _encode(msgspec.structs.astuple(layout)[:-1] if layout.legacy_geo else layout)

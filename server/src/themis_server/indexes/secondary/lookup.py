@@ -1,4 +1,4 @@
-"""Few documents by an index, from several shards at once: what a node reads between two requests."""
+"""Small index lookups across several shards, cheap enough for a node to run inline on its event loop."""
 
 from __future__ import annotations
 
@@ -12,52 +12,52 @@ from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
 
 Pairs = list[tuple[bytes, bytes]]
-"""Documents: the uuid and the stored form of each."""
-_PLACE: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
+"""Documents as (uuid, stored value) pairs."""
+_SHARD_AND_COLLECTION: Final = slice(1, keys.ENTITY_PREFIX_BYTES)
 _UUID: Final = slice(-16, None)
 
 
-def found_together(
+def lookup_documents(
     engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> Pairs | None:
-    """Return the documents with entries in some spans of an index, shard after shard and in uuid order.
+    """Return the documents with entries in `spans`, by shard and then in uuid order.
 
-    None if the index is not complete, or they are more than `count_max`.
+    Returns None if the index is incomplete or more than `count_max` entries match.
     """
-    wanted = entities_within(engine, shards, collection, index, spans, count_max)
-    if wanted is None:
+    entity_keys = lookup_keys(engine, shards, collection, index, spans, count_max)
+    if entity_keys is None:
         return None
-    found = engine.multi_get(wanted) if wanted else []
-    return [(key[_UUID], value) for key, value in zip(wanted, found, strict=True) if value is not None]
+    found = engine.multi_get(entity_keys) if entity_keys else []
+    return [(key[_UUID], value) for key, value in zip(entity_keys, found, strict=True) if value is not None]
 
 
-def entities_within(
+def lookup_keys(
     engine: BatchReader, shards: Sequence[int], collection: int, index: int, spans: Sequence[Span], count_max: int
 ) -> list[bytes] | None:
-    """Return the keys of the documents that `found_together` returns."""
-    where, prefixes = _places(tuple(shards), collection, index)
-    if not _is_whole(tuple(engine.multi_get(where)), index):
+    """Return the keys of the documents that `lookup_documents` returns."""
+    layout_keys, prefixes = _shard_keys(tuple(shards), collection, index)
+    if not _is_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
     ranges = [(prefix + start, prefix + end) for start, end in spans for prefix in prefixes]
     entries = engine.keys_within(ranges, count_max + 1)
-    # Once more: the index may have been dropped meanwhile.
-    if len(entries) > count_max or not _is_whole(tuple(engine.multi_get(where)), index):
+    # Check again: the index may have been dropped meanwhile.
+    if len(entries) > count_max or not _is_complete(tuple(engine.multi_get(layout_keys)), index):
         return None
-    # An entry's key begins as that of its document does, but for the letter.
-    return sorted({b"E%b%b" % (entry[_PLACE], entry[_UUID]) for entry in entries})
+    # An entry key and its document's key have the same shard and collection bytes.
+    return sorted({b"E%b%b" % (entry[_SHARD_AND_COLLECTION], entry[_UUID]) for entry in entries})
 
 
 @lru_cache(1024)
-def _places(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
-    """Return the key of each shard's layout, and what the keys of its entries begin with."""
-    return [keys.indexes(one, collection) for one in shards], [
-        keys.index_prefix(one, collection, index) for one in shards
+def _shard_keys(shards: tuple[int, ...], collection: int, index: int) -> tuple[list[bytes], list[bytes]]:
+    """Return each shard's layout key and entry key prefix."""
+    return [keys.indexes(shard, collection) for shard in shards], [
+        keys.index_prefix(shard, collection, index) for shard in shards
     ]
 
 
 @lru_cache(1024)
-def _is_whole(stored: tuple[bytes | None, ...], index: int) -> bool:
-    """Whether shards have the whole of an index, given their layouts."""
+def _is_complete(stored: tuple[bytes | None, ...], index: int) -> bool:
+    """Whether the index is complete in all of these stored layouts."""
     return all(
         any(built.index.number == index and built.is_complete for built in layouts.decode(layout).built)
         for layout in set(stored)

@@ -1,4 +1,4 @@
-"""Who comes first: by scores, or by how near vectors are. `themis_native` does the arithmetic."""
+"""Top-k ranking by score or vector similarity; `themis_native` does the arithmetic."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ Page = npt.NDArray[np.uint32]
 
 
 def pages(ranking: Ranking) -> Iterator[Page]:
-    """Yield the numbers of scores, the greatest first, and never part those that may be in the wrong order."""
+    """Yield pages of row numbers by descending score. Rows that rounding may have misordered share a page."""
     while page := ranking.page():
         yield np.frombuffer(page, np.uint32)
 
 
 def nulls(ranking: Ranking) -> Iterator[Page]:
-    """Yield the numbers that have no score as one page, if there are any."""
+    """Yield the rows without a score as one page, if there are any."""
     if page := ranking.nulls():
         yield np.frombuffer(page, np.uint32)

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Any, Final
 
-from themis_server.indexes.secondary.entries import Asked, Index, Span, field_of, spans, value_at
-from themis_server.indexes.secondary.key_encoding import sortable
+from themis_server.indexes.secondary.entries import Index, IndexCondition, Span, parse_field, spans, value_at
+from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.query.execution.documents import Fields
 from themis_server.query.execution.numeric_texts import check_ordering, excluded_mismatch
 from themis_server.query.execution.reading import Read, scanned_pages
@@ -89,7 +89,7 @@ class Indexed:
         if pages is None:
             return False
         self._is_checked = True
-        names = field_of(index.fields[len(equal)]).names
+        names = parse_field(index.fields[len(equal)]).names
         read = attributes.reader(names[:1])
         for _, stored in islice(chain.from_iterable(pages), _PROBED_MAX):
             check_ordering(self._run, value_at(read.row(stored)[0], names[1:]), mismatch.bound)
@@ -110,7 +110,7 @@ class Indexed:
         if places is None:
             return None
         run, collection = self._run, self._collection
-        fixed_bytes = sum([len(sortable(value)) for (value,) in equal])
+        fixed_bytes = sum([len(encode_sortable(value)) for (value,) in equal])
         pages = run.store.in_order(
             collection, self._index.number, places[0], descends=descends, fixed_bytes=fixed_bytes
         )
@@ -130,7 +130,7 @@ class Indexed:
 def _spans(
     index: Index, equal: Sequence[Sequence[Any]], low: tuple[Any] | None, high: tuple[Any] | None
 ) -> list[Span] | None:
-    return spans(index, Asked(equal, low and low[0], high and high[0], low is not None, high is not None))
+    return spans(index, IndexCondition(equal, low and low[0], high and high[0], low is not None, high is not None))
 
 
 def until(

@@ -8,9 +8,9 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.indexes.geo.cells import box_of
-from themis_server.indexes.geo.geojson import BadShape, Position, read_shape
-from themis_server.indexes.secondary.entries import Index, spans_over, value_of
+from themis_server.indexes.geo.cells import bounding_box
+from themis_server.indexes.geo.geojson import InvalidShape, Position, parse_shape
+from themis_server.indexes.secondary.entries import Index, geo_spans, value_of
 from themis_server.query.execution.indexed import PART_MAX, counted, until
 from themis_server.query.execution.reading import Read
 from themis_server.query.functions.geo import centre
@@ -31,12 +31,12 @@ _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 def touching(run: Run, collection: Collection, read: Read, index: Index, shape: Any) -> Iterator[Any] | None:
     """Return the documents that may have a point in common with a shape. None: read all of them."""
     try:
-        box = box_of(read_shape(shape))
-    except BadShape:
+        box = bounding_box(parse_shape(shape))
+    except InvalidShape:
         return None
     if box is None:
         return None
-    pages = run.store.found(collection, index.number, spans_over([box]), PART_MAX)
+    pages = run.store.found(collection, index.number, geo_spans([box]), PART_MAX)
     return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
 
 
@@ -45,7 +45,7 @@ def around(run: Run, collection: Collection, read: Read, index: Index, place: An
     point = _point(place)
     if point is None or not isinstance(metres, int | float) or metres.__class__ is bool:
         return None
-    pages = run.store.found(collection, index.number, spans_over(boxes_around(point, metres)), PART_MAX)
+    pages = run.store.found(collection, index.number, geo_spans(boxes_around(point, metres)), PART_MAX)
     return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
 
 
@@ -78,7 +78,7 @@ def _rings(
     seen: set[bytes] = set()
     metres = _FIRST_M
     while metres < _WIDER * _FARTHEST_M:
-        pages = run.store.found(collection, index.number, spans_over(boxes_around(point, metres)), PART_MAX)
+        pages = run.store.found(collection, index.number, geo_spans(boxes_around(point, metres)), PART_MAX)
         if pages is None:
             yield None
             return
@@ -101,13 +101,13 @@ def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -
         return distance_m((longitude, latitude), point) if {type(longitude), type(latitude)} <= _NUMBERS else None
     try:
         return distance_m(centre(found if len(found) == 2 else found[0]), point)
-    except BadShape:
+    except InvalidShape:
         return None
 
 
 def _point(place: Any) -> Position | None:
     """Return the one position of a shape; None if it has others."""
     try:
-        return read_shape(place).only_point
-    except BadShape:
+        return parse_shape(place).only_point
+    except InvalidShape:
         return None

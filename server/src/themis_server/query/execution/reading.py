@@ -13,7 +13,7 @@ from themis_server.query.execution.documents import Fields
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns, Test
 from themis_server.query.values import arrays
-from themis_server.storage.pages import Pair, bytes_of, fitting
+from themis_server.storage.pages import Pair, bytes_of, page_capacity
 
 Read = Callable[[Iterable[Pair]], Iterable[Any]]
 """Makes of entities what a query needs of them (see `documents.reader`)."""
@@ -184,7 +184,7 @@ class Keyed:
         while start < len(uuids):
             page = self.pairs(uuids[start : start + step])
             start += step
-            step = min(fitting(len(page), bytes_of(page)) if page else 2 * step, _KEYS_MAX)
+            step = min(page_capacity(len(page), bytes_of(page)) if page else 2 * step, _KEYS_MAX)
             yield page
 
     def pairs(self, uuids: Sequence[bytes]) -> list[Pair]:

@@ -14,7 +14,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Reader, Span
+from themis_server.indexes.secondary.entries import EntryExtractor, Span
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.read_set import ReadSet
 from themis_server.query.execution.remainder import Remainder
@@ -192,7 +192,7 @@ class TrackingStore:
             return None
         entries = self._entries.get((collection.name, number))
         if entries is None:
-            reader = Reader(index, self.namespace)
+            reader = EntryExtractor(index, self.namespace)
             entries = self._entries[collection.name, number] = sorted(
                 entry + uuid
                 for uuid, stored in _present(self._before_images(collection).items())

@@ -15,7 +15,7 @@ from itertools import takewhile
 from typing import Any, NamedTuple
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.indexes.secondary.entries import Field, Index, field_of
+from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.changing import Conflict, Document, Pending, Writer
@@ -29,7 +29,7 @@ from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.arrays import key_of
 from themis_server.storage.pages import Pair
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 Path = tuple[str, ...]
 
@@ -261,7 +261,7 @@ class _ByIndex:
             return None
         best: tuple[Index, list[int]] | None = None
         for index in collection.indexes:
-            fields = [] if index.is_geo else [field_of(field) for field in index.fields]
+            fields = [] if index.is_geo else [parse_field(field) for field in index.fields]
             known = list(takewhile(lambda field: field.names in paths and _is_plain(field), fields))
             if known and (best is None or len(known) > len(best[1])):
                 best = index, [paths.index(field.names) for field in known]
@@ -276,7 +276,7 @@ class _ByIndex:
 
 def _is_plain(field: Field) -> bool:
     """Whether an index has the values of a field as documents have them."""
-    return not field.each and field.names[0] not in ENDS
+    return not field.each and field.names[0] not in EDGE_ENDPOINTS
 
 
 def _key_of(values: list[Any]) -> Any:

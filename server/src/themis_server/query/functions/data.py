@@ -14,7 +14,7 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.schema.keys import key_of_values
-from themis_server.storage.references import reference_of
+from themis_server.storage.references import canonical_reference
 
 _Place = tuple[Collection, bytes]
 
@@ -114,5 +114,5 @@ def reference(run: Run, id: Any) -> Any:
     Comparisons with `_from` and `_to` apply it by themselves: an edge may spell its ends in any of these ways.
     """
     if id.__class__ is str:
-        return reference_of(id, run.store.namespace) or id
+        return canonical_reference(id, run.store.namespace) or id
     return [reference(run, one) for one in id] if id.__class__ is list else id

@@ -10,8 +10,8 @@ from contextlib import suppress
 from typing import Any, Final
 
 from themis_server.indexes.geo import geojson
-from themis_server.indexes.geo.cells import box_of
-from themis_server.indexes.geo.geojson import BadShape, Polygon, Position, Shape
+from themis_server.indexes.geo.cells import bounding_box
+from themis_server.indexes.geo.geojson import InvalidShape, Polygon, Position, Shape
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.arguments import no_array, no_number, refuse
 from themis_server.query.functions.registry import function
@@ -49,7 +49,7 @@ def geo_distance(run: Run, shape: Any, other: Any, ellipsoid: Any = "sphere") ->
         return _no_ellipsoid(run, "GEO_DISTANCE")
     try:
         one, two = centre(shape), centre(other)
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_DISTANCE", bad)
     return measures.distance_m(one, two) if ellipsoid == "sphere" else measures.ellipsoid_distance_m(one, two)
 
@@ -64,7 +64,7 @@ def geo_in_range(
             return no_number(run, "GEO_IN_RANGE", bound)
     try:
         metres = measures.distance_m(centre(shape), centre(other))
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_IN_RANGE", bad)
     return (metres > low or (metres == low and to_bool(include_low))) and (
         metres < high or (metres == high and to_bool(include_high))
@@ -82,7 +82,7 @@ def geo_contains(run: Run, polygon: Any, other: Any) -> Any:
         if not area.is_area:
             return refuse(run, "GEO_CONTAINS", "the first shape must be a Polygon, or have one in it")
         return area.contains(_figure(other, 1))
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_CONTAINS", bad)
 
 
@@ -94,7 +94,7 @@ def geo_intersects(run: Run, shape: Any, other: Any) -> Any:
     """Say whether two shapes have a point in common, if only on their boundaries."""
     try:
         return _figure(shape, 0).intersects(_figure(other, 1))
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_INTERSECTS", bad)
 
 
@@ -102,8 +102,8 @@ def geo_intersects(run: Run, shape: Any, other: Any) -> Any:
 def geo_equals(run: Run, shape: Any, other: Any) -> Any:
     """Say whether two shapes have the same corners, wherever their rings begin and whichever way they run."""
     try:
-        return normalized(geojson.read_shape(shape)) == normalized(geojson.read_shape(other))
-    except BadShape as bad:
+        return normalized(geojson.parse_shape(shape)) == normalized(geojson.parse_shape(other))
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_EQUALS", bad)
 
 
@@ -120,7 +120,7 @@ def geo_area(run: Run, shape: Any, ellipsoid: Any = "sphere") -> Any:
         if ellipsoid == "sphere":
             return figure.steradians() * measures.RADIUS_M**2
         return measures.ellipsoid_area_m2(figure.rings())
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "GEO_AREA", bad)
 
 
@@ -145,7 +145,7 @@ def is_in_polygon(run: Run, corners: Any, latitude: Any, longitude: Any = False)
         ring = geojson.ring(turned + turned[:1])
         point = geojson.position(place[::-1] if swaps else place)
         return _made(Shape([], [], [Polygon([ring])])).contains(_made(Shape([point], [], [])))
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, "IS_IN_POLYGON", bad)
 
 
@@ -215,28 +215,28 @@ def _shape(run: Run, name: str, kind: str, coordinates: Any, parts_min: int = 1,
         return refuse(run, name, "oriented is true or false")
     shape = {"type": kind, "coordinates": coordinates, **({geojson.ORIENTED: True} if oriented else {})}
     try:
-        found = geojson.read_shape(shape)
+        found = geojson.parse_shape(shape)
         if found.polygons:
             _made(found)
-    except BadShape as bad:
+    except InvalidShape as bad:
         return _no_shape(run, name, bad)
     return shape
 
 
 def centre(value: Any) -> Position:
-    """Return the centroid of a shape; raises `BadShape`.
+    """Return the centroid of a shape; raises `InvalidShape`.
 
     An index has the bounding box of a shape, also of one whose edges cross, and finds it by its centre. So where the
     centroid is not defined, or rounding has moved that of a sliver out of the box, the mean of the vertices stands in.
     """
-    shape = geojson.read_shape(value)
+    shape = geojson.parse_shape(value)
     if (point := shape.only_point) is not None:
         return point
     if not (positions := shape.positions):
-        raise BadShape("an empty shape has no centre")
-    with suppress(BadShape):
+        raise InvalidShape("an empty shape has no centre")
+    with suppress(InvalidShape):
         longitude, latitude = _made(shape).centroid()
-        box = box_of(shape)
+        box = bounding_box(shape)
         if box is None or (box.west <= longitude <= box.east and box.south <= latitude <= box.north):
             return longitude, latitude
     return mean_of(positions)
@@ -247,7 +247,7 @@ def _figure(value: Any, argument: int) -> Figure:
     kept = _kept.get(argument)
     if kept is not None and kept[0] is value:
         return kept[1]
-    figure = _made(geojson.read_shape(value))
+    figure = _made(geojson.parse_shape(value))
     _kept[argument] = value, figure
     return figure
 
@@ -260,7 +260,7 @@ def _made(shape: Shape) -> Figure:
     return Figure(shape)
 
 
-def _no_shape(run: Run, name: str, bad: BadShape) -> Any:
+def _no_shape(run: Run, name: str, bad: InvalidShape) -> Any:
     return refuse(run, name, str(bad))
 
 

@@ -10,7 +10,14 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
-from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY, analyzed, indexed, terms_by_position, texts_in
+from themis_server.indexes.fulltext.analyzers import (
+    ANALYZERS,
+    IDENTITY,
+    index_terms,
+    query_terms,
+    strings_in,
+    terms_by_position,
+)
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.reading import scanned_pages
 from themis_server.query.functions.arguments import refuse
@@ -45,7 +52,7 @@ def _tokens(run: Run, text: Any, analyzer: str) -> Any:
         return [_tokens(run, member, analyzer) for member in text]
     if text.__class__ is not str:
         return refuse(run, "TOKENS", "it needs a string or an array of strings")
-    return analyzed(text, analyzer)
+    return query_terms(text, analyzer)
 
 
 def checked(analyzer: Any) -> str:
@@ -75,12 +82,12 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> l
     if analyzer == IDENTITY:
         return list(_members(value))
     if not to_bool(with_unaccented):
-        return [word for text in texts_in(value) for word in analyzed(text, checked(analyzer))]
+        return [word for text in strings_in(value) for word in query_terms(text, checked(analyzer))]
     known = run.shared("words", dict[Any, list[str]])
     key = (checked(analyzer), value) if value.__class__ is str else None
     found = known.get(key)
     if found is None:
-        found = [word for text in texts_in(value) for word in indexed(text, checked(analyzer))]
+        found = [word for text in strings_in(value) for word in index_terms(text, checked(analyzer))]
         if key is not None:
             if len(known) >= _REMEMBERED_MAX:
                 known.clear()
@@ -114,7 +121,7 @@ def phrase(run: Run, text: Any, part: Any, *others_and_analyzer: Any) -> Any:
     if not places:
         return False if places is not None else None
     last = places[-1][0]
-    for one in texts_in(text):
+    for one in strings_in(text):
         found = terms_by_position(one, analyzer)
         for start in range(len(found) - last):
             if all([word in found[start + at] for at, word in places]):
@@ -128,7 +135,7 @@ def _places(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, str]] 
     at = 0
     for part in _members(parts):
         if part.__class__ is str:
-            for word in analyzed(part, analyzer):
+            for word in query_terms(part, analyzer):
                 found.append((at, word))
                 at += 1
         elif part.__class__ is int and part >= 0:
@@ -207,7 +214,7 @@ class _Counted:
             for (value,) in map(read.row, [stored for _, stored in page]):
                 for name in path[1:]:
                     value = value.get(name) if value.__class__ is dict else None
-                found = [word for text in texts_in(value) for word in indexed(text, analyzer)]
+                found = [word for text in strings_in(value) for word in index_terms(text, analyzer)]
                 if found:
                     self.texts += 1
                     self.words += len(found)

@@ -15,7 +15,7 @@ from typing import Any, Final
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.geo.geojson import BadShape, Polygon, Position, Ring, Shape
+from themis_server.indexes.geo.geojson import InvalidShape, Polygon, Position, Ring, Shape
 
 try:
     import s2geometry as s2  # type: ignore[import-not-found, import-untyped, unused-ignore]
@@ -200,7 +200,7 @@ def _path(places: Sequence[Position]) -> list[Position]:
     path = [place for place, _ in groupby(unique)]
     for (x, y), (next_x, next_y) in pairwise(path):
         if y == -next_y and (abs(x - next_x) == 180 or abs(y) == 90):
-            raise BadShape(f"no shortest line joins {[x, y]} and {[next_x, next_y]}: put a position between them")
+            raise InvalidShape(f"no shortest line joins {[x, y]} and {[next_x, next_y]}: put a position between them")
     return path
 
 
@@ -208,7 +208,7 @@ def _line(places: Sequence[Position]) -> Any:
     path = _path(places)
     line = _polyline([_point(place) for place in path])
     if len(path) < 2 or not line.IsValid():
-        raise BadShape("a line has neighbouring positions that are the same point, or opposite ones on the earth")
+        raise InvalidShape("a line has neighbouring positions that are the same point, or opposite ones on the earth")
     return line
 
 
@@ -234,11 +234,13 @@ def _loop(ring: Ring) -> Any:
     start = next((at for at, (longitude, _) in enumerate(path) if longitude != 180), 0)
     path = _without_seam(path[start:] + path[: start + 1])[:-1]
     if len(path) < 3:
-        raise BadShape("a ring encloses no area: its edges are the shortest lines, and -180 is the same as 180 degrees")
+        raise InvalidShape(
+            "a ring encloses no area: its edges are the shortest lines, and -180 is the same as 180 degrees"
+        )
     loop = s2.S2Loop()
     loop.Init([_point(place) for place in path])
     if not loop.IsValid():
-        raise BadShape("a ring of a polygon crosses or touches itself")
+        raise InvalidShape("a ring of a polygon crosses or touches itself")
     return loop
 
 
@@ -250,7 +252,7 @@ def _polygon(polygon: Polygon) -> Any:
     area = s2.S2Polygon()
     area.InitNested(loops)
     if not area.IsValid():
-        raise BadShape("the rings of a polygon cross each other, or have an edge in common")
+        raise InvalidShape("the rings of a polygon cross each other, or have an edge in common")
     return area
 
 

@@ -18,7 +18,7 @@ from themis_server.query.graph.vertices import Numbers
 from themis_server.query.plan.steps import Weighing
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 _NUMBERS: Final = frozenset({int, float})
 _LEVELS_MIN: Final = 10_000
@@ -107,7 +107,7 @@ class EdgesInMemory:
     def _read(self, spellings: Spellings) -> tuple[Numbers, Numbers]:
         weighing, shown = self._weighing, self._documents
         weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
-        names = list(dict.fromkeys([*ENDS, *weight, *shown.names]))
+        names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *shown.names]))
         begins, ends, weights = [np.empty(0, np.int32)], [np.empty(0, np.int32)], [np.empty(0)]
         for found in self._columns(Fields(names)):
             columns = dict(zip(names, found, strict=True))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
-from themis_server.indexes.secondary.entries import Asked, Index, spans, spans_of
+from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
 from themis_server.query.execution.documents import Documents, Fields
 from themis_server.query.graph.adjacency import Directions, Way
 from themis_server.query.graph.edge_documents import Shown, Sized
@@ -13,7 +13,7 @@ from themis_server.query.graph.walking import pieces
 from themis_server.query.plan.steps import Along, Weighing
 from themis_server.query.run import Run
 from themis_server.storage.pages import Pair
-from themis_server.storage.references import ENDS, reference_of
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 _FEW: Final = 1000
 _PART_MAX: Final = 0.05
@@ -33,10 +33,10 @@ class EdgesByIndex:
         self._run = run
         self._collection = along.collection
         self._indexes = {True: along.by_from, False: along.by_to}
-        names = [*ENDS]
+        names = [*EDGE_ENDPOINTS]
         self._weight = 1.0 if weighing is None else weighing.default
         self._weighed_by: int | None = None
-        if weighing is not None and weighing.attribute not in ("", *ENDS):
+        if weighing is not None and weighing.attribute not in ("", *EDGE_ENDPOINTS):
             self._weighed_by = len(names)
             names.append(weighing.attribute)
         self._fields = Fields(names)
@@ -79,7 +79,7 @@ class EdgesByIndex:
 
     def _look_up(self, index: Index, vertices: Sequence[str], outbound: bool) -> bool:
         """Read all edges of some vertices together; False if they are too many for that."""
-        places = spans(index, Asked([vertices]))
+        places = spans(index, IndexCondition([vertices]))
         pages = None if places is None else self._run.store.found(self._collection, index.number, places, _PART_MAX)
         if pages is None:
             return False
@@ -91,7 +91,7 @@ class EdgesByIndex:
 
     def _as_taken(self, index: Index, vertex: str, outbound: bool) -> Iterator[Way]:
         """Yield the ways on from one vertex, and read no further than they are taken: it may be a hub."""
-        places = spans_of(index, vertex)
+        places = equality_spans(index, vertex)
         pages = None if places is None else self._run.store.with_entry(self._collection, index.number, places[0])
         if pages is None:
             raise TooManyEdges
@@ -122,7 +122,7 @@ class EdgesByIndex:
         if end.__class__ is not str:
             return None
         if end not in self._references:
-            self._references[end] = reference_of(end, self._run.store.namespace)
+            self._references[end] = canonical_reference(end, self._run.store.namespace)
         return self._references[end]
 
     def _weight_of(self, row: tuple[Any, ...]) -> float:

@@ -24,7 +24,7 @@ from themis_server.query.graph.vertices import NOWHERE, Numbers, Vertices, numbe
 from themis_server.query.plan.steps import Weighing
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns
-from themis_server.storage.references import ENDS, reference_of
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 _VALUE_BYTES: Final = 64
 
@@ -98,7 +98,7 @@ class KeptEdges:
                 changed[False][there].added.append((order, (here, edge, weight)))
 
     def _reference(self, end: Any) -> str | None:
-        return reference_of(end, self._run.store.namespace) if end.__class__ is str else None
+        return canonical_reference(end, self._run.store.namespace) if end.__class__ is str else None
 
     def _weight_of(self, row: tuple[Any, ...]) -> float:
         if self._weighing is None:
@@ -161,7 +161,7 @@ def _adjacency_of(columns: Columns, namespace: str) -> Adjacency:
     """Return the edges that columns have. What is made of them stays, and is not the memory of one query."""
 
     def make() -> tuple[Vertices, tuple[Numbers, Numbers]]:
-        begins, ends = map(columns.ends, ENDS)
+        begins, ends = map(columns.ends, EDGE_ENDPOINTS)
         vertices, (of_begins, of_ends) = numbered(namespace, [begins.references, ends.references])
         return vertices, (of_begins[begins.numbers], of_ends[ends.numbers])
 

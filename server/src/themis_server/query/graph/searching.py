@@ -23,7 +23,7 @@ from themis_server.query.graph.walking import Trail, Walk, pieces
 from themis_server.query.plan.steps import Along, PathSearch, Search, Traversal, Weighing
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.storage.references import ENDS, normalized_reference, reference_of
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
 
 T = TypeVar("T")
 Row = tuple[Any, ...]
@@ -121,7 +121,11 @@ class _Searching:
         """Return the vertex that a text or a document stands for; warns and returns None if it stands for none."""
         if value.__class__ is dict:
             value = value.get("_id")
-        found = reference_of(normalized_reference(value), self._run.store.namespace) if value.__class__ is str else None
+        found = (
+            canonical_reference(normalized_reference(value), self._run.store.namespace)
+            if value.__class__ is str
+            else None
+        )
         if found is None:
             self._run.warn(Number.BAD_PARAMETER, "a search of a graph needs a document, its _id or its URN")
         return found
@@ -294,7 +298,7 @@ def _kept(
     if not collection.id:
         return None
     weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
-    names = list(dict.fromkeys([*ENDS, *weight, *(shown if isinstance(shown, tuple) else ())]))
+    names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *(shown if isinstance(shown, tuple) else ())]))
     columns = run.store.columns(collection, names)
     if columns is None:
         return None

@@ -12,7 +12,7 @@ from themis_server.query.execution.references import place_of
 from themis_server.query.graph.edge_documents import Sized
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.storage.pages import fitting
+from themis_server.storage.pages import page_capacity
 from themis_server.storage.references import UUID_CHARACTERS
 
 KeyT = TypeVar("KeyT")
@@ -39,7 +39,7 @@ class Shown(Generic[KeyT]):
     @property
     def at_once(self) -> int:
         """How many may be asked for together, by the size of those that are kept."""
-        return fitting(len(self._kept), self._bytes)
+        return page_capacity(len(self._kept), self._bytes)
 
     def of(self, keys: Iterable[KeyT]) -> Mapping[KeyT, Any]:
         """Return the documents of at least these keys, null for what is not there. It changes with the next call."""

@@ -8,12 +8,12 @@ from typing import Any, Final
 
 import numpy as np
 
-from themis_server.indexes.columnar.packed_references import Packer
+from themis_server.indexes.columnar.packed_references import ReferencePacker
 from themis_server.query.graph.vertices import NOWHERE, Numbers, Vertices, numbered
-from themis_server.storage.references import reference_of
+from themis_server.storage.references import canonical_reference
 
 _FEW: Final = 16_384
-"""So many ends stay texts. Small collections are read anew by every search, and `reference_of` remembers theirs."""
+"""Up to this many ends stay strings: every search rereads a small collection, and `canonical_reference` caches them."""
 _RECOGNISED_MAX: Final = 1 << 18
 """So many ends are recognised when they come again: about 45 MiB. Others are packed each time."""
 
@@ -25,7 +25,7 @@ class Spellings:
         self._places: dict[Any, int] = {}
         self._count = 0
         self._waiting: list[Collection[Any]] = []
-        self._packer = Packer()
+        self._packer = ReferencePacker()
 
     def places_of(self, ends: Sequence[Any]) -> Numbers:
         """Take some; return where the number of each will be among those of `vertices`."""
@@ -51,10 +51,14 @@ class Spellings:
         """Return the vertices of all that was taken, seen from a namespace, and a number for each place."""
         self._places.clear()
         if self._count > _FEW:
-            vertices, (numbers,) = numbered(namespace, [self._packer.packed()])
+            vertices, (numbers,) = numbered(namespace, [self._packer.finish()])
             return vertices, numbers
         known: dict[str, int] = {"": NOWHERE}
-        names = [reference_of(end, namespace) if end.__class__ is str else "" for some in self._waiting for end in some]
+        names = [
+            canonical_reference(end, namespace) if end.__class__ is str else ""
+            for some in self._waiting
+            for end in some
+        ]
         numbers = np.array([known.setdefault(name or "", len(known)) for name in names], np.int32)
         return _Few(known), numbers
 

@@ -10,8 +10,8 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server._generated.urn import NIL_UUID, uuid_from_bytes, uuid_to_bytes
-from themis_server.indexes.columnar.packed_references import PACKED, Packed
-from themis_server.storage.references import UUID_CHARACTERS, seen_from
+from themis_server.indexes.columnar.packed_references import PACKED, PackedReferences
+from themis_server.storage.references import UUID_CHARACTERS, canonical_prefix
 
 Numbers: TypeAlias = npt.NDArray[np.int32]
 
@@ -124,14 +124,14 @@ class _Names(dict[int, str]):
             self._numbers.clear()
 
 
-def numbered(namespace: str, references: Sequence[Packed]) -> tuple[Vertices, list[Numbers]]:
+def numbered(namespace: str, references: Sequence[PackedReferences]) -> tuple[Vertices, list[Numbers]]:
     """Return the vertices that references stand for, seen from a namespace, and the number of each reference."""
     prefixes = {"": 0}
     sizes = [len(packed.members) for packed in references]
     members = np.zeros(1 + sum(sizes), PACKED)  # the first one is the least, and so becomes NOWHERE
     places = [slice(*bounds) for bounds in pairwise(accumulate(sizes, initial=1))]
     for packed, place in zip(references, places, strict=True):
-        seen = [prefixes.setdefault(seen_from(prefix, namespace), len(prefixes)) for prefix in packed.prefixes]
+        seen = [prefixes.setdefault(canonical_prefix(prefix, namespace), len(prefixes)) for prefix in packed.prefixes]
         mine = members[place]
         mine["uuid"], mine["prefix"] = packed.members["uuid"], np.array(seen, np.uint32)[packed.members["prefix"]]
     # Numbers are sorted far sooner than bytes, and after their first eight hardly any are out of order.

@@ -19,7 +19,7 @@ from server.tests.unit.query.graph.graphs import graph
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import uuid_of_name
 from themis_server.query.graph import edges, levels, lightest, more_paths, shortest, shown, spellings, vertices, walking
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 # These uuids begin alike and end with zeros, which arrays of bytes would drop.
 _KEYS = ["a", "b", "c", "d", *[f"00000000-0000-4000-8000-00000000{at:02x}00" for at in (1, 2, 3)]]
@@ -81,7 +81,7 @@ def _in_every_way(text: str, store: MemoryStore) -> list[list[Any]]:
     """Ask by a scan, by indexes that find little together, by columns with changes, and by current ones."""
     with _small_limits():
         found = [ask(text, store).rows]
-        for end in ENDS:
+        for end in EDGE_ENDPOINTS:
             store.index("e", end)
         store.few = 2
         found.append(ask(text, store).rows)

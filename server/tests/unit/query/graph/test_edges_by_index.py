@@ -12,7 +12,7 @@ from server.tests.unit.query.asking import ask
 from server.tests.unit.query.graph.graphs import CITIES, graph
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.graph import indexed_edges
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 _NAMES = CITIES.split()
 _EDGES = st.lists(
@@ -46,7 +46,7 @@ def test_a_search_finds_the_same_in_the_same_order(
 ) -> None:
     more = {f"{begins}-{ends}-{at}": {"km": km} for at, (begins, ends, km) in enumerate(edges)}
     store = graph(_NAMES, more, more)
-    for end in ENDS:
+    for end in EDGE_ENDPOINTS:
         store.index("roads", end)
     store.few = 1000 if few == 1000 else found_at_most
     text = search.format(way=way)

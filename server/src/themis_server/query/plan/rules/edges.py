@@ -8,7 +8,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.query.plan.steps import Along, PathSearch, Search, Step
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 Steps = tuple[Step, ...]
 
@@ -25,7 +25,7 @@ def _followed(step: Search) -> Search:
 
 def _indexed(along: Along, *, both: bool) -> Along:
     """Say which indexes lead to the edges that a search needs; paths are searched from `both` ends."""
-    begins, ends = [_index_over(end, along.collection.indexes) for end in ENDS]
+    begins, ends = [_index_over(end, along.collection.indexes) for end in EDGE_ENDPOINTS]
     needs_from, needs_to = both or along.direction != "INBOUND", both or along.direction != "OUTBOUND"
     if (needs_from and begins is None) or (needs_to and ends is None):
         return along

@@ -8,13 +8,13 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Field, Index, field_of
+from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.plan.facts import conditions, is_pure, used_in
 from themis_server.query.plan.rules.reading import conditions_behind, with_scans
 from themis_server.query.plan.steps import Around, Compute, Keep, Nested, Scan, Sort, Step, Variable, Within
 from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Node
 from themis_server.query.walk import nodes
-from themis_server.storage.references import ENDS
+from themis_server.storage.references import EDGE_ENDPOINTS
 
 Steps = tuple[Step, ...]
 
@@ -59,7 +59,7 @@ def first_by_index(steps: Steps, is_nested: bool) -> Steps:
     sorted_by = [_field(key.value, first.variable) for key in behind.keys]
     known = _known(steps, 0, first.variable)
     for index in _ordered(first):
-        fields = [field_of(field) for field in index.fields]
+        fields = [parse_field(field) for field in index.fields]
         equal = [found.equal for found in takewhile(_is_one, [known.get(field, _Known()) for field in fields])]
         for told in range(len(equal), -1, -1):
             # A field behind those would decide over the order of rows that are equal to SORT.
@@ -102,7 +102,7 @@ def _known(steps: Steps, at: int, document: Variable) -> dict[Field, _Known]:
 
 def _within(index: Index, known: Mapping[Field, _Known]) -> Within | None:
     """Return what an index is asked for; None if it is of no use."""
-    fields = [field_of(field) for field in index.fields]
+    fields = [parse_field(field) for field in index.fields]
     if any(field.each and field not in known for field in fields):
         return None  # documents with an empty array are not in it
     equal: list[tuple[Node, bool]] = []
@@ -175,9 +175,9 @@ def _field(node: Node, document: Variable) -> Field | None:
     """Return the field that an expression is the value of. The ends of edges are indexed as they are compared."""
     if isinstance(node, Call) and node.name == "REFERENCE":
         names = names_of(node.arguments[0], document)
-        return Field(names) if names is not None and names[0] in ENDS and len(names) == 1 else None
+        return Field(names) if names is not None and names[0] in EDGE_ENDPOINTS and len(names) == 1 else None
     names = names_of(node, document)
-    return None if names is None or (names[0] in ENDS and len(names) == 1) else Field(names)
+    return None if names is None or (names[0] in EDGE_ENDPOINTS and len(names) == 1) else Field(names)
 
 
 def _array(node: Node, document: Variable) -> Field | None:

@@ -6,7 +6,7 @@ from typing import Final, Literal
 
 import msgspec
 
-from themis_server.indexes.secondary.entries import Field, Index, field_of
+from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.functions.geo import ELLIPSOIDS
 from themis_server.query.plan.facts import conditions
 from themis_server.query.plan.rules.indexes import is_given, names_of
@@ -106,7 +106,7 @@ def _around(call: Call, scan: Scan, *, takes_nulls: bool) -> Around | None:
             continue
         for index in _indexes(scan):
             # A sparse one lacks documents without a place.
-            if tuple(map(field_of, index.fields)) == fields and not (takes_nulls and index.sparse):
+            if tuple(map(parse_field, index.fields)) == fields and not (takes_nulls and index.sparse):
                 return Around(index=index, shape=shape)
     return None
 

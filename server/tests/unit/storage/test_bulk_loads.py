@@ -347,7 +347,7 @@ def test_a_file_system_without_hard_links_is_served_by_copies(tmp_path: Path, mo
     def refused(*_: object) -> None:
         raise OSError("no hard links here")
 
-    monkeypatch.setattr("themis_server.storage.loads.os.link", refused)
+    monkeypatch.setattr("themis_server.storage.bulk_loads.os.link", refused)
     engine = opened(tmp_path)
     put(engine, OLD)
     laid_down(engine)

@@ -1,12 +1,11 @@
-"""Cuts what a power failure has left half-written at the end of a log.
+"""Truncates a torn record that a power failure left at the end of RocksDB's write-ahead log.
 
-RocksDB cuts a record that ends too early. But a file system may write the pages of a record in any order, after the
-file's new length: then the record is as long as it should be, and pages of it read as zeros. RocksDB takes that for
-damage and does not open. Nobody was acknowledged for such a record: the sync that was to make it durable had not
-returned.
+RocksDB itself drops a record that ends early. But a file system may persist the new file length first and the pages in
+any order, leaving a full-length record with pages of zeros. RocksDB treats that as corruption and fails to open. Such a
+record was never acknowledged, because its sync had not returned.
 
-Damage looks otherwise: it leaves no page of zeros, or other records follow, which were written after a sync of this
-one. In both cases nothing is cut. What comes before the cut RocksDB checks by itself when it opens the log again.
+Real corruption leaves no page of zeros, or is followed by records written after this one was synced. In both cases
+nothing is truncated. RocksDB verifies the remaining log when it reopens.
 
 The format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
 """
@@ -20,17 +19,17 @@ from typing import Final
 _PAGE_BYTES: Final = 4096
 _BLOCK_BYTES: Final = 32 << 10
 _HEADER_BYTES: Final = 7
-"""Of each piece of a record: checksum (4), length (2), kind (1)."""
+"""The header of a record fragment: checksum (4), length (2), type (1)."""
 _NONE, _FULL, _FIRST, _MIDDLE, _LAST = range(5)
 
 
-def cut(directory: Path) -> int:
-    """Cut the torn record at the end of the newest log of a closed database; return how many bytes that were."""
+def truncate_torn_tail(directory: Path) -> int:
+    """Truncate a torn record from the newest log of a closed database; return the number of bytes removed."""
     logs = sorted(file for file in directory.glob("*.log") if file.stat().st_size)
     if not logs:
         return 0
     data = logs[-1].read_bytes()
-    hole = _hole(data)
+    hole = _find_hole(data)
     begins = None if hole is None else _torn_record(data, hole)
     if begins is None:
         return 0
@@ -43,8 +42,8 @@ def cut(directory: Path) -> int:
     return len(data) - begins
 
 
-def _hole(data: bytes) -> int | None:
-    """Return where the first page begins that was never written."""
+def _find_hole(data: bytes) -> int | None:
+    """Return the offset of the first page that was never written."""
     at = data.find(bytes(_PAGE_BYTES))
     while at >= 0:
         page = -(-at // _PAGE_BYTES) * _PAGE_BYTES
@@ -56,38 +55,38 @@ def _hole(data: bytes) -> int | None:
 
 
 def _torn_record(data: bytes, hole: int) -> int | None:
-    """Return where the record begins that has the hole, None if others follow it or the log is damaged otherwise."""
+    """Return the offset of the record with the hole; None if records follow it or the log is otherwise corrupt."""
     at = begins = 0
-    goes_on = False
+    continues = False
     while at + _HEADER_BYTES <= hole:
-        piece = _piece(data, at)
-        if piece is None:
+        fragment = _fragment(data, at)
+        if fragment is None:
             return None
-        kind, end = piece
+        kind, end = fragment
         if kind in (_FULL, _FIRST):
             begins = at
-        goes_on = kind in (_FIRST, _MIDDLE)
+        continues = kind in (_FIRST, _MIDDLE)
         at = end
-    if at <= hole and not goes_on:
+    if at <= hole and not continues:
         begins = at  # its very first bytes are missing
-    if at <= hole:  # where the next piece of this block would begin is not known
+    if at <= hole:  # the offset of the block's next fragment is unknown
         at = (hole // _BLOCK_BYTES + 1) * _BLOCK_BYTES
-    return None if _another_begins(data, at) else begins
+    return None if _has_later_record(data, at) else begins
 
 
-def _another_begins(data: bytes, at: int) -> bool:
-    """Tell whether a record begins at `at` or later, as far as pieces can be read; nonsense counts as one."""
+def _has_later_record(data: bytes, at: int) -> bool:
+    """Whether a record starts at or after `at`; an invalid fragment counts as one."""
     while at + _HEADER_BYTES <= len(data):
-        piece = _piece(data, at)
-        if piece is None or piece[0] in (_FULL, _FIRST):
+        fragment = _fragment(data, at)
+        if fragment is None or fragment[0] in (_FULL, _FIRST):
             return True
-        kind, end = piece
+        kind, end = fragment
         at = (at // _BLOCK_BYTES + 1) * _BLOCK_BYTES if kind == _NONE else end
     return False
 
 
-def _piece(data: bytes, at: int) -> tuple[int, int] | None:
-    """Return the kind of the piece at `at`, and where the next one begins; None if there cannot be one like that."""
+def _fragment(data: bytes, at: int) -> tuple[int, int] | None:
+    """Return the type of the fragment at `at` and the offset of the next; None if it is invalid."""
     length, kind = int.from_bytes(data[at + 4 : at + 6], "little"), data[at + 6]
     end = at + _HEADER_BYTES + length
     block_ends = (at // _BLOCK_BYTES + 1) * _BLOCK_BYTES

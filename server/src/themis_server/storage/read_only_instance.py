@@ -1,16 +1,16 @@
-"""A database that another process writes, read from its files: how a worker reads the state of its node.
+"""Read-only access to a database that another process writes: how a query worker reads its node's state.
 
-RocksDB calls it a secondary. It shows the state as of the last time it caught up, whatever is written, compacted or
-removed afterwards: it has all table files open. (With a limit of open files, the rows of those that were removed are
-missing.) To catch up, it reads which table files there are, and then the write-ahead logs. Three things can go wrong,
-and RocksDB reports none of them:
+RocksDB calls this a secondary instance; it is unrelated to secondary indexes. It shows the state as of its last
+catch-up, regardless of later writes, compactions and deletions, because it keeps all SST files open. (With a limit on
+open files, rows of deleted files would be missing.) A catch-up reads the list of SST files and then the write-ahead
+logs. Three things can go wrong, and RocksDB reports none of them:
 
-    a log is removed in between, as its rows are in a new table file     rows are missing
-    the newest log is empty, as its writer has just begun it             rows that were deleted since are there again
-    the writer has reopened the database, as after a full disk           old memtables hide newer rows, for good
+    a log is flushed and deleted between the two reads             rows are missing
+    the newest log is empty because the writer just started it     deleted rows reappear
+    the writer reopened the database, as after a full disk         old memtables hide newer rows permanently
 
-So the logs are compared before and after, and the writer takes care that there is something in them
-(`RocksEngine.landmark`). A writer that reopens begins a new manifest: then the secondary is reopened, too.
+So the set of logs is compared before and after, and the writer ensures that the newest is not empty
+(`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too.
 """
 
 from __future__ import annotations
@@ -27,18 +27,18 @@ from rocksdict import AccessType, Rdict, RdictIter, ReadOptions  # type: ignore[
 
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import paged, paged_values
-from themis_server.storage.tuning import Role, tuned
+from themis_server.storage.tuning import Role, options_for
 
 _CACHE_BYTES: Final = 8 << 20
 _WRITE_BUFFER_BYTES: Final = 64 << 20
 _ALL_FILES: Final = -1
 _READAHEAD_BYTES: Final = 256 << 10
 _PAGE_KEYS: Final = 500
-_TRIES_MAX: Final = 20
+_ATTEMPTS_MAX: Final = 20
 
 
-class Secondary:
-    """The state of another process. Belongs to one thread."""
+class ReadOnlyInstance:
+    """A RocksDB secondary instance on another process's database. Not thread-safe."""
 
     def __init__(self, path: Path, info_logs: Path) -> None:
         """Open the database at `path`; RocksDB writes its info log below `info_logs`. Raises `EngineError`."""
@@ -47,52 +47,52 @@ class Secondary:
         self._open()
 
     def _open(self) -> None:
-        self._is_whole = False
+        self._is_consistent = False
         manifest = self._current_manifest()
         try:
             self._db = Rdict(
                 str(self._path),
-                tuned(Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
+                options_for(Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
                 access_type=AccessType.secondary(str(_own_directory(self._info_logs))),
             )
         except Exception as error:
-            raise EngineError(f"{self._path} does not open beside its writer: {error}") from error
+            raise EngineError(f"cannot open {self._path} as a read-only instance: {error}") from error
         self._manifest = manifest
 
     def _current_manifest(self) -> bytes:
         try:
             return (self._path / "CURRENT").read_bytes()
         except OSError as error:
-            raise EngineError(f"{self._path} does not open beside its writer: {error}") from error
+            raise EngineError(f"cannot open {self._path} as a read-only instance: {error}") from error
 
     @property
     def sequence(self) -> int:
-        """The number of the last write that is seen."""
+        """The sequence number of the last visible write."""
         return int(self._db.latest_sequence_number())
 
-    def reach(self, landmark: int) -> bool:
-        """See everything up to a write; False if the state cannot be seen whole now. Raises `EngineError`.
+    def catch_up(self, sequence_number: int) -> bool:
+        """Catch up to a write; return False if no consistent state is available now. Raises `EngineError`.
 
-        What is being scanned goes on showing the state of before.
+        Scans in progress keep their earlier view.
 
         Args:
-            landmark: what `RocksEngine.landmark` has returned.
+            sequence_number: a result of `RocksEngine.sequence_number`.
         """
-        if self._is_whole and self.sequence >= landmark and self._current_manifest() == self._manifest:
+        if self._is_consistent and self.sequence >= sequence_number and self._current_manifest() == self._manifest:
             return True
-        self._is_whole = False
-        for _ in range(_TRIES_MAX):
+        self._is_consistent = False
+        for _ in range(_ATTEMPTS_MAX):
             if self._current_manifest() != self._manifest:
                 self._open()
             logs = self._logs()
             try:
                 self._db.try_catch_up_with_primary()
             except Exception as error:
-                raise EngineError(f"{self._path} cannot be followed: {error}") from error
+                raise EngineError(f"cannot catch up with the writer of {self._path}: {error}") from error
             if logs.keys() == self._logs().keys() and self._current_manifest() == self._manifest:
-                self._is_whole = bool(logs) and logs[max(logs)] > 0
+                self._is_consistent = bool(logs) and logs[max(logs)] > 0
                 break
-        return self._is_whole and self.sequence >= landmark
+        return self._is_consistent and self.sequence >= sequence_number
 
     def _logs(self) -> dict[int, int]:
         """Return the sizes of the write-ahead logs by their numbers."""
@@ -113,44 +113,44 @@ class Secondary:
     def scan(self, start: bytes, end: bytes) -> Iterator[list[tuple[bytes, bytes]]]:
         """Yield the pairs with start <= key < end in key order, many at a time; raises `EngineError`."""
         options = _options(end)
-        # The second one sees the same state, and is asked at the end: the first one ends at an error as it does then.
+        # `items` ends silently on an error, so a second iterator on the same state checks that the end was reached.
         pairs: Iterator[tuple[bytes, bytes]] = iter(self._db.items(from_key=start, read_opt=options))  # type: ignore[arg-type]
-        witness = self._db.iter(options)
+        verifier = self._db.iter(options)
         last = start
         for page in paged(pairs):
             last = page[-1][0] + b"\0"
             yield page
-        witness.seek(last)
-        _check(witness, is_over=not witness.valid())
+        verifier.seek(last)
+        _check(verifier, reached_end=not verifier.valid())
 
     def scan_values(self, start: bytes, end: bytes) -> Iterator[list[bytes]]:
-        """Yield the values of such pairs alone, for two thirds of the time; raises `EngineError`."""
+        """Like `scan`, but yields only values and takes two thirds of the time; raises `EngineError`."""
         options = _options(end)
         found: Iterator[bytes] = iter(self._db.values(from_key=start, read_opt=options))
-        witness = self._db.iter(options)
+        verifier = self._db.iter(options)
         last = None
         for page in paged_values(found):
             last = page[-1]
             yield page
-        witness.seek_to_last()
-        has_any = witness.valid() and witness.key() >= start
-        _check(witness, is_over=witness.value() == last if has_any else last is None)
+        verifier.seek_to_last()
+        has_any = verifier.valid() and verifier.key() >= start
+        _check(verifier, reached_end=verifier.value() == last if has_any else last is None)
 
     def scan_keys(self, start: bytes, end: bytes, *, descends: bool = False) -> Iterator[list[bytes]]:
-        """Yield the keys of such pairs alone, perhaps from the last to the first; raises `EngineError`."""
+        """Like `scan`, but yields only keys, optionally in descending order; raises `EngineError`."""
         options = _options(end)
         first, last = end if descends else start, None
         found: Iterator[bytes] = iter(self._db.keys(descends, first, options))  # type: ignore[arg-type]
-        if descends:  # with a lower bound beside the upper one rocksdict finds nothing
+        if descends:  # rocksdict finds nothing if both a lower and an upper bound are set
             found = takewhile(start.__le__, found)
-        witness = self._db.iter(options)
+        verifier = self._db.iter(options)
         while page := list(islice(found, _PAGE_KEYS)):
             last = page[-1]
             yield page
-        (witness.seek_for_prev if descends else witness.seek)(first if last is None else last)
-        if last is not None and witness.valid():
-            (witness.prev if descends else witness.next)()
-        _check(witness, is_over=not witness.valid() or (descends and witness.key() < start))
+        (verifier.seek_for_prev if descends else verifier.seek)(first if last is None else last)
+        if last is not None and verifier.valid():
+            (verifier.prev if descends else verifier.next)()
+        _check(verifier, reached_end=not verifier.valid() or (descends and verifier.key() < start))
 
 
 def _own_directory(info_logs: Path) -> Path:
@@ -181,15 +181,15 @@ def _options(end: bytes) -> ReadOptions:
     options.set_iterate_upper_bound(end)
     options.set_total_order_seek(True)
     options.set_readahead_size(_READAHEAD_BYTES)
-    # What is read once would push out what is read often.
+    # Keep scans from evicting hot blocks.
     options.fill_cache(False)  # type: ignore[call-arg, unused-ignore]  # the package's types lack its argument
     return options
 
 
-def _check(witness: RdictIter, *, is_over: bool) -> None:
+def _check(verifier: RdictIter, *, reached_end: bool) -> None:
     try:
-        witness.status()
+        verifier.status()
     except Exception as error:
         raise EngineError(f"a scan failed: {error}") from error
-    if not is_over:
-        raise EngineError("a scan ended before its end")
+    if not reached_end:
+        raise EngineError("a scan stopped before the end of its range")

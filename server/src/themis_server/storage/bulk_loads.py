@@ -1,9 +1,9 @@
-"""Where loads lie on the disk until a store takes them over: directories of table files, and what was sealed in each.
+"""On-disk staging of bulk loads: a directory of SST files per load, and a manifest that seals it.
 
-    {loads}/{name}/000001.sst ...      the pairs, a file for each kind of key at least
-    {loads}/{name}/sealed              names, sizes and checksums of the files; written last, so what has it is whole
+    {loads}/{name}/000001.sst ...      the pairs; at least one file per kind of key
+    {loads}/{name}/sealed              names, sizes and checksums of the files; written last, so it implies completeness
 
-The store is given hard links, because it takes the files that it is given away, and a redo needs them again.
+RocksDB is given hard links, because ingestion moves the files and a retry needs them again.
 """
 
 from __future__ import annotations
@@ -32,25 +32,25 @@ _decoder = msgspec.json.Decoder(list[_File])
 
 
 class LoadDirectory:
-    """The files of one load. Raises `OSError` where the disk does."""
+    """The files of one bulk load. Disk failures raise `OSError`."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self._files = 0
 
-    def make(self) -> None:
-        """Begin empty, whatever was there."""
+    def create(self) -> None:
+        """Create the directory, removing any previous contents."""
         self.remove()
         self.path.mkdir(parents=True, mode=0o700)
 
     def new_file(self) -> Path:
-        """Return the path of the next table file; in the order in which they are made, their keys ascend."""
+        """Return the path of the next SST file; keys ascend from file to file."""
         self._files += 1
         return self.path / f"{self._files:06}.sst"
 
     def seal(self) -> None:
-        """Note what the table files hold, durably. They have been synced by who wrote them."""
-        files = [_File(file.name, *_measured(file)) for file in sorted(self.path.glob("*.sst"))]
+        """Write the manifest durably. The SST files must already be synced."""
+        files = [_File(file.name, *_size_and_checksum(file)) for file in sorted(self.path.glob("*.sst"))]
         partial = self.path / f"{_SEALED}.partial"
         with partial.open("wb") as stream:
             stream.write(msgspec.json.encode(files))
@@ -62,30 +62,30 @@ class LoadDirectory:
 
     @property
     def sealed(self) -> bool:
-        """Whether everything of it is on the disk."""
+        """Whether the load is complete and durable."""
         return (self.path / _SEALED).exists()
 
     def files(self, *, verify: bool) -> list[Path]:
-        """Return the table files in order; with `verify` after reading them through.
+        """Return the SST files in order; with `verify`, check their checksums.
 
-        Raises `CorruptionError` where they are not what was sealed.
+        Raises `CorruptionError` if they do not match the manifest.
         """
         try:
             sealed = _decoder.decode((self.path / _SEALED).read_bytes())
         except FileNotFoundError as error:
-            raise CorruptionError(f"{self.path} is not there, or was never sealed") from error
+            raise CorruptionError(f"{self.path} is missing or was never sealed") from error
         except msgspec.MsgspecError as error:
             raise CorruptionError(f"{self.path / _SEALED} cannot be read: {error}") from error
         for expected in sealed:
             file = self.path / expected.name
             if not file.exists() or file.stat().st_size != expected.size_bytes:
-                raise CorruptionError(f"{file} is missing or has another size than when it was sealed")
-            if verify and _measured(file)[1] != expected.checksum:
+                raise CorruptionError(f"{file} is missing or has changed size since it was sealed")
+            if verify and _size_and_checksum(file)[1] != expected.checksum:
                 raise CorruptionError(f"{file} fails its checksum")
         return [self.path / expected.name for expected in sealed]
 
     def link(self, files: list[Path]) -> list[Path]:
-        """Return other names of `files`, for the store to take away."""
+        """Return hard links to `files` for RocksDB to ingest."""
         links = self.path / _LINKS
         shutil.rmtree(links, ignore_errors=True)
         links.mkdir()
@@ -98,19 +98,19 @@ class LoadDirectory:
         return linked
 
     def remove(self) -> None:
-        """Remove it; what is not there is no error. The seal goes first, so half a removal leaves nothing sealed."""
+        """Remove the load if it exists. The manifest goes first, so a partial removal leaves it unsealed."""
         (self.path / _SEALED).unlink(missing_ok=True)
         shutil.rmtree(self.path, ignore_errors=True)
 
 
-def found(root: Path) -> dict[str, bool]:
+def list_loads(root: Path) -> dict[str, bool]:
     """Return the loads below `root`, and whether each was sealed."""
     if not root.exists():
         return {}
     return {path.name: LoadDirectory(path).sealed for path in sorted(root.iterdir()) if path.is_dir()}
 
 
-def _measured(file: Path) -> tuple[int, int]:
+def _size_and_checksum(file: Path) -> tuple[int, int]:
     size = checksum = 0
     with file.open("rb") as stream:
         while piece := stream.read(_READ_BYTES):

@@ -9,8 +9,8 @@ from random import Random
 import pytest
 
 from themis_server.storage.engine import Overlay
+from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
-from themis_server.storage.secondary import Secondary
 from themis_server.storage.tuning import Role
 
 
@@ -22,9 +22,9 @@ def writer(tmp_path: Path) -> Iterator[RocksEngine]:
 
 
 @pytest.fixture
-def reader(writer: RocksEngine, tmp_path: Path) -> Secondary:
+def reader(writer: RocksEngine, tmp_path: Path) -> ReadOnlyInstance:
     _put(writer, range(3))
-    return Secondary(tmp_path / "data", tmp_path / "notes")
+    return ReadOnlyInstance(tmp_path / "data", tmp_path / "notes")
 
 
 def _put(engine: RocksEngine, numbers: range, value: bytes = b"") -> None:
@@ -34,22 +34,22 @@ def _put(engine: RocksEngine, numbers: range, value: bytes = b"") -> None:
     engine.write(overlay)
 
 
-def _numbers(reader: Secondary) -> list[int]:
+def _numbers(reader: ReadOnlyInstance) -> list[int]:
     return [int(key[1:]) for page in reader.scan(b"k", b"l") for key, _ in page]
 
 
-def test_it_sees_what_was_written_before_it_caught_up(writer: RocksEngine, reader: Secondary) -> None:
+def test_it_sees_what_was_written_before_it_caught_up(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     assert _numbers(reader) == [0, 1, 2]
     _put(writer, range(3, 2000))
     assert _numbers(reader) == [0, 1, 2]
-    assert reader.reach(writer.landmark())
+    assert reader.catch_up(writer.sequence_number())
     assert _numbers(reader) == list(range(2000))
     assert reader.multi_get([b"k000007", b"k999999"]) == [b"7", None]
 
 
-def test_keys_are_read_in_both_directions_and_no_others(writer: RocksEngine, reader: Secondary) -> None:
+def test_keys_are_read_in_both_directions_and_no_others(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     _put(writer, range(2000))
-    assert reader.reach(writer.landmark())
+    assert reader.catch_up(writer.sequence_number())
 
     for first, end in ((0, 2000), (700, 1900), (5, 6), (5, 5), (1999, 5000), (3000, 4000)):
         start, stop = b"k%06d" % first, b"k%06d" % end
@@ -58,10 +58,10 @@ def test_keys_are_read_in_both_directions_and_no_others(writer: RocksEngine, rea
         assert [key for page in reader.scan_keys(start, stop, descends=True) for key in page] == wanted[::-1]
 
 
-def test_a_state_stays_as_it_is_whatever_becomes_of_its_files(writer: RocksEngine, reader: Secondary) -> None:
+def test_a_state_stays_as_it_is_whatever_becomes_of_its_files(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     _put(writer, range(5000), b"x" * 500)
     writer.flush()
-    assert reader.reach(writer.landmark())
+    assert reader.catch_up(writer.sequence_number())
     pages = reader.scan(b"k", b"l")
     seen = [key for key, _ in next(pages)]
     emptied = Overlay(writer)
@@ -70,30 +70,30 @@ def test_a_state_stays_as_it_is_whatever_becomes_of_its_files(writer: RocksEngin
     writer.flush()
     writer.compact(b"k", b"l")
     assert len(_numbers(reader)) == 5000
-    assert reader.reach(writer.landmark())
+    assert reader.catch_up(writer.sequence_number())
     assert _numbers(reader) == []
     assert len(seen) + sum(len(page) for page in pages) == 5000, "also what was begun before it caught up"
 
 
-def test_what_a_store_has_taken_over_is_seen_at_once(writer: RocksEngine, reader: Secondary) -> None:
+def test_what_a_store_has_taken_over_is_seen_at_once(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     load = writer.bulk_load("load")
     load.add([(b"k%06d" % number, b"") for number in range(10, 20)])
     load.seal()
     for _ in writer.replace([(b"k", b"l")], "load"):
         pass
-    assert reader.reach(writer.landmark())
+    assert reader.catch_up(writer.sequence_number())
     assert _numbers(reader) == list(range(10, 20))
 
 
-def test_it_follows_a_writer_that_has_reopened(writer: RocksEngine, reader: Secondary) -> None:
-    assert reader.reach(writer.landmark())
+def test_it_follows_a_writer_that_has_reopened(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
+    assert reader.catch_up(writer.sequence_number())
     changes = Overlay(writer)
     changes.put(b"k000000", b"new")
     changes.delete(b"k000001")
     for _ in range(2):
         writer.write(changes)
         writer.reopen()
-        assert reader.reach(writer.landmark())
+        assert reader.catch_up(writer.sequence_number())
         assert reader.multi_get([b"k000000", b"k000001", b"k000002"]) == [b"new", None, b"2"]
         assert _numbers(reader) == [0, 2]
 
@@ -107,7 +107,7 @@ def test_processes_do_not_share_an_info_log_and_leave_none_behind(writer: RocksE
         (logs / str(pid) / "LOG").touch()
     (logs / "LOG.old.1").touch()
 
-    Secondary(tmp_path / "data", logs)
+    ReadOnlyInstance(tmp_path / "data", logs)
 
     assert {path.name for path in logs.iterdir()} == {str(os.getpid()), str(os.getppid())}
     assert (logs / str(os.getpid()) / "LOG").exists()
@@ -134,22 +134,22 @@ class _Removing:
         return 7
 
 
-def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: Secondary) -> None:
+def test_a_state_that_may_have_a_hole_is_read_again(tmp_path: Path, reader: ReadOnlyInstance) -> None:
     (tmp_path / "000001.log").write_bytes(b"something")
     (tmp_path / "CURRENT").write_bytes((tmp_path / "data" / "CURRENT").read_bytes())
     reader._path, removing = tmp_path, _Removing(tmp_path, times=2)
     reader._db = removing  # type: ignore[assignment]
-    assert reader.reach(7)
+    assert reader.catch_up(7)
     assert removing.caught_up == 3
     removing.left = 1000
-    assert not reader.reach(8)
+    assert not reader.catch_up(8)
 
 
 @pytest.mark.parametrize("seed", range(10))
 def test_whatever_was_written_flushed_and_compacted_it_sees_the_same(tmp_path: Path, seed: int) -> None:
     random = Random(seed)
     writer = RocksEngine(tmp_path / "data", Role.STATE, write_buffer_bytes=1 << 20)
-    reader: Secondary | None = None
+    reader: ReadOnlyInstance | None = None
     keys = [b"k%06d" % number for number in range(200)]
 
     def change(overlay: Overlay) -> None:
@@ -176,9 +176,9 @@ def test_whatever_was_written_flushed_and_compacted_it_sees_the_same(tmp_path: P
             writer.flush()
             writer.compact(b"k", b"l")
         else:
-            landmark = writer.landmark()
-            reader = reader or Secondary(tmp_path / "data", tmp_path / "notes")
-            assert reader.reach(landmark)
+            landmark = writer.sequence_number()
+            reader = reader or ReadOnlyInstance(tmp_path / "data", tmp_path / "notes")
+            assert reader.catch_up(landmark)
             stored = dict(writer.scan(b"k", b"l"))
             assert dict(pair for page in reader.scan(b"k", b"l") for pair in page) == stored
             assert reader.multi_get(keys) == [stored.get(key) for key in keys]
