@@ -24,8 +24,8 @@ from themis_server.indexes.vector.ranking import Page
 from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.store import Near
 from themis_server.storage.memory import MemoryEngine
-from themis_server.worker.columns import Passing
-from themis_server.worker.matrix import Search
+from themis_server.worker.columns import PreFilterSpec
+from themis_server.worker.neighbor_search import NeighborSearch
 
 RECALL: Final = 0.95
 _OURS, _ALONE, _FAISS = "ThemisDB", "ThemisDB's search in process", "faiss in process"
@@ -172,7 +172,7 @@ def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tup
     languages = made.languages[matrix.lists.order].astype(np.uint16)
     view, reader = MemoryEngine(), VectorReader("embedding", DIMENSION)
     searches = [
-        Search(matrix, [], 1, view, reader, passing=Passing([(languages, passes.tobytes())]))
+        NeighborSearch(matrix, [], 1, view, reader, passing=PreFilterSpec([(languages, passes.tobytes())]))
         for passes in np.eye(LANGUAGES, dtype=np.bool_)
     ]
 

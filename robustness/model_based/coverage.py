@@ -47,21 +47,21 @@ PATHS: Final = (
     _probe("key look-up without a plan", "coordinator.lookups:Lookups._by_key", "by_key", "one"),
     _probe("index look-up without a plan", "coordinator.lookups:Lookups._by_index", "by_value", "one"),
     _probe("inline index look-up", "gateway.read_session:Reads.found_now", "by_value"),
-    _probe("index look-up", "worker.indexes:IndexView.found", "by_index"),
-    _probe("covering index", "worker.indexes:IndexView.excerpts", "covered"),
-    _probe("top-k by index", "worker.indexes:IndexView.in_order", "top_by_index"),
+    _probe("index look-up", "worker.secondary_indexes:IndexReader.lookup", "by_index"),
+    _probe("covering index", "worker.secondary_indexes:IndexReader.lookup_covered", "covered"),
+    _probe("top-k by index", "worker.secondary_indexes:IndexReader.scan_ordered", "top_by_index"),
     _probe("hash join", "query.execution.joining:Joined.__call__", "join"),
-    _probe("column file", "worker.columns:CurrentColumns.pieces", "columns"),
+    _probe("column file", "worker.columns:MergedColumns.pieces", "columns"),
     _probe("distributed fragments", "query.execution.gathering:gathered", "scan", "several"),
     _probe("edges by scan", "query.graph.edges:EdgesInMemory.around", "traversal"),
     _probe("edges by index", "query.graph.indexed_edges:EdgesByIndex.around", "traversal"),
     _probe("adjacency cache", "query.graph.kept_edges:KeptEdges.around", "long_traversal"),
     _probe("breadth-first search by arrays", "query.graph.levels:Levels.reached", "long_reachable"),
-    _probe("vector file", "worker.nearest:Nearest.pages", "nearest"),
-    _probe("inline vector search", "coordinator.matrices:Matrices.nearest", "nearest", "one"),
+    _probe("vector file", "worker.vectors:VectorProvider.pages", "nearest"),
+    _probe("inline vector search", "coordinator.inline_vectors:InlineVectorSearch.nearest", "nearest", "one"),
     _probe("vector search without a plan", "coordinator.nearby:Nearby.rows", "vector_search", "one"),
-    _probe("text file", "worker.words:CurrentWords.pages", "text_search"),
-    _probe("text file, best first", "worker.words:CurrentWords._best", "best_texts"),
+    _probe("text file", "worker.fulltext:MergedTextIndex.pages", "text_search"),
+    _probe("text file, best first", "worker.fulltext:MergedTextIndex._ranked", "best_texts"),
     _probe("geo index", "query.execution.placed:around", "within_distance"),
     _probe("geo index, nearest first", "query.execution.placed:nearest_places", "nearest_places"),
     _probe("projection pushdown", "query.execution.documents:Fields.scan", "scan"),
@@ -89,8 +89,8 @@ OTHER_RULES: Final = frozenset({"change-by-key", "read-used-attributes"})
 """The first reads nothing. Profiles do not name the second; the probe of projection pushdown shows it."""
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
-    "stale-files": {"themis_server.derived.registry:_Known.changed": []},
-    "incomplete-index": {"themis_server.worker.indexes:IndexView.keys_found": []},
+    "stale-files": {"themis_server.derived.registry:_Entry.changed_keys": []},
+    "incomplete-index": {"themis_server.worker.secondary_indexes:IndexReader.lookup_keys": []},
 }
 """Faults that the tester must find: functions of the server, with what they return instead."""
 

@@ -15,7 +15,7 @@ from themis_server.api.codec import check_integers, decode_body
 from themis_server.api.consistency import MAX_LAG_MS_DEFAULT, level_of
 from themis_server.config import Query as Settings
 from themis_server.coordinator import failures
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.shard.read_guard import Consistency
@@ -68,10 +68,10 @@ class Asking:
     def __init__(self, settings: Settings, *, strict_json: bool) -> None:
         self._settings = settings
         self._strict_json = strict_json
-        self._kept: dict[_Form, Asked] = {}
+        self._kept: dict[_Form, QueryRequest] = {}
         """Questions without values and session."""
 
-    def again(self, raw: bytes, token: str | None) -> tuple[Asked, dict[str, str | int]] | None:
+    def again(self, raw: bytes, token: str | None) -> tuple[QueryRequest, dict[str, str | int]] | None:
         """Return a question that was asked before, without values and session, and its values: texts and integers.
 
         None: it is another one, or is to be read by `asked`.
@@ -89,7 +89,7 @@ class Asking:
             session.parse(token)
         return kept, parts.params
 
-    def asked(self, raw: bytes, token: str | None) -> Asked:
+    def asked(self, raw: bytes, token: str | None) -> QueryRequest:
         """Return the question of a request; `token` is that of its session, if it has one.
 
         Raises:
@@ -112,23 +112,25 @@ class Asking:
             _with(kept, params=params) if token is None else _with(kept, params=params, consistency=_seen(kept, token))
         )
 
-    def _keep(self, form: _Form, asked: Asked) -> None:
+    def _keep(self, form: _Form, asked: QueryRequest) -> None:
         self._kept[form] = _with(asked, params=b"", consistency=asked.consistency._replace(session={}))
         if len(self._kept) > _KEPT_MAX:
             del self._kept[next(iter(self._kept))]
 
-    def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> Asked:
+    def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> QueryRequest:
         """Return the question of a request as `asked` does, whatever is known of others."""
         return self.of(decode_body(_request, raw, strict=self._strict_json), raw, token, explains=explains)
 
-    def of(self, request: models.QueryRequest, raw: bytes, token: str | None, *, explains: bool = False) -> Asked:
+    def of(
+        self, request: models.QueryRequest, raw: bytes, token: str | None, *, explains: bool = False
+    ) -> QueryRequest:
         """Return the question of a request that was read from the body `raw`."""
         settings = self._settings
         size = len(request.query.encode())
         if size > settings.text_bytes_max:
-            raise failures.too_long(size, settings.text_bytes_max)
+            raise failures.text_too_long(size, settings.text_bytes_max)
         options = _or(request.options, models.QueryOptions())
-        return Asked(
+        return QueryRequest(
             text=request.query,
             params=_params(_or(request.params, _NO_PARAMS), raw),
             namespace=_or(request.namespace, _NAMESPACE),
@@ -137,15 +139,15 @@ class Asking:
             memory_bytes_max=_or(options.memory_limit, settings.memory_bytes_max),
             idle_ttl_s=_or(options.idle_ttl_s, _IDLE_TTL_S),
             query_id=_or(request.query_id, ""),
-            explains=explains,
-            whole=not _or(options.stream, True) or _or(options.full_count, False),
-            counts=_or(options.count, False),
+            explain=explains,
+            materialize=not _or(options.stream, True) or _or(options.full_count, False),
+            count=_or(options.count, False),
             full_count=_or(options.full_count, False),
             profile=_or(options.profile, False),
             fail_on_warning=_or(options.fail_on_warning, False),
             max_warning_count=_or(options.max_warning_count, _WARNINGS),
             rules=tuple(_or(_or(options.optimizer, models.QueryOptimizer()).rules, [])),
-            remembers=_or(options.cache, True) and not explains and not _or(options.profile, False),
+            use_cache=_or(options.cache, True) and not explains and not _or(options.profile, False),
             consistency=Consistency(
                 level_of(_or(options.consistency, "strong")),
                 _or(options.max_lag_ms, MAX_LAG_MS_DEFAULT),
@@ -168,7 +170,7 @@ def _params(given: msgspec.Raw, body: bytes) -> bytes:
     return raw
 
 
-def _seen(kept: Asked, token: str) -> Consistency:
+def _seen(kept: QueryRequest, token: str) -> Consistency:
     """Return how fresh an answer must be that includes what a session has seen."""
     return kept.consistency._replace(session=session.parse(token))
 

@@ -24,7 +24,7 @@ _ENTRY = b"A"
 _RANGES = ((_ENTRY, b"B"), (_ENTITY, b"F"))
 """When a range of these is deleted, everything is forgotten."""
 _KEY_BYTES = layout.ENTITY_PREFIX_BYTES + 16
-_KEPT = (_ENTITY, b"O")
+_CACHED_PREFIXES = (_ENTITY, b"O")
 """Entities, and how far indexes are built: look-ups by them ask that each time. No range of those goes alone."""
 _VALUE_BYTES_MAX = 16 << 10
 _OVERHEAD_BYTES = 200 - _KEY_BYTES
@@ -57,9 +57,9 @@ class EntityCache:
             return value
         seen = self._writes
         value = self._engine.get(key)
-        if value is not None and key[:1] in _KEPT:
+        if value is not None and key[:1] in _CACHED_PREFIXES:
             self.misses += 1
-            self._keep([(key, value)], seen)
+            self._insert([(key, value)], seen)
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -76,8 +76,9 @@ class EntityCache:
         loaded = self._engine.multi_get(wanted)
         for position, value in zip(missing, loaded, strict=True):
             values[position] = value
-        self._keep(
-            [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _KEPT], seen
+        self._insert(
+            [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _CACHED_PREFIXES],
+            seen,
         )
         return values
 
@@ -89,7 +90,7 @@ class EntityCache:
         if shards != self._shards:
             with self._lock:
                 if self._shards:
-                    self._forget_all()
+                    self._clear()
                 self._shards = shards
         place = layout.shardless_entry(collection, index, entry)
         kept = self._values.get(place)
@@ -99,10 +100,10 @@ class EntityCache:
         seen = self._writes
         read = lookup_keys(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
         if read is not None:
-            self._keep([(place, b"".join(read))], seen)
+            self._insert([(place, b"".join(read))], seen)
         return read
 
-    def _keep(self, loaded: list[tuple[bytes, bytes]], seen: int) -> None:
+    def _insert(self, loaded: list[tuple[bytes, bytes]], seen: int) -> None:
         with self._lock:
             if self._writing or self._writes != seen:
                 return
@@ -113,14 +114,14 @@ class EntityCache:
                     self.size_bytes += _bytes_of(key, value)
             while self.size_bytes > self._bytes_max:
                 for key in list(islice(values, 1 + len(values) // _EVICTED_SHARE)):
-                    self._forget(key)
+                    self._remove(key)
 
-    def _forget(self, key: bytes) -> None:
+    def _remove(self, key: bytes) -> None:
         value = self._values.pop(key, None)
         if value is not None:
             self.size_bytes -= _bytes_of(key, value)
 
-    def _forget_all(self) -> None:
+    def _clear(self) -> None:
         self._values.clear()
         self.size_bytes = 0
 
@@ -129,13 +130,13 @@ class EntityCache:
         with self._lock:
             self._writing += 1
             if any(start < high and end > low for start, end in overlay.ranges for low, high in _RANGES):
-                self._forget_all()
+                self._clear()
             elif self._values:
                 written = self._values.keys() & overlay.pending.keys()
                 if self._shards:
                     written.update(filter(self._values.__contains__, layout.shardless_entries(overlay.pending)))
                 for key in written:
-                    self._forget(key)
+                    self._remove(key)
 
     def end_write(self) -> None:
         """The write ended, well or not."""

@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 from themis_server.errors import ErrorCode, ThemisServerError
 
 
-class Turns:
+class AdmissionQueue:
     """Belongs to the event loop."""
 
     def __init__(self, *, running_max: int, waiting_max: int, wait_s: float) -> None:
@@ -21,20 +21,20 @@ class Turns:
         self.waiting = 0
 
     @asynccontextmanager
-    async def turn(self) -> AsyncIterator[None]:
+    async def slot(self) -> AsyncIterator[None]:
         """Wait for a turn, and have it inside.
 
         Raises:
             ThemisServerError: too_many_requests: too many wait already, or it took too long.
         """
         if self._free.locked() and self.waiting >= self._waiting_max:
-            raise self._refused(f"{self.waiting} queries wait already, which is as many as may (query.waiting_max)")
+            raise self._rejection(f"{self.waiting} queries wait already, which is as many as may (query.waiting_max)")
         self.waiting += 1
         try:
             async with asyncio.timeout(self._wait_s):
                 await self._free.acquire()
         except TimeoutError:
-            raise self._refused(
+            raise self._rejection(
                 f"the query has waited {self._wait_s:g} s while {self._running_max} others ran (query.running_max)"
             ) from None
         finally:
@@ -46,7 +46,7 @@ class Turns:
             self.running -= 1
             self._free.release()
 
-    def _refused(self, detail: str) -> ThemisServerError:
+    def _rejection(self, detail: str) -> ThemisServerError:
         return ThemisServerError(
             ErrorCode.TOO_MANY_REQUESTS, f"{detail}; nothing happened", limit=self._running_max, retry_after_s=1
         )

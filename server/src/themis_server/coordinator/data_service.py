@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.fragments import Parts, Runner, places_of
-from themis_server.coordinator.locks import HeldLocks, Locks
+from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_leader
+from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_writer import Changes
-from themis_server.coordinator.request import Asked
-from themis_server.derived.registry import ColumnsKept, Marks
+from themis_server.coordinator.request import QueryRequest
+from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.graphs import graph_of
@@ -33,39 +33,39 @@ from themis_server.shard.wire import FoundPart
 from themis_server.storage.engine import EngineError
 from themis_server.timeseries.answers import as_json
 from themis_server.worker.messages import (
-    ColumnsFound,
     CountEntities,
+    DerivedFileInfo,
+    DerivedKind,
     EndScan,
+    ErrorReply,
     Fetch,
     FindCollection,
     FindColumns,
+    FindDerivedFile,
     FindEntries,
     FindGraph,
-    FindKept,
     FindRing,
     Gather,
-    Kind,
     ListCollections,
     Lock,
-    Look,
-    LookAgain,
-    MadeColumns,
-    MadeKept,
+    OpenSnapshot,
     Page,
     ReadPage,
     ReadPoints,
     Refresh,
-    Refused,
+    Reply,
+    ReportColumnsBuilt,
+    ReportDerivedFileBuilt,
+    ReportScan,
     Request,
     Ring,
-    Scanned,
-    Sight,
+    SnapshotInfo,
     SwapRecord,
-    Told,
     Unlock,
-    WatchKept,
+    ValidateSnapshot,
+    WatchDerivedFile,
     WriteChanges,
-    told,
+    make_reply,
 )
 
 _PAGE_ITEMS: Final = 500
@@ -89,45 +89,49 @@ class DataOf:
     changes: Changes
     here: Here
     cache: EntityCache
-    columns: ColumnsKept
-    kept: Mapping[Kind, ColumnsKept]
+    columns: DerivedFileRegistry
+    kept: Mapping[DerivedKind, DerivedFileRegistry]
     series: asking.Asking
     timeout_s: float
     """How long a replica of this node may take to prove that it is current."""
     records: Records
-    locks: Locks
+    locks: LockManager
 
 
 class QueryData:
     """Carries out what one query asks of the data."""
 
-    def __init__(self, of: DataOf, asked: Asked, reads: Reads, runner: Runner | None) -> None:
+    def __init__(self, of: DataOf, asked: QueryRequest, reads: Reads, runner: FragmentRunner | None) -> None:
         self._of = of
         self.reads = reads
         routing = of.shards.routing
-        self._is_part = bool(asked.part_of)
-        self._makes_all = asked.prepares or self._is_part
+        self._is_part = bool(asked.fragment_shards)
+        self._makes_all = asked.is_index_build or self._is_part
         """Whether it may take the time to make columns of whole collections."""
         self.wants_columns = False
         """Whether there would be columns for it, if somebody made them."""
-        self.shards = asked.part_of or tuple([place.group for place in routing.places()])
+        self.shards = asked.fragment_shards or tuple([place.group for place in routing.places()])
         """The numbers of the shards that are read: all of them, or those of a part."""
         self.places = 1
         """In how many nodes the part of the query that works next to the data would run."""
         replicas = routing.replicas.by_shard
         self.has_all = all(place.shard_id in replicas for place in routing.places())
         """Whether this node has a replica of every shard."""
-        self._parts: Parts | None = None
-        if runner is not None and not asked.part_of and releases.at_least(routing.topology.current.release, _SPLITTING):
-            places = places_of(routing)
+        self._parts: Fragments | None = None
+        if (
+            runner is not None
+            and not asked.fragment_shards
+            and releases.at_least(routing.topology.current.release, _SPLITTING)
+        ):
+            places = shards_by_leader(routing)
             self.places = max(len(places), 1)
-            self._parts = Parts(routing.me, asked, places, runner, reads.sources)
-        self._marks: Marks = {}
+            self._parts = Fragments(routing.me, asked, places, runner, reads.sources)
+        self._marks: WatchMarks = {}
         """Where the watches over columns were before the query looked at the data."""
-        self._kept_marks: Mapping[Kind, Marks] = {}
+        self._kept_marks: Mapping[DerivedKind, WatchMarks] = {}
         self._makes = ""
         """A file of columns that its worker makes."""
-        self._makes_kept: dict[Kind, str] = {}
+        self._makes_kept: dict[DerivedKind, str] = {}
         """Other files that it makes."""
         self._seen_here: tuple[Replica, ...] = ()
         """The replicas of this node whose state the query reads from files."""
@@ -143,15 +147,15 @@ class QueryData:
             FindGraph: self._find_graph,
             ReadPage: self._page,
             EndScan: self._end_scan,
-            Look: self._look,
-            LookAgain: self._look_again,
+            OpenSnapshot: self._look,
+            ValidateSnapshot: self._look_again,
             FindRing: self._find_ring,
-            Scanned: self._scanned,
+            ReportScan: self._scanned,
             FindColumns: self._find_columns,
-            MadeColumns: self._made_columns,
-            WatchKept: self._watch_kept,
-            FindKept: self._find_kept,
-            MadeKept: self._made_kept,
+            ReportColumnsBuilt: self._made_columns,
+            WatchDerivedFile: self._watch_kept,
+            FindDerivedFile: self._find_kept,
+            ReportDerivedFileBuilt: self._made_kept,
             FindEntries: self._find_entries,
             Fetch: self._fetch,
             CountEntities: self._count,
@@ -177,21 +181,21 @@ class QueryData:
         if self._parts is not None:
             self._parts.close()
         if self._makes:
-            self._of.columns.given_up(self._makes)
+            self._of.columns.abort_build(self._makes)
             self._makes = ""
         while self._makes_kept:
             kind, path = self._makes_kept.popitem()
-            self._of.kept[kind].given_up(path)
+            self._of.kept[kind].abort_build(path)
 
-    async def serve(self, request: Request) -> Told | Refused:
+    async def serve(self, request: Request) -> Reply | ErrorReply:
         """Carry out a request of the worker."""
         try:
-            return told(request.number, await self._how[type(request)](request))
+            return make_reply(request.number, await self._how[type(request)](request))
         except ThemisServerError as error:
-            return Refused(request.number, error.code, error.detail, error.fields)
+            return ErrorReply(request.number, error.code, error.detail, error.fields)
         except Exception as error:
             _log.error("query.data.failed", request=type(request).__name__, exc=error)
-            return Refused(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
+            return ErrorReply(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
 
     # The catalogue
 
@@ -235,7 +239,7 @@ class QueryData:
         assert self._parts is not None, "only a query that has parts is split"
         return await self._parts.next()
 
-    async def _look(self, _: Look) -> Sight:
+    async def _look(self, _: OpenSnapshot) -> SnapshotInfo:
         """Tell which shards the query may read from the files of this node."""
         here = self._of.here
         here.spare_replay()
@@ -244,24 +248,24 @@ class QueryData:
         self._seen_here = await self.reads.prove_here(here, self.shards, self._of.timeout_s)
         return self._sight()
 
-    async def _look_again(self, _: LookAgain) -> Sight:
+    async def _look_again(self, _: ValidateSnapshot) -> SnapshotInfo:
         return self._sight()
 
-    def _sight(self) -> Sight:
+    def _sight(self) -> SnapshotInfo:
         # Looked at before and after: a state that is replaced meanwhile may be half there as of that write.
         before = [replica.view.installs for replica in self._seen_here]
         try:
             landmark = self._of.here.landmark()
         except EngineError as error:  # it may have to write, and the disk be full: the node serves the pages then
             _log.warning("query.files.unavailable", why=str(error))
-            return Sight(0, {})
+            return SnapshotInfo(0, {})
         whole = {
             replica.group: installs
             for replica, installs in zip(self._seen_here, before, strict=True)
             if replica.view.installs == installs and not installs & 1 and not replica.view.removed
         }
         ring = self._of.shards.routing.topology.table_epoch
-        return Sight(landmark, whole, tuple({place[0] for place in self._marks}), ring)
+        return SnapshotInfo(landmark, whole, tuple({place[0] for place in self._marks}), ring)
 
     async def _find_ring(self, _: FindRing) -> Ring:
         topology = self._of.shards.routing.topology
@@ -270,46 +274,46 @@ class QueryData:
     def _shards_here(self) -> tuple[tuple[int, int], ...]:
         return tuple(sorted([(replica.group, replica.view.installs) for replica in self._seen_here]))
 
-    async def _scanned(self, request: Scanned) -> None:
-        self._of.columns.scanned(request.collection, request.names, self._shards_here())
+    async def _scanned(self, request: ReportScan) -> None:
+        self._of.columns.record_scan(request.collection, request.names, self._shards_here())
 
-    async def _find_columns(self, request: FindColumns) -> ColumnsFound | None:
-        await self._of.columns.checked(request.collection, request.names, self._shards_here())
+    async def _find_columns(self, request: FindColumns) -> DerivedFileInfo | None:
+        await self._of.columns.wait_for_recovery(request.collection, request.names, self._shards_here())
         found = self._of.columns.find(request.collection, request.names, self._shards_here(), self._marks)
-        if found is not None and found.makes:
-            if not found.old and not self._makes_all:
-                self._of.columns.postponed(found.path)
+        if found is not None and found.build_attributes:
+            if not found.base_path and not self._makes_all:
+                self._of.columns.postpone_build(found.path)
                 self.wants_columns = True
                 return None
             self._makes = found.path
         return found
 
-    async def _made_columns(self, request: MadeColumns) -> None:
+    async def _made_columns(self, request: ReportColumnsBuilt) -> None:
         self._makes = ""
-        self._of.columns.made(request.path, request.names, self._marks, request.rows, request.size)
+        self._of.columns.finish_build(request.path, request.names, self._marks, request.rows, request.size)
 
-    async def _watch_kept(self, request: WatchKept) -> None:
+    async def _watch_kept(self, request: WatchDerivedFile) -> None:
         here = self._of.shards.routing.replicas.by_shard.values()
         shards = sorted([(replica.group, replica.view.installs) for replica in here if replica.group in self.shards])
-        self._of.kept[request.kind].scanned(request.collection, request.names, tuple(shards))
+        self._of.kept[request.kind].record_scan(request.collection, request.names, tuple(shards))
 
-    async def _find_kept(self, request: FindKept) -> ColumnsFound | None:
+    async def _find_kept(self, request: FindDerivedFile) -> DerivedFileInfo | None:
         kind, marks = request.kind, self._kept_marks[request.kind]
         kept = self._of.kept[kind]
-        await kept.checked(request.collection, request.names, self._shards_here())
+        await kept.wait_for_recovery(request.collection, request.names, self._shards_here())
         found = kept.find(request.collection, request.names, self._shards_here(), marks)
-        if found is not None and found.old and not self._makes_all:
-            kept.postponed(found.path)
+        if found is not None and found.base_path and not self._makes_all:
+            kept.postpone_build(found.path)
             self.wants_columns = True
-            return ColumnsFound(found.old, found.changed)
-        if found is not None and found.makes:
+            return DerivedFileInfo(found.base_path, found.changed)
+        if found is not None and found.build_attributes:
             self._makes_kept[kind] = found.path
         return found
 
-    async def _made_kept(self, request: MadeKept) -> None:
+    async def _made_kept(self, request: ReportDerivedFileBuilt) -> None:
         kind, marks = request.kind, self._kept_marks[request.kind]
         self._makes_kept.pop(kind, None)
-        self._of.kept[kind].made(request.path, request.names, marks, request.rows, request.size)
+        self._of.kept[kind].finish_build(request.path, request.names, marks, request.rows, request.size)
 
     async def _end_scan(self, request: EndScan) -> Collection | None:
         """Tell whether what was read is all there is: a dropped collection has nothing, wherever one is in it."""

@@ -5,15 +5,15 @@ from __future__ import annotations
 import signal
 from typing import Final
 
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown
 from themis_server.observability.log import get_logger
 from themis_server.query.errors import Number
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Broken, Denied, Failed, Outcome, OutOfMemory
+from themis_server.worker.messages import InternalFailure, Outcome, OutOfMemory, QueryFailure, RequestFailure
 
-_SYNTAX: Final = (Number.PARSE, Number.EMPTY)
-_ABOUT_DOCUMENTS: Final = {
+_SYNTAX_ERRORS: Final = (Number.PARSE, Number.EMPTY)
+_DOCUMENT_ERRORS: Final = {
     Number.CONFLICT: ErrorCode.QUERY_CONFLICT,
     Number.UNIQUE_CONSTRAINT_VIOLATED: ErrorCode.QUERY_CONFLICT,
     Number.DOCUMENT_NOT_FOUND: ErrorCode.ENTITY_NOT_FOUND,
@@ -24,7 +24,7 @@ _MIB: Final = 1 << 20
 _log = get_logger(__name__)
 
 
-_ABOUT_VALUES: Final = (
+_RUNTIME_ERRORS: Final = (
     Number.NUMBER_OUT_OF_RANGE,
     Number.FUNCTION_ARGUMENT_TYPE_MISMATCH,
     Number.INVALID_REGEX,
@@ -38,20 +38,20 @@ _ABOUT_VALUES: Final = (
 """What shows only when a query is carried out, as it is to measure its plan."""
 
 
-def failure(end: Outcome, asked: Asked, query_id: str) -> ThemisServerError:
+def from_outcome(end: Outcome, asked: QueryRequest, query_id: str) -> ThemisServerError:
     """Return the error of a query that has ended in one."""
     if isinstance(end, OutOfMemory):
         return out_of_memory(asked)
-    if isinstance(end, Failed):
+    if isinstance(end, InternalFailure):
         _log.error("query.failed", query_id=query_id, trace=end.trace)
         return ThemisServerError(ErrorCode.INTERNAL, "the query failed; its id finds the cause in the node's log")
-    if isinstance(end, Denied):
+    if isinstance(end, RequestFailure):
         try:
             code = ErrorCode(end.code)
         except ValueError:
             code = ErrorCode.INTERNAL
         return ThemisServerError(code, end.detail, **end.fields)
-    assert isinstance(end, Broken), "the others are no failures"
+    assert isinstance(end, QueryFailure), "the others are no failures"
     place = {"line": end.line, "column": end.column} if end.line else {}
     if end.number == Number.LOCKED:
         return outcome_unknown(end.detail)
@@ -59,16 +59,16 @@ def failure(end: Outcome, asked: Asked, query_id: str) -> ThemisServerError:
     return ThemisServerError(_code(end), end.detail, error_num=end.number, **place, **written)
 
 
-def _code(end: Broken) -> ErrorCode:
+def _code(end: QueryFailure) -> ErrorCode:
     if end.unsupported:
         return ErrorCode.QUERY_UNSUPPORTED
-    if end.number in _SYNTAX:
+    if end.number in _SYNTAX_ERRORS:
         return ErrorCode.QUERY_SYNTAX
-    if end.number in _ABOUT_DOCUMENTS:
-        return _ABOUT_DOCUMENTS[Number(end.number)]
+    if end.number in _DOCUMENT_ERRORS:
+        return _DOCUMENT_ERRORS[Number(end.number)]
     if end.number == Number.RESOURCE_LIMIT:
         return ErrorCode.QUERY_LIMIT
-    return ErrorCode.QUERY_FAILED if end.began or end.number in _ABOUT_VALUES else ErrorCode.QUERY_INVALID
+    return ErrorCode.QUERY_FAILED if end.at_runtime or end.number in _RUNTIME_ERRORS else ErrorCode.QUERY_INVALID
 
 
 def unexpected(error: Exception, query_id: str) -> ThemisServerError:
@@ -77,7 +77,7 @@ def unexpected(error: Exception, query_id: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.INTERNAL, "the query failed; its id finds the cause in the node's log")
 
 
-def out_of_memory(asked: Asked) -> ThemisServerError:
+def out_of_memory(asked: QueryRequest) -> ThemisServerError:
     """Return the error of a query that has taken all the memory it may."""
     limit = asked.memory_bytes_max
     return ThemisServerError(
@@ -88,7 +88,7 @@ def out_of_memory(asked: Asked) -> ThemisServerError:
     )
 
 
-def no_memory_left(limit: int) -> ThemisServerError:
+def node_out_of_memory(limit: int) -> ThemisServerError:
     """Return the error of the query that took most when all of them together took too much memory."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
@@ -99,7 +99,7 @@ def no_memory_left(limit: int) -> ThemisServerError:
     )
 
 
-def out_of_time(asked: Asked, *, is_prepared: bool = False) -> ThemisServerError:
+def timed_out(asked: QueryRequest, *, is_prepared: bool = False) -> ThemisServerError:
     """Return the error of a query that has worked as long as it may.
 
     `is_prepared`: the node goes on with what will make the same question fast.
@@ -113,7 +113,7 @@ def out_of_time(asked: Asked, *, is_prepared: bool = False) -> ThemisServerError
     )
 
 
-def too_long(size: int, limit: int) -> ThemisServerError:
+def text_too_long(size: int, limit: int) -> ThemisServerError:
     """Return the error of a text that is longer than one may be."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
@@ -146,7 +146,7 @@ def too_many_cursors() -> ThemisServerError:
     )
 
 
-def too_large(size: int, limit: int) -> ThemisServerError:
+def row_too_large(size: int, limit: int) -> ThemisServerError:
     """Return the error of a row that no answer has room for."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
@@ -156,18 +156,18 @@ def too_large(size: int, limit: int) -> ThemisServerError:
     )
 
 
-def worker_lost(lost: WorkerLost, asked: Asked, query_id: str, *, wrote: bool) -> ThemisServerError:
+def worker_lost(lost: WorkerLost, asked: QueryRequest, query_id: str, *, wrote: bool) -> ThemisServerError:
     """Return the error of a query whose process has ended under it."""
     if lost.status == -signal.SIGABRT:  # what is written in C++ or Rust ends so when it is refused memory
         return out_of_memory(asked)
     _log.warning("query.worker.lost", query_id=query_id, status=lost.status)
     if lost.status == -signal.SIGSEGV:  # so do orjson and msgspec; the log has it, in case it was something else
         return out_of_memory(asked)
-    how = "" if lost.status is None else f" ({_how(lost.status)})"
+    how = "" if lost.status is None else f" ({_describe_exit(lost.status)})"
     if wrote:
         return outcome_unknown(f"the process that carried out the query has ended{how}; it had written some already")
     return not_ready(f"the process that carried out the query has ended{how}; it had written nothing, so ask it again")
 
 
-def _how(status: int) -> str:
+def _describe_exit(status: int) -> str:
     return f"signal {-status}" if status < 0 else f"exit code {status}"

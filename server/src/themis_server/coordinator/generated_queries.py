@@ -8,48 +8,48 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.config import Query as Settings
-from themis_server.coordinator.cluster_queries import QueriesEverywhere
-from themis_server.coordinator.query_manager import Queries
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.cluster_queries import ClusterQueries
+from themis_server.coordinator.query_manager import QueryManager
+from themis_server.coordinator.request import QueryRequest
 
-_ROWS: Final = 100_000
+_BATCH_ROWS: Final = 100_000
 _IDLE_TTL_S: Final = 60
 
 
-class _Part(msgspec.Struct):
+class _Batch(msgspec.Struct):
     """What is needed of an answer to a query."""
 
     results: list[Any]
     cursor: str | None = None
 
 
-_part: Final = msgspec.json.Decoder(_Part)
+_batch: Final = msgspec.json.Decoder(_Batch)
 
 
-class Questions:
+class GeneratedQueries:
     """Asks them."""
 
-    def __init__(self, here: Queries, everywhere: QueriesEverywhere, settings: Settings) -> None:
-        self._here = here
-        self._everywhere = everywhere
+    def __init__(self, here: QueryManager, everywhere: ClusterQueries, settings: Settings) -> None:
+        self._manager = here
+        self._cluster = everywhere
         self._settings = settings
 
     async def rows(self, text: str, params: Mapping[str, Any], namespace: str) -> list[Any]:
         """Return all rows of a query; whatever a caller gives is in `params`. Raises `ThemisServerError`."""
         settings = self._settings
-        asked = Asked(
+        asked = QueryRequest(
             text=text,
             params=msgspec.json.encode(params),
             namespace=namespace,
-            rows_max=_ROWS,
+            rows_max=_BATCH_ROWS,
             runtime_s=settings.runtime_max_s,
             memory_bytes_max=settings.memory_bytes_max,
             idle_ttl_s=_IDLE_TTL_S,
-            remembers=True,
+            use_cache=True,
         )
-        part = _part.decode((await self._here.run(asked)).body)
+        part = _batch.decode((await self._manager.run(asked)).body)
         rows = part.results
         while part.cursor is not None:
-            part = _part.decode(await self._everywhere.next(part.cursor, None, None))
+            part = _batch.decode(await self._cluster.next(part.cursor, None, None))
             rows += part.results
         return rows

@@ -12,7 +12,7 @@ from typing import Final
 import msgspec
 
 from themis_server.coordinator.data_service import DataOf, QueryData
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.node_calls import NodeCalls
@@ -21,78 +21,82 @@ from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Denied, Verified, Verify
-from themis_server.worker.pool import Workers
+from themis_server.worker.messages import IndexReport, RequestFailure, VerifyIndex
+from themis_server.worker.pool import WorkerPool
 
 VERIFY: Final = "index.verify"
-_LONGEST_S: Final = 3600.0
+_TIMEOUT_S: Final = 3600.0
 _ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
 
 _encode: Final = msgspec.msgpack.Encoder().encode
-_verify: Final = msgspec.msgpack.Decoder(Verify).decode
-_verified: Final = msgspec.msgpack.Decoder(Verified).decode
+_decode_request: Final = msgspec.msgpack.Decoder(VerifyIndex).decode
+_decode_result: Final = msgspec.msgpack.Decoder(IndexReport).decode
 
 
-class Verifying:
+class IndexVerifier:
     """Compares them. Belongs to the event loop."""
 
     def __init__(
-        self, me: str, workers: Workers, data: DataOf, standing: Standing, calls: NodeCalls, *, memory_bytes_max: int
+        self, me: str, workers: WorkerPool, data: DataOf, standing: Standing, calls: NodeCalls, *, memory_bytes_max: int
     ) -> None:
-        self._me = me
+        self._node_id = me
         self._workers = workers
         self._data = data
         self._standing = standing
         self._calls = calls
         self._memory_bytes_max = memory_bytes_max
-        self._turn = asyncio.Lock()
+        self._lock = asyncio.Lock()
 
     def handlers(self) -> dict[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
         """Return the methods for other nodes."""
 
         async def verify(_: Identity, payload: bytes) -> bytes:
-            return _encode(await self._here(_verify(payload)))
+            return _encode(await self._verify_locally(_decode_request(payload)))
 
         return {VERIFY: verify}
 
-    async def everywhere(self, collection: int, index: int) -> dict[str, Verified | None]:
+    async def verify(self, collection: int, index: int) -> dict[str, IndexReport | None]:
         """Return for each node what it has found, None if it did not say; raises `ThemisServerError` for this one."""
-        wanted = Verify(collection, index, self._memory_bytes_max)
-        others = [node for node in self._standing.topology.nodes if node.node_id != self._me]
-        here, *found = await asyncio.gather(self._here(wanted), *[self._there(node, wanted) for node in others])
-        return {self._me: here, **{node.node_id: one for node, one in zip(others, found, strict=True)}}
+        wanted = VerifyIndex(collection, index, self._memory_bytes_max)
+        others = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        here, *found = await asyncio.gather(
+            self._verify_locally(wanted), *[self._verify_on(node, wanted) for node in others]
+        )
+        return {self._node_id: here, **{node.node_id: one for node, one in zip(others, found, strict=True)}}
 
-    async def _there(self, node: Node, wanted: Verify) -> Verified | None:
+    async def _verify_on(self, node: Node, wanted: VerifyIndex) -> IndexReport | None:
         try:
-            return _verified(await self._calls.call(node, VERIFY, _encode(wanted), timeout_s=_LONGEST_S, lane="bulk"))
+            return _decode_result(
+                await self._calls.call(node, VERIFY, _encode(wanted), timeout_s=_TIMEOUT_S, lane="bulk")
+            )
         except ThemisServerError:
             return None
 
-    async def _here(self, wanted: Verify) -> Verified:
+    async def _verify_locally(self, wanted: VerifyIndex) -> IndexReport:
         """Have a worker compare it in all replicas of this node, one index at a time."""
-        asked = Asked(
+        asked = QueryRequest(
             text="",
             params=b"{}",
             namespace="",
             rows_max=1,
-            runtime_s=_LONGEST_S,
+            runtime_s=_TIMEOUT_S,
             memory_bytes_max=wanted.memory_bytes_max,
             idle_ttl_s=0,
             consistency=_ANY_REPLICA,
         )
         data = QueryData(self._data, asked, Reads(self._data.router, self._data.shards, _ANY_REPLICA), None)
-        async with self._turn:
-            worker = await self._workers.take()
+        async with self._lock:
+            worker = await self._workers.acquire()
             try:
                 outcome = await worker.verify(wanted, data.serve)
             except WorkerLost:
-                self._workers.end(worker)
+                self._workers.kill(worker)
                 raise not_ready("the process that compared the index has ended; ask again") from None
             except BaseException:
-                self._workers.end(worker)
+                self._workers.kill(worker)
                 raise
-            self._workers.give_back(worker)
-        if isinstance(outcome, Verified):
+            self._workers.release(worker)
+        if isinstance(outcome, IndexReport):
             return outcome
-        why = outcome.detail if isinstance(outcome, Denied) else f"it ended with {type(outcome).__name__}"
+        why = outcome.detail if isinstance(outcome, RequestFailure) else f"it ended with {type(outcome).__name__}"
         raise ThemisServerError(ErrorCode.INTERNAL, f"the index could not be compared: {why}")

@@ -17,9 +17,9 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.coordinator.inline_stats import said_of_lookups
+from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.lookups import DOCUMENT_BYTES_MAX, DOCUMENTS_MAX, Lookups
-from themis_server.coordinator.matrices import Matrices
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.read_session import NotProven, Reads, as_known
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import Pairs
@@ -41,9 +41,9 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.shard.replica import Replica
+from themis_server.worker.api_models import query_extra
 from themis_server.worker.batches import encode_row
 from themis_server.worker.messages import Rows
-from themis_server.worker.saying import extra
 
 _TEXT_MAX: Final = 1024
 _PARAMS_BYTES_MAX: Final = 32 << 10
@@ -78,10 +78,10 @@ class _NotHere(Exception):
 _FOR_WORKERS: Final = (QueryError, RecursionError, _TooMuch)
 
 
-class BriefQueries:
+class InlineExecutor:
     """Knows the texts of brief questions, and answers them."""
 
-    def __init__(self, catalog: Catalog, clock: Clock, lookups: Lookups, matrices: Matrices) -> None:
+    def __init__(self, catalog: Catalog, clock: Clock, lookups: Lookups, matrices: InlineVectorSearch) -> None:
         self._catalog = catalog
         self._clock = clock
         self._known: OrderedDict[str, int] = OrderedDict()
@@ -89,16 +89,22 @@ class BriefQueries:
         self._lookups = lookups
         self._matrices = matrices
 
-    def keep(self, asked: Asked, rows: Rows | None) -> None:
+    def keep(self, asked: QueryRequest, rows: Rows | None) -> None:
         """Take note of a question that a worker has answered; `rows` are all that it has, None if there were more."""
-        if rows is None or not rows.is_brief or len(asked.text) > _TEXT_MAX or asked.part_of or asked.explains:
+        if (
+            rows is None
+            or not rows.can_run_inline
+            or len(asked.text) > _TEXT_MAX
+            or asked.fragment_shards
+            or asked.explain
+        ):
             return
         self._known.setdefault(asked.text, 0)
         self._known.move_to_end(asked.text)
         if len(self._known) > PLANS_KEPT:
             self._known.popitem(last=False)
 
-    def answer_now(self, asked: Asked, reads: Reads) -> Rows | None:
+    def answer_now(self, asked: QueryRequest, reads: Reads) -> Rows | None:
         """Return all rows if they are there without waiting; None if a worker has to find them, or `answer`."""
         if not self._knows(asked):
             return None
@@ -110,7 +116,7 @@ class BriefQueries:
         except (_NotHere, NotProven, *_FOR_WORKERS):
             return None
 
-    async def answer(self, asked: Asked, reads: Reads, prove: Callable[[], Awaitable[bool]]) -> Rows | None:
+    async def answer(self, asked: QueryRequest, reads: Reads, prove: Callable[[], Awaitable[bool]]) -> Rows | None:
         """Return all rows; None if a worker has to find them.
 
         Args:
@@ -143,7 +149,7 @@ class BriefQueries:
                 return None
         return None
 
-    def _knows(self, asked: Asked) -> bool:
+    def _knows(self, asked: QueryRequest) -> bool:
         spared = self._known.get(asked.text)
         if spared:
             self._known[asked.text] = spared - 1
@@ -151,10 +157,10 @@ class BriefQueries:
         return (
             spared is not None
             and len(asked.params) <= _PARAMS_BYTES_MAX
-            and not (asked.explains or asked.profile or asked.part_of)
+            and not (asked.explain or asked.profile or asked.fragment_shards)
         )
 
-    def _answered(self, asked: Asked, store: _Documents) -> Rows | None:
+    def _answered(self, asked: QueryRequest, store: _Documents) -> Rows | None:
         began_s = self._clock.monotonic_s()
         question = Question(
             asked.text,
@@ -178,7 +184,7 @@ class BriefQueries:
             self._lookups.keep(asked, found.lookup, question.params)
         worked_s, stats = self._clock.monotonic_s() - began_s, found.stats
         if found.run.warnings or stats.full_count is not None:
-            said = _encode(extra(found, worked_s, 0))
+            said = _encode(query_extra(found, worked_s, 0))
         else:
             said = said_of_lookups(stats.documents_looked_up, worked_s)
         return Rows(b",".join(rows), len(rows), False, said, len(rows))
@@ -190,7 +196,9 @@ class _Documents:
     places = 1
     has_all = True
 
-    def __init__(self, namespace: str, catalog: Catalog, reads: Reads, fetched: Fetched, matrices: Matrices) -> None:
+    def __init__(
+        self, namespace: str, catalog: Catalog, reads: Reads, fetched: Fetched, matrices: InlineVectorSearch
+    ) -> None:
         self.namespace = namespace
         self._catalog = catalog
         self._reads = reads

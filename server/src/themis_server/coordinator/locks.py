@@ -79,7 +79,7 @@ class _Lease:
             _log.warning("query.lock.kept", code=error.code)
 
 
-class Locks:
+class LockManager:
     """The locks that queries of this node hold or wait for. Belongs to the event loop."""
 
     def __init__(self, swap: Swap, lease_s: float = LEASE_S) -> None:
@@ -98,7 +98,7 @@ class Locks:
 class HeldLocks:
     """The locks of one query. A task of their own holds them, so they are released however the query ends."""
 
-    def __init__(self, locks: Locks, namespace: str, collections: Sequence[str]) -> None:
+    def __init__(self, locks: LockManager, namespace: str, collections: Sequence[str]) -> None:
         self._locks = locks
         self._leases: list[_Lease] = []
         self._acquired = asyncio.get_running_loop().create_future()

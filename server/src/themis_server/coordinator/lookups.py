@@ -17,7 +17,7 @@ from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.coordinator.inline_stats import said_of_lookups
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards, is_strong
@@ -59,7 +59,7 @@ class Lookups:
         self._now_s = clock.monotonic_s
         self._kept: OrderedDict[tuple[str, str], _Kept] = OrderedDict()
 
-    def keep(self, asked: Asked, lookup: Lookup, params: Mapping[str, Any]) -> None:
+    def keep(self, asked: QueryRequest, lookup: Lookup, params: Mapping[str, Any]) -> None:
         """Take note of a question whose plan is a look-up."""
         others = {name: value for name, value in params.items() if name != lookup.parameter}
         # They are compared with texts and integers, and to Python true is 1.
@@ -71,7 +71,7 @@ class Lookups:
         if len(self._kept) > PLANS_KEPT:
             self._kept.popitem(last=False)
 
-    def answer_now(self, asked: Asked, given: dict[str, str | int]) -> tuple[Rows, str] | None:
+    def answer_now(self, asked: QueryRequest, given: dict[str, str | int]) -> tuple[Rows, str] | None:
         """Return the rows if they are there without waiting, and what was seen of the shards, as a session's token.
 
         None: the question has to be looked at more closely. `given` are the values of its parameters, and used up.
@@ -147,6 +147,6 @@ def _token(seen: tuple[tuple[str, int], ...]) -> str:
     return session.render(dict(seen))
 
 
-def _is_plain(asked: Asked) -> bool:
+def _is_plain(asked: QueryRequest) -> bool:
     """Whether nothing is asked for that another plan could give."""
-    return not (asked.full_count or asked.rules or asked.profile or asked.explains or asked.part_of)
+    return not (asked.full_count or asked.rules or asked.profile or asked.explain or asked.fragment_shards)

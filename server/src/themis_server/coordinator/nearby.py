@@ -14,7 +14,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.coordinator.matrices import Matrices
+from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.vector_filters import Comparison, Condition
 from themis_server.gateway.read_session import Reads, as_known
 from themis_server.indexes.secondary.entries import value_at
@@ -24,7 +24,7 @@ from themis_server.query.store import Near
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.pages import Pair
-from themis_server.worker.matrix import TooLong
+from themis_server.worker.neighbor_search import BudgetExceeded
 
 _DOCUMENTS_MAX: Final = 128
 _BYTES_MAX: Final = 512 << 10
@@ -56,14 +56,14 @@ class Nearby:
             return cls(collection, near, plain)
         return None
 
-    def rows(self, matrices: Matrices, reads: Reads) -> list[Any] | None:
+    def rows(self, matrices: InlineVectorSearch, reads: Reads) -> list[Any] | None:
         """Return `urn`, `score` and `doc` of the nearest; None if the query has to be run. Raises `NotProven`."""
 
         def read(replicas: Sequence[Replica]) -> list[tuple[float, bytes, Any]] | None:
             try:
                 search = matrices.search(self._collection.id, self._near, replicas)
                 return None if search is None else self._enough(search.pages(self._near, with_nulls=False))
-            except (TooLong, OSError):
+            except (BudgetExceeded, OSError):
                 return None
 
         found = reads.all_now(as_known(self._collection), read)

@@ -6,12 +6,12 @@ from typing import Final
 
 import msgspec
 
-from themis_server.coordinator.running_query import Query, State
+from themis_server.coordinator.running_query import RunningQuery, State
 
 TEXT_MAX: Final = 4096
 
 
-class Seen(msgspec.Struct, frozen=True):
+class QueryInfo(msgspec.Struct, frozen=True):
     """A query that runs, or ran. `running_s` is since when, or how long it worked."""
 
     query_id: str
@@ -24,14 +24,14 @@ class Seen(msgspec.Struct, frozen=True):
     rows: int
 
 
-def seen(query: Query, node_id: str, now_s: float) -> Seen:
+def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
     """Return what is shown of a query."""
-    running_s = now_s - query.started_s if query.lives else query.worked_s
-    return Seen(
+    running_s = now_s - query.started_s if query.is_active else query.execution_s
+    return QueryInfo(
         query.query_id,
         node_id,
-        query.asked.namespace,
-        query.asked.text[:TEXT_MAX],
+        query.request.namespace,
+        query.request.text[:TEXT_MAX],
         query.started_ms,
         running_s,
         query.state,

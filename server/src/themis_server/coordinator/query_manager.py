@@ -11,21 +11,21 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
-from themis_server.coordinator.admission import Turns
+from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.data_service import DataOf, QueryData
-from themis_server.coordinator.finished import Over
-from themis_server.coordinator.fragments import Runner
-from themis_server.coordinator.inline import BriefQueries
+from themis_server.coordinator.finished import FinishedQueries
+from themis_server.coordinator.fragments import FragmentRunner
+from themis_server.coordinator.inline import InlineExecutor
+from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.lookups import Lookups
-from themis_server.coordinator.matrices import Matrices
 from themis_server.coordinator.nearby import Nearby
-from themis_server.coordinator.query_info import Seen, seen
-from themis_server.coordinator.query_metrics import Figures
-from themis_server.coordinator.request import Asked, QueryLimits
-from themis_server.coordinator.response import Answered, body_of
-from themis_server.coordinator.result_cache import Remembered
-from themis_server.coordinator.running_query import Means, Query
-from themis_server.coordinator.slow_log import SlowQueries
+from themis_server.coordinator.query_info import QueryInfo, describe
+from themis_server.coordinator.query_metrics import QueryMetrics
+from themis_server.coordinator.request import QueryLimits, QueryRequest
+from themis_server.coordinator.response import ResultBatch, encode_response
+from themis_server.coordinator.result_cache import ResultCache
+from themis_server.coordinator.running_query import QueryServices, RunningQuery
+from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
 from themis_server.gateway.read_session import NotProven, Reads
@@ -34,14 +34,14 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import STRONG
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Described, Rows
-from themis_server.worker.pool import Workers
+from themis_server.worker.messages import LanguageDescription, Rows
+from themis_server.worker.pool import WorkerPool
 
 _TOKEN_BYTES: Final = 8
 _WARM_AFTER_S: Final = 3.0
 _MEMORY_EVERY_S: Final = 0.25
-_PREPARING_S: Final = 3600.0
-_UNPREPARED_MAX: Final = 100
+_INDEX_BUILD_S: Final = 3600.0
+_FAILED_BUILDS_MAX: Final = 100
 _log = get_logger(__name__)
 
 
@@ -62,7 +62,7 @@ def parse_cursor(text: str) -> Cursor:
     return Cursor(node_id, token, int(rest))
 
 
-class First(msgspec.Struct, frozen=True, gc=False):
+class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     """The first answer of a query, and what it has seen of the shards, as a session's token."""
 
     body: bytes
@@ -70,50 +70,50 @@ class First(msgspec.Struct, frozen=True, gc=False):
     is_replay: bool = False
 
 
-class Queries:
+class QueryManager:
     """Runs queries. Belongs to the event loop."""
 
     def __init__(
         self,
         me: str,
-        workers: Workers,
+        workers: WorkerPool,
         data: DataOf,
         limits: QueryLimits,
         clock: Clock,
         instruments: Instruments,
     ) -> None:
-        self._me = me
+        self._node_id = me
         self._workers = workers
         self._data = data
         self._limits = limits
         self._clock = clock
-        self._slow = SlowQueries(limits.slow_s)
-        self._figures = Figures(instruments, lambda: self._living.values(), lambda: len(workers.all))
-        self._living: dict[str, Query] = {}
-        self._over = Over()
-        self._remembered = Remembered(data.shards, data.freshness.catalog, limits.remembered_bytes_max)
+        self._slow = SlowQueryLog(limits.slow_s)
+        self._metrics = QueryMetrics(instruments, lambda: self._active.values(), lambda: len(workers.all))
+        self._active: dict[str, RunningQuery] = {}
+        self._finished = FinishedQueries()
+        self._results = ResultCache(data.shards, data.freshness.catalog, limits.result_cache_bytes_max)
         self._lookups = Lookups(data.router, data.shards, data.cache, clock)
-        self._matrices = Matrices(data.kept["vectors"], data.columns)
-        self._brief = BriefQueries(data.freshness.catalog, clock, self._lookups, self._matrices)
+        self._matrices = InlineVectorSearch(data.kept["vectors"], data.columns)
+        self._inline = InlineExecutor(data.freshness.catalog, clock, self._lookups, self._matrices)
         self._language: bytes | None = None
         self._ids = RequestIds()
         """For queries of which nobody asks more."""
         self._closing = False
-        self._watching: asyncio.Task[None] | None = None
-        self._warming: asyncio.Task[None] | None = None
-        self._preparing: asyncio.Task[None] | None = None
-        self._unprepared: OrderedDict[str, None] = OrderedDict()
+        self._memory_monitor: asyncio.Task[None] | None = None
+        self._warm_up_task: asyncio.Task[None] | None = None
+        self._index_build: asyncio.Task[None] | None = None
+        self._failed_builds: OrderedDict[str, None] = OrderedDict()
         """The latest texts for which that failed: it would again."""
-        self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._warm)
-        self.runner: Runner | None = None
+        self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
+        self.runner: FragmentRunner | None = None
         """What runs parts of queries in other nodes; it knows these queries, so it is made after them."""
-        turns = Turns(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
-        self._means = Means(me, workers, turns, limits, clock, self._has_room, self._ended)
+        turns = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
+        self._services = QueryServices(me, workers, turns, limits, clock, self._can_open_cursor, self._on_finished)
 
-    def _warm(self) -> None:
-        self._warming = asyncio.create_task(self._warmed(), name="query-nursery")
+    def _schedule_warm_up(self) -> None:
+        self._warm_up_task = asyncio.create_task(self._warm_up(), name="query-nursery")
 
-    async def _warmed(self) -> None:
+    async def _warm_up(self) -> None:
         """Start what the first query would have to wait for, now that the node has started."""
         try:
             await self._workers.start()
@@ -122,7 +122,7 @@ class Queries:
 
     # What clients ask
 
-    def look_up(self, asked: Asked, values: dict[str, str | int]) -> First | None:
+    def look_up(self, asked: QueryRequest, values: dict[str, str | int]) -> FirstResponse | None:
         """Return the answer to a look-up by a key or an index, given its values apart; None: it may be another.
 
         `values` are used up.
@@ -130,18 +130,18 @@ class Queries:
         found = None if self._closing else self._lookups.answer_now(asked, values)
         if found is None:
             return None
-        self._figures.brief()
+        self._metrics.count_inline()
         rows, seen = found
-        return First(body_of(asked, self._id_of(asked, self._ids.next()), rows, None), seen)
+        return FirstResponse(encode_response(asked, self._id_of(asked, self._ids.next()), rows, None), seen)
 
-    def answer_now(self, asked: Asked) -> First | None:
+    def try_inline(self, asked: QueryRequest) -> FirstResponse | None:
         """Return the answer to a brief question that need not wait for anything; None: it has to be run."""
         reads = self._reads(asked)
-        rows = None if self._closing else self._brief.answer_now(asked, reads)
+        rows = None if self._closing else self._inline.answer_now(asked, reads)
         if rows is None:
             return None
-        self._figures.brief()
-        return self._all(asked, self._ids.next(), rows, reads)
+        self._metrics.count_inline()
+        return self._complete_response(asked, self._ids.next(), rows, reads)
 
     async def nearby(self, search: Nearby) -> list[Any] | None:
         """Return the rows of a search by a vector; None: its query has to be run. Raises `ThemisServerError`."""
@@ -154,43 +154,43 @@ class Queries:
                 if is_proven or not await self._prove_all(reads):
                     break
         if rows is not None:
-            self._figures.brief()
+            self._metrics.count_inline()
         return rows
 
-    def _reads(self, asked: Asked) -> Reads:
+    def _reads(self, asked: QueryRequest) -> Reads:
         return Reads(self._data.router, self._data.shards, asked.consistency)
 
-    async def run(self, asked: Asked) -> First:
+    async def run(self, asked: QueryRequest) -> FirstResponse:
         """Run a query and return its first rows; raises `ThemisServerError`."""
         if self._closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
         reads = self._reads(asked)
         if asked.idempotency_key is not None:  # only a worker asks what the key was used for
-            query = self._begun(asked, token, reads)
-            return First((await query.first()).body, await self._session_of(query), query.is_replay)
-        rows = await self._brief.answer(asked, reads, lambda: self._prove_all(reads))
+            query = self._start(asked, token, reads)
+            return FirstResponse((await query.first()).body, await self._session_of(query), query.is_replay)
+        rows = await self._inline.answer(asked, reads, lambda: self._prove_all(reads))
         if rows is not None:
-            self._figures.brief()
-            return self._all(asked, token, rows, reads)
-        known = await self._remembered.look_up(asked, reads.sources)
+            self._metrics.count_inline()
+            return self._complete_response(asked, token, rows, reads)
+        known = await self._results.look_up(asked, reads.sources)
         if known.rows is not None:
-            self._figures.remembered()
-            return self._all(asked, token, known.rows, reads)
-        query = self._begun(asked, token, reads)
+            self._metrics.count_cached()
+            return self._complete_response(asked, token, known.rows, reads)
+        query = self._start(asked, token, reads)
         answered = await query.first()
-        self._brief.keep(asked, query.only)
-        self._remembered.keep(asked, known, query.only, query.worked_s)
-        return First(answered.body, session.render(reads.sources.session))
+        self._inline.keep(asked, query.complete_result)
+        self._results.store(asked, known, query.complete_result, query.execution_s)
+        return FirstResponse(answered.body, session.render(reads.sources.session))
 
-    def _begun(self, asked: Asked, token: str, reads: Reads) -> Query:
-        query = Query(asked, token, QueryData(self._data, asked, reads, self.runner), self._means)
-        self._living[query.token] = query
-        if self._watching is None:
-            self._watching = asyncio.create_task(self._watch_memory(), name="query-memory")
+    def _start(self, asked: QueryRequest, token: str, reads: Reads) -> RunningQuery:
+        query = RunningQuery(asked, token, QueryData(self._data, asked, reads, self.runner), self._services)
+        self._active[query.token] = query
+        if self._memory_monitor is None:
+            self._memory_monitor = asyncio.create_task(self._monitor_memory(), name="query-memory")
         return query
 
-    async def _session_of(self, query: Query) -> str:
+    async def _session_of(self, query: RunningQuery) -> str:
         """Return a session that includes the writes of a query, also if an earlier request has made them."""
         sources, shards = query.data.reads.sources, self._data.shards
         if query.is_replay:
@@ -204,125 +204,127 @@ class Queries:
         shards = [place.group for place in self._data.shards.routing.places()]
         return len(await reads.prove_here(self._data.here, shards, self._data.timeout_s)) == len(shards)
 
-    def _all(self, asked: Asked, token: str, rows: Rows, reads: Reads) -> First:
-        body = body_of(asked, self._id_of(asked, token), rows, None)
-        return First(body, session.render(reads.sources.session))
+    def _complete_response(self, asked: QueryRequest, token: str, rows: Rows, reads: Reads) -> FirstResponse:
+        body = encode_response(asked, self._id_of(asked, token), rows, None)
+        return FirstResponse(body, session.render(reads.sources.session))
 
-    def _id_of(self, asked: Asked, token: str) -> str:
-        return asked.query_id or f"{self._me}-{token}"
+    def _id_of(self, asked: QueryRequest, token: str) -> str:
+        return asked.query_id or f"{self._node_id}-{token}"
 
-    async def next(self, cursor: Cursor, after: int | None, rows_max: int | None) -> Answered:
+    async def next(self, cursor: Cursor, after: int | None, rows_max: int | None) -> ResultBatch:
         """Return the rows that a cursor of this node leads to; raises `ThemisServerError`."""
-        query = self._living.get(cursor.token) or self._over.get(cursor.token)
+        query = self._active.get(cursor.token) or self._finished.get(cursor.token)
         if query is None:
             raise failures.cursor_not_found()
         return await query.next(cursor.number, after, rows_max)
 
     def renew(self, token: str) -> None:
         """Restart the idle timeout of a query of this node, unless it has ended."""
-        if (query := self._living.get(token)) is not None:
+        if (query := self._active.get(token)) is not None:
             query.renew()
 
     def close_cursor(self, cursor: Cursor) -> tuple[str, bool]:
         """End the query of a cursor of this node; return its id, and whether it had not ended before."""
-        query = self._living.get(cursor.token) or self._over.forget(cursor.token)
+        query = self._active.get(cursor.token) or self._finished.remove(cursor.token)
         if query is None:
-            return f"{self._me}-{cursor.token}", False
+            return f"{self._node_id}-{cursor.token}", False
         return query.query_id, query.stop(failures.cursor_not_found("it was closed"), "ended")
 
     def stop(self, query_id: str) -> bool:
         """Stop the queries of this node that have an id; False if there are none."""
         return any([query.stop(failures.stopped()) for query in self._with_id(query_id)])
 
-    def _with_id(self, query_id: str) -> list[Query]:
-        return [query for query in self._living.values() if query.query_id == query_id]
+    def _with_id(self, query_id: str) -> list[RunningQuery]:
+        return [query for query in self._active.values() if query.query_id == query_id]
 
     async def language(self) -> bytes:
         """Return the words of the language: a `QueryLanguage` as JSON."""
         if self._language is None:
             if self._closing:
                 raise shutting_down()
-            self._language = await self._described()
+            self._language = await self._describe_language()
         return self._language
 
-    async def _described(self) -> bytes:
-        worker = await self._workers.take()
+    async def _describe_language(self) -> bytes:
+        worker = await self._workers.acquire()
         try:
             outcome = await worker.describe()
         except WorkerLost:
-            self._workers.end(worker)
+            self._workers.kill(worker)
             raise not_ready("the process that knows the language has ended; ask again") from None
         except BaseException:
-            self._workers.end(worker)
+            self._workers.kill(worker)
             raise
-        self._workers.give_back(worker)
-        assert isinstance(outcome, Described)
+        self._workers.release(worker)
+        assert isinstance(outcome, LanguageDescription)
         return outcome.json
 
-    def running(self) -> list[Seen]:
+    def running(self) -> list[QueryInfo]:
         """Return the queries that have not ended, the oldest first."""
-        return [self._seen(query) for query in self._living.values() if not query.asked.part_of]
+        return [self._info(query) for query in self._active.values() if not query.request.fragment_shards]
 
-    def slow(self) -> list[Seen]:
+    def slow(self) -> list[QueryInfo]:
         """Return the latest that took long, the latest first."""
         return self._slow.latest()
 
-    def _seen(self, query: Query) -> Seen:
-        return seen(query, self._me, self._clock.monotonic_s())
+    def _info(self, query: RunningQuery) -> QueryInfo:
+        return describe(query, self._node_id, self._clock.monotonic_s())
 
     # Their ends
 
-    def _has_room(self) -> bool:
+    def _can_open_cursor(self) -> bool:
         return (
-            sum(query.has_cursor and not query.asked.part_of for query in self._living.values())
+            sum(query.has_cursor and not query.request.fragment_shards for query in self._active.values())
             < self._limits.cursors_max
         )
 
-    def _ended(self, query: Query) -> None:
-        del self._living[query.token]
-        if not query.asked.part_of and not query.asked.prepares:
-            self._slow.ended(self._seen(query))
-            self._figures.ended(query)
-        self._over.keep(query)
-        wants_more = query.was_preparing or (query.state == "ended" and query.data.wants_columns)
-        is_tried = query.asked.text in self._unprepared
-        if wants_more and not is_tried and self._preparing is None and not self._closing:
-            self._preparing = asyncio.create_task(self._prepare(query.asked), name="query-preparing")
+    def _on_finished(self, query: RunningQuery) -> None:
+        del self._active[query.token]
+        if not query.request.fragment_shards and not query.request.is_index_build:
+            self._slow.record(self._info(query))
+            self._metrics.count_finished(query)
+        self._finished.add(query)
+        wants_more = query.timed_out_building or (query.state == "ended" and query.data.wants_columns)
+        is_tried = query.request.text in self._failed_builds
+        if wants_more and not is_tried and self._index_build is None and not self._closing:
+            self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-preparing")
 
-    async def _prepare(self, asked: Asked) -> None:
+    async def _build_indexes(self, asked: QueryRequest) -> None:
         """Ask once more, with time enough: not for the rows, but for the files that are made for them.
 
         It is asked how it is carried out, which changes no data whatever the text says.
         """
         asked = msgspec.structs.replace(
-            asked, runtime_s=_PREPARING_S, query_id="", rows_max=1, explains=True, profile=True, prepares=True
+            asked, runtime_s=_INDEX_BUILD_S, query_id="", rows_max=1, explain=True, profile=True, is_index_build=True
         )
         token = secrets.token_hex(_TOKEN_BYTES)
-        query = Query(asked, token, QueryData(self._data, asked, self._reads(asked), self.runner), self._means)
-        self._living[token] = query
+        query = RunningQuery(
+            asked, token, QueryData(self._data, asked, self._reads(asked), self.runner), self._services
+        )
+        self._active[token] = query
         try:
             await query.first()
             query.stop(failures.stopped(), "ended")
         except ThemisServerError as error:
-            self._unprepared[asked.text] = None
-            if len(self._unprepared) > _UNPREPARED_MAX:
-                self._unprepared.popitem(last=False)
+            self._failed_builds[asked.text] = None
+            if len(self._failed_builds) > _FAILED_BUILDS_MAX:
+                self._failed_builds.popitem(last=False)
             if not self._closing:
                 _log.warning("query.preparing.failed", code=error.code, why=error.detail)
         finally:
-            self._preparing = None
+            self._index_build = None
 
-    async def _watch_memory(self) -> None:
+    async def _monitor_memory(self) -> None:
         """While there are queries, end the largest when all of them together take too much."""
         try:
-            while self._living:
-                taken = {query: query.taken_bytes() for query in self._living.values()}
+            while self._active:
+                taken = {query: query.memory_bytes() for query in self._active.values()}
                 if sum(taken.values()) > self._limits.memory_total_bytes_max:
                     largest = max(taken, key=lambda query: taken[query])
-                    largest.stop(failures.no_memory_left(self._limits.memory_total_bytes_max), "failed")
+                    largest.stop(failures.node_out_of_memory(self._limits.memory_total_bytes_max), "failed")
                 await asyncio.sleep(_MEMORY_EVERY_S)
         finally:
-            self._watching = None
+            self._memory_monitor = None
 
     async def close(self, grace_s: float) -> None:
         """Take no more queries, end idle ones at once and the others after `grace_s`; then all workers."""
@@ -330,9 +332,9 @@ class Queries:
         self._timer.cancel()
         why = failures.stopped("the node is shutting down")
         deadline_s = self._clock.monotonic_s() + grace_s
-        while self._living:
+        while self._active:
             late = self._clock.monotonic_s() >= deadline_s
-            for query in list(self._living.values()):
+            for query in list(self._active.values()):
                 if late or query.state == "idle":
                     query.stop(why)
             await asyncio.sleep(0.01)

@@ -9,7 +9,7 @@ import msgspec
 from themis_server.shard.read_guard import STRONG, Consistency
 
 
-class Asked(msgspec.Struct, frozen=True, kw_only=True):
+class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     """A query, with what its caller left open filled in."""
 
     text: str
@@ -25,23 +25,23 @@ class Asked(msgspec.Struct, frozen=True, kw_only=True):
     """How long its cursor waits for somebody to fetch rows."""
     query_id: str = ""
     """The id that its caller gave it, if any."""
-    explains: bool = False
+    explain: bool = False
     """Whether its plan is wanted, and not its rows."""
-    whole: bool = False
+    materialize: bool = False
     """Whether all rows are computed before the first are answered."""
-    counts: bool = False
+    count: bool = False
     """Whether its caller wants to know how many rows there are."""
     full_count: bool = False
     profile: bool = False
     fail_on_warning: bool = False
     max_warning_count: int = 10
     rules: tuple[str, ...] = ()
-    remembers: bool = False
+    use_cache: bool = False
     """Whether it may be answered from memory, and its answer be kept there."""
-    prepares: bool = False
+    is_index_build: bool = False
     """Whether it is asked for the sake of the files that it makes, and not for its rows."""
     consistency: Consistency = STRONG
-    part_of: tuple[int, ...] = ()
+    fragment_shards: tuple[int, ...] = ()
     """If it is the part of another query that works next to the data: the numbers of the shards that it reads."""
     idempotency_key: str | None = None
 
@@ -55,10 +55,10 @@ class QueryLimits:
     cursors_max: int
     wait_s: float
     """How long a query waits for its turn."""
-    answer_bytes_max: int
+    batch_bytes_max: int
     """An answer ends with the row that brings it to so many bytes."""
     row_bytes_max: int
     """The largest answer that one row may make."""
     memory_total_bytes_max: int
-    remembered_bytes_max: int
+    result_cache_bytes_max: int
     slow_s: float

@@ -17,16 +17,16 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.shards import Shards, is_strong
 from themis_server.metadata.catalog import Catalog
 from themis_server.shard.read_guard import STRONG
 from themis_server.worker.messages import Rows
 
-_WORTH_S: Final = 0.002
+_RUNTIME_MIN_S: Final = 0.002
 """A query that worked shorter is run again sooner than the versions of its collections are asked of all shards."""
-_NOTED_MAX: Final = 4096
+_CANDIDATES_MAX: Final = 4096
 _ENTRY_BYTES: Final = 512
 """What an answer takes beside its rows."""
 
@@ -39,7 +39,7 @@ class _Extra(msgspec.Struct):
     warnings: msgspec.Raw
 
 
-class _Kept(NamedTuple):
+class _Entry(NamedTuple):
     collections: tuple[int, ...]
     versions: Versions
     rows: Rows
@@ -49,7 +49,7 @@ class _Kept(NamedTuple):
         return len(self.rows.json) + len(self.warnings) + _ENTRY_BYTES
 
 
-class Known(NamedTuple):
+class CacheLookup(NamedTuple):
     """What is known of a question before it runs: its answer, or as of which versions a new one would be."""
 
     rows: Rows | None = None
@@ -59,43 +59,43 @@ class Known(NamedTuple):
 
 
 _extra: Final = msgspec.json.Decoder(_Extra).decode
-_NOTHING: Final = Known()
+_MISS: Final = CacheLookup()
 
 
-class Remembered:
+class ResultCache:
     """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
 
     def __init__(self, shards: Shards, catalog: Catalog, bytes_max: int) -> None:
         self._catalog = catalog
         self._shards = shards
         self._bytes_max = bytes_max
-        self._noted: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
-        self._kept: OrderedDict[Key, _Kept] = OrderedDict()
+        self._candidates: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
+        self._entries: OrderedDict[Key, _Entry] = OrderedDict()
         self.bytes = 0
 
-    async def look_up(self, asked: Asked, sources: Provenance) -> Known:
+    async def look_up(self, asked: QueryRequest, sources: Provenance) -> CacheLookup:
         """Return what is known of a question; `sources` learns what was seen of the shards."""
-        if not self._may_be_kept(asked) or not is_strong(asked.consistency):
-            return _NOTHING
-        key = _key(asked)
-        kept = self._kept.get(key)
-        collections = self._noted.get(key) if kept is None else kept.collections
+        if not self._is_cacheable(asked) or not is_strong(asked.consistency):
+            return _MISS
+        key = _cache_key(asked)
+        kept = self._entries.get(key)
+        collections = self._candidates.get(key) if kept is None else kept.collections
         if collections is None:
-            return _NOTHING
+            return _MISS
         versions = await self._versions(collections, sources)
         # A drop removes the name first. The shards follow, after a crash only much later.
         if versions is None or not all(collection in self._catalog.by_id for collection in collections):
             self._forget(key)
-            return _NOTHING
+            return _MISS
         if kept is None or versions != kept.versions:
-            return Known(versions=versions, collections=collections)
-        if key in self._kept:  # it may have been evicted during the wait
-            self._kept.move_to_end(key)
+            return CacheLookup(versions=versions, collections=collections)
+        if key in self._entries:  # it may have been evicted during the wait
+            self._entries.move_to_end(key)
         extra = (
             b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
             b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
         )
-        return Known(msgspec.structs.replace(kept.rows, extra=extra))
+        return CacheLookup(msgspec.structs.replace(kept.rows, extra=extra))
 
     async def _versions(self, collections: tuple[int, ...], sources: Provenance) -> Versions | None:
         """Return which versions collections have; None if a shard does not say.
@@ -115,43 +115,43 @@ class Remembered:
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
         return tuple(sorted(found)) if all(totals) else None
 
-    def keep(self, asked: Asked, known: Known, rows: Rows | None, worked_s: float) -> None:
+    def store(self, asked: QueryRequest, known: CacheLookup, rows: Rows | None, worked_s: float) -> None:
         """Take note of a question that was run; `rows` are all that it has, None if there were more."""
-        if rows is None or rows.reads is None or worked_s < _WORTH_S or not self._may_be_kept(asked):
+        if rows is None or rows.reads is None or worked_s < _RUNTIME_MIN_S or not self._is_cacheable(asked):
             return
-        key = _key(asked)
-        self._noted[key] = rows.reads
-        self._noted.move_to_end(key)
-        if len(self._noted) > _NOTED_MAX:
-            self._noted.popitem(last=False)
+        key = _cache_key(asked)
+        self._candidates[key] = rows.reads
+        self._candidates.move_to_end(key)
+        if len(self._candidates) > _CANDIDATES_MAX:
+            self._candidates.popitem(last=False)
         if known.versions is None or known.collections != rows.reads:
             return
-        kept = _Kept(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
+        kept = _Entry(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
         if kept.size() > self._bytes_max // 8:
             return
         self._forget(key)
-        self._kept[key] = kept
+        self._entries[key] = kept
         self.bytes += kept.size()
         while self.bytes > self._bytes_max:
-            self._forget(next(iter(self._kept)))
+            self._forget(next(iter(self._entries)))
 
-    def _may_be_kept(self, asked: Asked) -> bool:
-        return bool(self._bytes_max) and asked.remembers and not asked.part_of
+    def _is_cacheable(self, asked: QueryRequest) -> bool:
+        return bool(self._bytes_max) and asked.use_cache and not asked.fragment_shards
 
     def _forget(self, key: Key) -> None:
-        old = self._kept.pop(key, None)
+        old = self._entries.pop(key, None)
         if old is not None:
             self.bytes -= old.size()
 
 
-def _key(asked: Asked) -> Key:
+def _cache_key(asked: QueryRequest) -> Key:
     """Return what tells questions apart that have different answers."""
     return (
         asked.text,
         hashlib.sha256(asked.params).digest(),  # keys outlive their requests, and parameters may be megabytes
         asked.namespace,
         asked.rows_max,
-        asked.counts,
+        asked.count,
         asked.full_count,
         asked.fail_on_warning,
         asked.max_warning_count,

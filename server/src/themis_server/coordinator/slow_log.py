@@ -5,22 +5,22 @@ from __future__ import annotations
 from collections import deque
 from typing import Final
 
-from themis_server.coordinator.query_info import Seen
+from themis_server.coordinator.query_info import QueryInfo
 from themis_server.observability.log import get_logger
 
-_KEPT: Final = 100
+_ENTRIES_MAX: Final = 100
 _log = get_logger(__name__).limited(burst=20)
 
 
-class SlowQueries:
+class SlowQueryLog:
     """Remembers the latest queries that worked for longer than they should."""
 
     def __init__(self, slow_s: float) -> None:
         """Prepare; 0 remembers none."""
         self._slow_s = slow_s
-        self._latest: deque[Seen] = deque(maxlen=_KEPT)
+        self._latest: deque[QueryInfo] = deque(maxlen=_ENTRIES_MAX)
 
-    def ended(self, query: Seen) -> None:
+    def record(self, query: QueryInfo) -> None:
         """Take note of a query that has ended."""
         if not self._slow_s or query.running_s < self._slow_s:
             return
@@ -35,6 +35,6 @@ class SlowQueries:
             state=query.state,
         )
 
-    def latest(self) -> list[Seen]:
+    def latest(self) -> list[QueryInfo]:
         """Return them, the latest first."""
         return list(self._latest)

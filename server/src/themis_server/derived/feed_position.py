@@ -16,18 +16,18 @@ from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 
-_SLICE: Final = 256
+_PAGE_EVENTS: Final = 256
 """So many events take the event loop for half a millisecond."""
 _EVENTS_MAX: Final = 2_000_000
 """To go through more would take longer than most files take to be made."""
-_AGAIN_S: Final = 0.02
+_POLL_S: Final = 0.02
 
 
-class Outdated(Exception):
+class StaleFileError(Exception):
     """What was kept cannot be brought up to date; the message says why."""
 
 
-class Position(msgspec.Struct, array_like=True, frozen=True):
+class FeedPosition(msgspec.Struct, array_like=True, frozen=True):
     """A collection in a shard, at one moment."""
 
     shard: int
@@ -41,7 +41,7 @@ class Position(msgspec.Struct, array_like=True, frozen=True):
     """A late event, with its version; None if they were trimmed."""
 
 
-def position(state: Reader, shard: int, collection: int) -> Position | None:
+def current_position(state: Reader, shard: int, collection: int) -> FeedPosition | None:
     """Return where a collection is now; None if later writes may leave no events, as by the first rules."""
     machine = load_state(state, shard)
     if not machine.rules:
@@ -51,10 +51,12 @@ def position(state: Reader, shard: int, collection: int) -> Position | None:
     version = max(machine.last_version, written)  # writes go on between the two reads
     # Points of series take versions, and have no events.
     witnesses = [(at, event) for at in (version, written) if (event := state.get(keys.event(shard, at))) is not None]
-    return Position(shard, version, _horizon(state, shard), tally, witnesses[0] if witnesses else None)
+    return FeedPosition(shard, version, _horizon(state, shard), tally, witnesses[0] if witnesses else None)
 
 
-async def written_since(state: Reader, then: Position, collection: int, keys_max: int, until_s: float) -> set[bytes]:
+async def keys_written_since(
+    state: Reader, then: FeedPosition, collection: int, keys_max: int, until_s: float
+) -> set[bytes]:
     """Return the keys of a collection that were written between a position and now, and perhaps later ones.
 
     Args:
@@ -69,26 +71,26 @@ async def written_since(state: Reader, then: Position, collection: int, keys_max
     """
     shard = then.shard
     if state.get(keys.dropped(shard, collection)) is not None:
-        raise Outdated("the collection was dropped")
+        raise StaleFileError("the collection was dropped")
     if _is_unchanged(state, then, collection):
         return set()
     while load_state(state, shard).last_version < then.version:
         if asyncio.get_running_loop().time() >= until_s:
-            raise Outdated("the state has gone back in time")
-        await asyncio.sleep(_AGAIN_S)
+            raise StaleFileError("the state has gone back in time")
+        await asyncio.sleep(_POLL_S)
     written = tallies.decode(state.get(keys.count(shard, collection))).version
     if not load_state(state, shard).rules or _horizon(state, shard) < then.horizon:
-        raise Outdated("the state has gone back in time")
+        raise StaleFileError("the state has gone back in time")
     is_witnessed = then.witness is None or state.get(keys.event(shard, then.witness[0])) == then.witness[1]
     if not is_witnessed or (written <= then.version and written != tallies.decode(then.tally).version):
-        raise Outdated("the state has another history, or has forgotten it")
-    found = await _changed(state, shard, collection, range(then.version + 1, written + 1), keys_max)
+        raise StaleFileError("the state has another history, or has forgotten it")
+    found = await _keys_in_events(state, shard, collection, range(then.version + 1, written + 1), keys_max)
     if _horizon(state, shard) > then.version + 1:  # asked last: they may be trimmed while they are read
-        raise Outdated("the events since were trimmed")
+        raise StaleFileError("the events since were trimmed")
     return found
 
 
-def _is_unchanged(state: Reader, then: Position, collection: int) -> bool:
+def _is_unchanged(state: Reader, then: FeedPosition, collection: int) -> bool:
     """Whether a collection is as it was; that takes no events, but one that is still there must not contradict."""
     tally = state.get(keys.count(then.shard, collection))
     if tally != then.tally or (tally is not None and not tallies.decode(tally).version):
@@ -96,25 +98,25 @@ def _is_unchanged(state: Reader, then: Position, collection: int) -> bool:
     return then.witness is None or state.get(keys.event(then.shard, then.witness[0])) in (None, then.witness[1])
 
 
-async def _changed(state: Reader, shard: int, collection: int, versions: range, keys_max: int) -> set[bytes]:
+async def _keys_in_events(state: Reader, shard: int, collection: int, versions: range, keys_max: int) -> set[bytes]:
     """Return the keys of a collection in some events; others get their turn in between."""
     prefix, found = keys.entity_prefix(shard, collection), set[bytes]()
     start, end = keys.event(shard, versions.start), keys.event(shard, versions.stop)
-    for _ in range(_EVENTS_MAX // _SLICE):
-        page = list(state.scan(start, end, _SLICE)) if start < end else []
+    for _ in range(_EVENTS_MAX // _PAGE_EVENTS):
+        page = list(state.scan(start, end, _PAGE_EVENTS)) if start < end else []
         for _, stored in page:
             event = events.decode(stored)
             if event.collection == collection:
                 if isinstance(event, events.Dropped):
-                    raise Outdated("the collection was dropped")
+                    raise StaleFileError("the collection was dropped")
                 found.add(prefix + event.uuid)
         if len(found) > keys_max:
             break
-        if len(page) < _SLICE:
+        if len(page) < _PAGE_EVENTS:
             return found
         start = page[-1][0] + b"\0"
         await asyncio.sleep(0)
-    raise Outdated("too much was written since")
+    raise StaleFileError("too much was written since")
 
 
 def _horizon(state: Reader, shard: int) -> int:

@@ -1,7 +1,7 @@
 """The note beside a file of columns, vectors or words: what a later run has to know to use the file.
 
     7-3f9a…         the file, synced before it has a note
-    7-3f9a….note    checksum:4, and a `Note` as MessagePack; replaced as a whole
+    7-3f9a….note    checksum:4, and a `Manifest` as MessagePack; replaced as a whole
 
 All of this waits for the disk.
 """
@@ -16,13 +16,13 @@ from typing import Final
 
 import msgspec
 
-from themis_server.derived.feed_position import Position
+from themis_server.derived.feed_position import FeedPosition
 
 _CHECKSUM_BYTES: Final = 4
 _READ_BYTES: Final = 4 << 20
 
 
-class Note(msgspec.Struct, frozen=True):
+class Manifest(msgspec.Struct, frozen=True):
     """What a file is of. With the entities that have `changed` it has everything up to the `positions`."""
 
     form: str
@@ -32,28 +32,30 @@ class Note(msgspec.Struct, frozen=True):
     rows: int
     size: int
     checksum: int
-    positions: tuple[Position, ...]
+    positions: tuple[FeedPosition, ...]
     changed: frozenset[bytes]
 
 
-def read(file: Path) -> Note | None:
+def read(file: Path) -> Manifest | None:
     """Return the note of a file; None if it has none that is whole."""
     try:
-        stored = _note_of(file).read_bytes()
+        stored = _manifest_path(file).read_bytes()
         checksum, encoded = stored[:_CHECKSUM_BYTES], stored[_CHECKSUM_BYTES:]
-        return msgspec.msgpack.decode(encoded, type=Note) if int.from_bytes(checksum) == zlib.crc32(encoded) else None
+        return (
+            msgspec.msgpack.decode(encoded, type=Manifest) if int.from_bytes(checksum) == zlib.crc32(encoded) else None
+        )
     except (OSError, msgspec.MsgspecError):
         return None
 
 
-def write(file: Path, note: Note) -> None:
+def write(file: Path, note: Manifest) -> None:
     """Give a file a note, or another one, so that a power failure leaves either; raises `OSError`."""
     encoded, partial = msgspec.msgpack.encode(note), file.with_suffix(".partial")
     try:
         with partial.open("wb") as stream:
             stream.write(zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) + encoded)
         sync(partial)
-        partial.replace(_note_of(file))
+        partial.replace(_manifest_path(file))
     finally:
         partial.unlink(missing_ok=True)
     if not file.exists():  # it was removed meanwhile
@@ -63,21 +65,21 @@ def write(file: Path, note: Note) -> None:
 
 def remove(file: Path) -> None:
     """Remove a file and its note; what stays is found by the next start."""
-    for path in (_note_of(file), file):
+    for path in (_manifest_path(file), file):
         with suppress(OSError):
             path.unlink()
 
 
-def found_in(folder: Path, form: str) -> dict[Path, Note]:
+def scan_directory(folder: Path, form: str) -> dict[Path, Manifest]:
     """Return the files of a form that have notes, the oldest first, and remove all else."""
-    found, made_ns = dict[Path, Note](), dict[Path, int]()
+    found, made_ns = dict[Path, Manifest](), dict[Path, int]()
     there = list(folder.glob("*"))
     for file in there:
         note = None if file.suffix else read(file)
         with suppress(OSError):
             if note is not None and note.form == form and (status := file.stat()).st_size == note.size:
                 found[file], made_ns[file] = note, status.st_mtime_ns
-    for left in set(there) - {*found, *map(_note_of, found)}:
+    for left in set(there) - {*found, *map(_manifest_path, found)}:
         with suppress(OSError):  # it is only in the way
             left.unlink()
     return {file: found[file] for file in sorted(found, key=made_ns.__getitem__)}
@@ -101,5 +103,5 @@ def sync(path: Path) -> None:
         os.close(descriptor)
 
 
-def _note_of(file: Path) -> Path:
+def _manifest_path(file: Path) -> Path:
     return file.with_suffix(".note")

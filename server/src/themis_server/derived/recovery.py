@@ -17,9 +17,9 @@ from typing import Final
 
 from themis_server import __version__
 from themis_server.derived import manifest
-from themis_server.derived.feed_position import Outdated, Position, position, written_since
-from themis_server.derived.manifest import Note
-from themis_server.derived.registry import ColumnsKept, File
+from themis_server.derived.feed_position import FeedPosition, StaleFileError, current_position, keys_written_since
+from themis_server.derived.manifest import Manifest
+from themis_server.derived.registry import DerivedFile, DerivedFileRegistry
 from themis_server.observability.log import get_logger
 from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
@@ -27,24 +27,24 @@ from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
 FORMAT: Final = 2
 """To be raised when one of these files is laid out differently. Those of another release are not trusted either."""
-_RENEW_S: Final = 60.0
+_CHECKPOINT_S: Final = 60.0
 _REPLAY_S: Final = 5.0
-_WRITE_S: Final = 0.001
+_POLL_S: Final = 0.001
 _log = get_logger(__name__).limited()
 
 
-class Lasting:
+class DerivedFileRecovery:
     """Looks after the notes of one folder. Belongs to the event loop."""
 
     def __init__(
         self,
-        kept: ColumnsKept,
+        kept: DerivedFileRegistry,
         state: Reader,
         installs: Callable[[], Mapping[int, int]],
         *,
         made_by: str = "",
         replay_s: float = _REPLAY_S,
-        renew_s: float = _RENEW_S,
+        renew_s: float = _CHECKPOINT_S,
     ) -> None:
         """Take up what an earlier run has left; before any query.
 
@@ -56,110 +56,112 @@ class Lasting:
             replay_s: how long the state may take to come as far as it was.
             renew_s: how often notes are brought up to date.
         """
-        self._kept = kept
+        self._registry = kept
         self._state = state
         self._installs = installs
-        self._form = f"{FORMAT} {__version__} {made_by}"
-        self._renew_s = renew_s
-        self._noted: dict[Path, tuple[int, tuple[Position, ...]]] = {}
+        self._format = f"{FORMAT} {__version__} {made_by}"
+        self._checkpoint_s = renew_s
+        self._checkpoints: dict[Path, tuple[int, tuple[FeedPosition, ...]]] = {}
         """Of each file that has a note, its checksum and the positions in it."""
         self._is_closing = False
-        here, left = installs(), list[tuple[Path, Note, WriteWatch]]()
-        for path, note in manifest.found_in(kept.folder, self._form).items():
+        here, left = installs(), list[tuple[Path, Manifest, WriteWatch]]()
+        for path, note in manifest.scan_directory(kept.folder, self._format).items():
             shards = tuple([(one.shard, here[one.shard]) for one in note.positions if one.shard in here])
             if len(shards) < len(note.positions):
                 self._discard(path, "a shard is not here any more")
                 continue
-            file = File(path, note.collection, shards, note.names, note.rows, note.size)
-            left.append((path, note, kept.take_up(file)))
+            file = DerivedFile(path, note.collection, shards, note.names, note.rows, note.size)
+            left.append((path, note, kept.begin_recovery(file)))
         self._task = asyncio.create_task(self._run(left, replay_s), name="query-notes")
 
     async def close(self) -> None:
         """Write the notes a last time."""
         self._is_closing = True
-        self._kept.close()
+        self._registry.close()
         await self._task
 
-    async def _run(self, left: list[tuple[Path, Note, WriteWatch]], replay_s: float) -> None:
-        await self._check_all(left, replay_s)
+    async def _run(self, left: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
+        await self._recover_all(left, replay_s)
         while True:
             is_last = self._is_closing
-            self._kept.has_news.clear()
-            await self._renew_all()
+            self._registry.updated.clear()
+            await self._checkpoint_all()
             if is_last:
                 return
             with suppress(TimeoutError):
-                async with asyncio.timeout(self._renew_s):
-                    await self._kept.has_news.wait()
+                async with asyncio.timeout(self._checkpoint_s):
+                    await self._registry.updated.wait()
 
     # After a start
 
-    async def _check_all(self, left: list[tuple[Path, Note, WriteWatch]], replay_s: float) -> None:
+    async def _recover_all(self, left: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
         until_s = asyncio.get_running_loop().time() + replay_s
         while left and not self._is_closing:
             path, note, watch = left.pop()  # the latest first
-            if not self._kept.has(path):
+            if not self._registry.has(path):
                 continue
             try:
-                self._kept.caught_up(path, await self._lacking(path, note, watch, until_s))
-                self._noted[path] = note.checksum, note.positions
-            except (Outdated, OSError, EngineError, UnreadableEvent) as why:
+                self._registry.finish_recovery(path, await self._missed_keys(path, note, watch, until_s))
+                self._checkpoints[path] = note.checksum, note.positions
+            except (StaleFileError, OSError, EngineError, UnreadableEvent) as why:
                 self._discard(path, str(why))
             except Exception as error:  # queries wait for the outcome
                 _log.error("query.file.failed", path=str(path), exc=error)
                 self._discard(path, "it could not be checked")
         for path, _, _ in left:
-            self._kept.set_aside(path)
+            self._registry.abort_recovery(path)
 
-    async def _lacking(self, path: Path, note: Note, watch: WriteWatch, until_s: float) -> set[bytes]:
+    async def _missed_keys(self, path: Path, note: Manifest, watch: WriteWatch, until_s: float) -> set[bytes]:
         """Return the keys that were written after a file was made, and before the watch began."""
-        while watch.mark() is None and self._kept.has(path):  # a write that it does not know has yet to be seen
-            await asyncio.sleep(_WRITE_S)
+        while watch.mark() is None and self._registry.has(path):  # a write that it does not know has yet to be seen
+            await asyncio.sleep(_POLL_S)
         found = set(note.changed)
         for then in note.positions:
-            found |= await written_since(self._state, then, note.collection, KEYS_MAX - len(found), until_s)
+            found |= await keys_written_since(self._state, then, note.collection, KEYS_MAX - len(found), until_s)
         if len(found) > KEYS_MAX:
-            raise Outdated("too much was written since")
+            raise StaleFileError("too much was written since")
         if await asyncio.to_thread(manifest.checksum_of, path) != note.checksum:
-            raise Outdated("it is damaged")
+            raise StaleFileError("it is damaged")
         return found
 
     def _discard(self, path: Path, why: str) -> None:
         _log.info("query.file.discarded", path=str(path), why=why)
-        self._kept.set_aside(path)
+        self._registry.abort_recovery(path)
         manifest.remove(path)
 
     # While the node runs
 
-    async def _renew_all(self) -> None:
-        files = self._kept.files()
-        self._noted = {file.path: self._noted[file.path] for file in files if file.path in self._noted}
+    async def _checkpoint_all(self) -> None:
+        files = self._registry.files()
+        self._checkpoints = {
+            file.path: self._checkpoints[file.path] for file in files if file.path in self._checkpoints
+        }
         for file in files:
             try:
-                await self._renew(file)
+                await self._checkpoint(file)
             except (OSError, EngineError) as error:  # the note before, if there is one, still holds
-                if self._kept.has(file.path):
+                if self._registry.has(file.path):
                     _log.warning("query.note.failed", path=str(file.path), why=str(error))
             await asyncio.sleep(0)
 
-    async def _renew(self, file: File) -> None:
-        checksum, noted = self._noted.get(file.path) or (await asyncio.to_thread(_sealed, file.path), ())
-        self._noted[file.path] = checksum, noted
+    async def _checkpoint(self, file: DerivedFile) -> None:
+        checksum, noted = self._checkpoints.get(file.path) or (await asyncio.to_thread(_seal, file.path), ())
+        self._checkpoints[file.path] = checksum, noted
         # In this order: a key is in the watch before its write can be seen, and a snapshot is told before it is there.
-        found = [position(self._state, shard, file.collection) for shard, _ in file.shards]
+        found = [current_position(self._state, shard, file.collection) for shard, _ in file.shards]
         positions = tuple([one for one in found if one is not None])
         if len(positions) < len(found) or positions == noted:
             return
-        changed = self._kept.changed(file.path)
+        changed = self._registry.changed_keys(file.path)
         if changed is not None and self._installs().items() >= set(file.shards):
-            note = Note(
-                self._form, file.collection, file.names, file.rows, file.size, checksum, positions, frozenset(changed)
+            note = Manifest(
+                self._format, file.collection, file.names, file.rows, file.size, checksum, positions, frozenset(changed)
             )
             await asyncio.to_thread(manifest.write, file.path, note)
-            self._noted[file.path] = checksum, positions
+            self._checkpoints[file.path] = checksum, positions
 
 
-def _sealed(path: Path) -> int:
+def _seal(path: Path) -> int:
     """Have a file written to the disk; return its checksum."""
     manifest.sync(path)
     return manifest.checksum_of(path)

@@ -12,8 +12,8 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.config import Files
-from themis_server.coordinator.query_manager import Queries, parse_cursor
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.query_manager import QueryManager, parse_cursor
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import Children
 from themis_server.files.messages import Listed, ListRows, WriteCsv
@@ -84,7 +84,7 @@ def losses_of(collection: Collection, wanted: Wanted) -> list[str]:
 class Exports:
     """The exports of this node. Belongs to the event loop."""
 
-    def __init__(self, queries: Queries, children: Children, spool: Spool, settings: Files) -> None:
+    def __init__(self, queries: QueryManager, children: Children, spool: Spool, settings: Files) -> None:
         self._queries = queries
         self._children = children
         self._spool = spool
@@ -93,7 +93,7 @@ class Exports:
         self._count = 0
         """Those that begin, wait or are sent."""
 
-    async def create(self, asked: Asked, wanted: Wanted) -> Export:
+    async def create(self, asked: QueryRequest, wanted: Wanted) -> Export:
         """Begin a query, and keep it for its download; raises `ThemisServerError`."""
         self._reserve()
         try:
@@ -120,8 +120,8 @@ class Exports:
         export = self._waiting[ticket] = Export(ticket, wanted, source, expiry)
         return export
 
-    async def _begin(self, asked: Asked) -> _Page:
-        plan = await self._queries.run(msgspec.structs.replace(asked, explains=True, remembers=False))
+    async def _begin(self, asked: QueryRequest) -> _Page:
+        plan = await self._queries.run(msgspec.structs.replace(asked, explain=True, use_cache=False))
         for used in msgspec.json.decode(plan.body, type=_Plan).collections:
             if used.access == "write":
                 detail = f"an export only reads, and this query writes to {used.name}"

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Callable, Iterable
 from typing import Final, Protocol
 
-from themis_server.derived.registry import Watched
+from themis_server.derived.registry import WatchableEngine
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import ServedBy
 from themis_server.observability.log import get_logger
@@ -20,7 +20,7 @@ _FLUSH_EVERY_S: Final = 10.0
 _log = get_logger(__name__).limited()
 
 
-class State(Watched, Reader, Protocol):
+class State(WatchableEngine, Reader, Protocol):
     """The state database of this node, as its files are concerned (see `storage.rocks.RocksEngine`)."""
 
     def sequence_number(self) -> int:

@@ -34,18 +34,18 @@ from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
-from themis_server.coordinator.cluster_queries import QueriesEverywhere
+from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataOf
-from themis_server.coordinator.generated_queries import Questions
-from themis_server.coordinator.graphs import GraphQuestions
-from themis_server.coordinator.index_verifier import Verifying
-from themis_server.coordinator.locks import Locks
-from themis_server.coordinator.query_manager import Queries
+from themis_server.coordinator.generated_queries import GeneratedQueries
+from themis_server.coordinator.graph_search import GraphSearch
+from themis_server.coordinator.index_verifier import IndexVerifier
+from themis_server.coordinator.locks import LockManager
+from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.query_writer import Changes
 from themis_server.coordinator.request import QueryLimits
-from themis_server.coordinator.vectors import VectorQuestions
-from themis_server.derived.recovery import Lasting
-from themis_server.derived.registry import ColumnsKept
+from themis_server.coordinator.vector_search import VectorSearch
+from themis_server.derived.recovery import DerivedFileRecovery
+from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import StartRefusedError
 from themis_server.files.children import Children
 from themis_server.files.exports import Exports
@@ -80,7 +80,7 @@ from themis_server.peer import Handler
 from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
-from themis_server.worker.pool import Workers
+from themis_server.worker.pool import WorkerPool
 
 _seldom = get_logger(__name__).limited()
 _PART_BYTES_MAX: Final = 512 << 10
@@ -122,9 +122,9 @@ class Serving:
     changes: CatalogChanges
     operations: ClusterOperations
     methods: Mapping[str, Handler]
-    queries: Queries
+    queries: QueryManager
     imports: Imports
-    lasting: Sequence[Lasting]
+    lasting: Sequence[DerivedFileRecovery]
 
     async def end_work(self, grace_s: float) -> None:
         """End imports at once, and queries after `grace_s`; note the files that they keep for the next run."""
@@ -168,16 +168,16 @@ def serve(parts: Parts) -> Serving:
     reading = Reading(router, parts.shards, listing)
     asking = Asking(reading)
     data = _data_of_queries(parts, router, writer, rules, asking)
-    workers = Workers(
+    workers = WorkerPool(
         config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_KEPT_WORKER_BYTES_MAX
     )
-    queries = Queries(me, workers, data, _query_limits(config), clock, parts.instruments)
-    everywhere = QueriesEverywhere(me, queries, parts.standing, parts.node_calls)
-    verifying = Verifying(
+    queries = QueryManager(me, workers, data, _query_limits(config), clock, parts.instruments)
+    everywhere = ClusterQueries(me, queries, parts.standing, parts.node_calls)
+    verifying = IndexVerifier(
         me, workers, data, parts.standing, parts.node_calls, memory_bytes_max=config.query.memory_bytes_max
     )
     queries.runner = everywhere
-    questions = Questions(queries, everywhere, config.query)
+    questions = GeneratedQueries(queries, everywhere, config.query)
     admin = AdminHandlers(
         me,
         parts.topology,
@@ -218,14 +218,14 @@ def serve(parts: Parts) -> Serving:
         GraphHandlers(
             parts.freshness,
             changes,
-            GraphQuestions(parts.freshness, questions),
+            GraphSearch(parts.freshness, questions),
             clock,
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
         ExportHandlers(exports, router, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
-        VectorHandlers(VectorQuestions(parts.freshness, queries, questions), strict_json=limits.strict_json),
+        VectorHandlers(VectorSearch(parts.freshness, queries, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(
             appending, asking, Downsampling(router, asking, appending, clock), clock, strict_json=limits.strict_json
         ),
@@ -245,7 +245,7 @@ def serve(parts: Parts) -> Serving:
     return Serving(edge, changes, operations, methods, queries, imports, _lasting(parts, data))
 
 
-def _files(parts: Parts, queries: Queries, admit: Callable[[socket.socket], None]) -> tuple[Exports, Imports]:
+def _files(parts: Parts, queries: QueryManager, admit: Callable[[socket.socket], None]) -> tuple[Exports, Imports]:
     """Make what exports and imports."""
     config, files = parts.config, parts.config.files
     spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes)
@@ -281,19 +281,19 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         changes,
         Here(config.node.id, parts.state),
         parts.cache,
-        ColumnsKept(parts.state, kept / "columns", query.columns_bytes_max),
+        DerivedFileRegistry(parts.state, kept / "columns", query.columns_bytes_max),
         {
-            "vectors": ColumnsKept(parts.state, kept / "vectors", query.vectors_bytes_max, are_apart=True),
-            "words": ColumnsKept(parts.state, kept / "words", query.words_bytes_max),
+            "vectors": DerivedFileRegistry(parts.state, kept / "vectors", query.vectors_bytes_max, are_apart=True),
+            "words": DerivedFileRegistry(parts.state, kept / "words", query.words_bytes_max),
         },
         asking,
         limits.request_timeout_s,
         records,
-        Locks(records.swap),
+        LockManager(records.swap),
     )
 
 
-def _lasting(parts: Parts, data: DataOf) -> list[Lasting]:
+def _lasting(parts: Parts, data: DataOf) -> list[DerivedFileRecovery]:
     """Take up the files that queries of an earlier run have made."""
 
     def installs() -> dict[int, int]:
@@ -301,9 +301,9 @@ def _lasting(parts: Parts, data: DataOf) -> list[Lasting]:
         return {one.group: count for one in here if not (count := one.view.installs) & 1 and not one.view.removed}
 
     return [
-        Lasting(data.columns, parts.state, installs),
-        Lasting(data.kept["vectors"], parts.state, installs),
-        Lasting(data.kept["words"], parts.state, installs, made_by=analyzers.VERSION),
+        DerivedFileRecovery(data.columns, parts.state, installs),
+        DerivedFileRecovery(data.kept["vectors"], parts.state, installs),
+        DerivedFileRecovery(data.kept["words"], parts.state, installs, made_by=analyzers.VERSION),
     ]
 
 
@@ -315,10 +315,10 @@ def _query_limits(config: Config) -> QueryLimits:
         waiting_max=query.waiting_max,
         cursors_max=query.cursors_max,
         wait_s=limits.request_timeout_s,
-        answer_bytes_max=query.answer_bytes_max,
+        batch_bytes_max=query.answer_bytes_max,
         row_bytes_max=limits.batch_response_bytes_max,
         memory_total_bytes_max=query.memory_total_bytes_max,
-        remembered_bytes_max=query.remembered_bytes_max,
+        result_cache_bytes_max=query.remembered_bytes_max,
         slow_s=query.slow_s,
     )
 

@@ -9,8 +9,8 @@ from typing import Final
 
 from themis_server.query import answer
 from themis_server.query.values.patterns import limit_matches
-from themis_server.worker.nursery import Nursery
-from themis_server.worker.process import work
+from themis_server.worker.fork_server import ForkServer
+from themis_server.worker.process import run_worker
 
 _CALLS_DEEP: Final = 10_000
 """Plans are walked by recursion: what the parser lets pass has up to 500 operators in a row and 100 levels."""
@@ -18,4 +18,4 @@ _CALLS_DEEP: Final = 10_000
 if __name__ == "__main__":
     sys.setrecursionlimit(_CALLS_DEEP)
     limit_matches(None)  # a query that takes too long is ended with its process
-    Nursery(socket.socket(fileno=int(sys.argv[1])), lambda sock: work(sock, answer, Path(sys.argv[2]))).run()
+    ForkServer(socket.socket(fileno=int(sys.argv[1])), lambda sock: run_worker(sock, answer, Path(sys.argv[2]))).run()

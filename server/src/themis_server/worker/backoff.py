@@ -22,7 +22,7 @@ class Backoff:
         self._conflicts = 0
         self._random: Random | None = None
 
-    def progressed(self) -> None:
+    def reset(self) -> None:
         """Note that something was written: what took until now will not be done again."""
         self._conflicts, self._began_s = 0, time.monotonic()
 

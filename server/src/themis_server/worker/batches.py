@@ -19,7 +19,7 @@ class Batch(NamedTuple):
     more: bool | None
 
 
-class Batches:
+class Batcher:
     """Takes rows of a query as they are wanted."""
 
     def __init__(self, rows: Iterator[Any], bytes_max: int) -> None:
@@ -28,7 +28,7 @@ class Batches:
         self._bytes_max = bytes_max
         self._ready: deque[bytes] = deque()
 
-    def compute_all(self) -> int:
+    def materialize(self) -> int:
         """Compute all rows now, to be answered later; return how many there are."""
         self._ready.extend(map(encode_row, self._rows))
         return len(self._ready)

@@ -11,22 +11,22 @@ from typing import Any, Final, NoReturn
 
 from themis_server.worker.messages import (
     LENGTH_BYTES,
+    Command,
+    ErrorReply,
     FromWorker,
-    Order,
-    Refused,
+    Reply,
     Request,
-    Told,
     decode_to_worker,
-    encoded,
+    encode_frame,
 )
 
-_PIECE_BYTES: Final = 256 << 10
+_RECV_BYTES: Final = 256 << 10
 
 
-class Denial(Exception):
+class RequestError(Exception):
     """The node has refused what the query asked for; ends the query."""
 
-    def __init__(self, refused: Refused) -> None:
+    def __init__(self, refused: ErrorReply) -> None:
         super().__init__(refused.code)
         self.code = refused.code
         self.detail = refused.detail
@@ -40,22 +40,22 @@ class Channel:
         self._socket = sock
         self._received = bytearray()
         self._numbers: Iterator[int] = count(1)
-        self._answers: dict[int, Told | Refused] = {}
+        self._replies: dict[int, Reply | ErrorReply] = {}
         self._awaited: set[int] = set()
-        self._orders: deque[Order] = deque()
+        self._commands: deque[Command] = deque()
 
     def send(self, message: FromWorker) -> None:
         """Send a message."""
         try:
-            self._socket.sendall(encoded(message))
+            self._socket.sendall(encode_frame(message))
         except OSError:
-            _leave()
+            _exit()
 
-    def order(self) -> Order:
+    def next_command(self) -> Command:
         """Wait for what the node wants next."""
-        while not self._orders:
-            self._take()
-        return self._orders.popleft()
+        while not self._commands:
+            self._receive()
+        return self._commands.popleft()
 
     # Requests
 
@@ -63,40 +63,40 @@ class Channel:
         """Return a number for a request."""
         return next(self._numbers)
 
-    def ask(self, request: Request) -> int:
+    def request(self, request: Request) -> int:
         """Send a request; `answer` waits for what comes of it, and `forget` does not."""
         self._awaited.add(request.number)
         self.send(request)
         return request.number
 
-    def tell(self, request: Request) -> None:
+    def notify(self, request: Request) -> None:
         """Send a request of which nothing has to come."""
-        self.forget(self.ask(request))
+        self.discard_reply(self.request(request))
 
-    def answer(self, number: int) -> Any:
-        """Wait for the answer to a request, and return it encoded; raises `Denial`."""
-        while number not in self._answers:
-            self._take()
+    def wait_reply(self, number: int) -> Any:
+        """Wait for the answer to a request, and return it encoded; raises `RequestError`."""
+        while number not in self._replies:
+            self._receive()
         self._awaited.discard(number)
-        answer = self._answers.pop(number)
-        if isinstance(answer, Refused):
-            raise Denial(answer)
+        answer = self._replies.pop(number)
+        if isinstance(answer, ErrorReply):
+            raise RequestError(answer)
         return answer.value
 
-    def forget(self, number: int) -> None:
+    def discard_reply(self, number: int) -> None:
         """Drop the answer to a request, here or to come."""
         self._awaited.discard(number)
-        self._answers.pop(number, None)
+        self._replies.pop(number, None)
 
-    def _take(self) -> None:
-        message = decode_to_worker(self._message())
-        if isinstance(message, Told | Refused):
+    def _receive(self) -> None:
+        message = decode_to_worker(self._read_frame())
+        if isinstance(message, Reply | ErrorReply):
             if message.number in self._awaited:
-                self._answers[message.number] = message
+                self._replies[message.number] = message
         else:
-            self._orders.append(message)
+            self._commands.append(message)
 
-    def _message(self) -> bytes:
+    def _read_frame(self) -> bytes:
         self._fill(LENGTH_BYTES)
         end = LENGTH_BYTES + int.from_bytes(self._received[:LENGTH_BYTES])
         self._fill(end)
@@ -108,13 +108,13 @@ class Channel:
         received = self._received
         while len(received) < wanted:
             try:
-                piece = self._socket.recv(max(_PIECE_BYTES, wanted - len(received)))
+                piece = self._socket.recv(max(_RECV_BYTES, wanted - len(received)))
             except OSError:
-                _leave()
+                _exit()
             if not piece:
-                _leave()
+                _exit()
             received += piece
 
 
-def _leave() -> NoReturn:
+def _exit() -> NoReturn:
     os._exit(0)  # nobody is left who could be told, and nothing here has to be closed

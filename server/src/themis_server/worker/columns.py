@@ -30,24 +30,31 @@ from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, 
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, KeyReader
 from themis_server.worker.channel import Channel
-from themis_server.worker.files import View
-from themis_server.worker.memory import Limit
-from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindColumns, MadeColumns, Scanned
+from themis_server.worker.memory import MemoryLimit
+from themis_server.worker.messages import (
+    NOT_WRITTEN,
+    DerivedFileInfo,
+    FindColumns,
+    LogWarning,
+    ReportColumnsBuilt,
+    ReportScan,
+)
+from themis_server.worker.snapshot import Snapshot
 
-_ROWS: Final = 65_536
+_BATCH_ROWS: Final = 65_536
 """So many rows are looked at together."""
-_LONG: Final = 10_000
+_LONG_SCAN_ROWS: Final = 10_000
 _OPEN_MAX: Final = 8
 _VALUES_MAX: Final = 1_000_000
-_TRIED_MAX: Final = 10_000
+_TESTED_VALUES_MAX: Final = 10_000
 """A condition is not tried on more values than these, only to leave out some entities."""
 
 T = TypeVar("T")
 
-_found = msgspec.msgpack.Decoder(ColumnsFound | None)
+_file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
-class Passing(NamedTuple):
+class PreFilterSpec(NamedTuple):
     """Which vectors of a file are of entities that may pass tests of their attributes: see `Sieve`."""
 
     tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]] = ()
@@ -71,54 +78,58 @@ class ColumnFiles:
         return found
 
 
-class ColumnsOf:
+class ColumnProvider:
     """Finds columns for one query, as of what it looks at."""
 
-    def __init__(self, files: ColumnFiles, channel: Channel, limit: Limit) -> None:
+    def __init__(self, files: ColumnFiles, channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
 
-    def find(self, collection: int, names: Sequence[str], view: View) -> CurrentColumns | None:
+    def find(self, collection: int, names: Sequence[str], view: Snapshot) -> MergedColumns | None:
         """Return columns with some attributes, made now if it is time; None if there are none."""
         if collection not in view.columns:
             return None
         channel, wanted = self._channel, tuple(names)
-        found = _found.decode(channel.answer(channel.ask(FindColumns(channel.next_number(), collection, wanted))))
+        found = _file_info.decode(
+            channel.wait_reply(channel.request(FindColumns(channel.next_number(), collection, wanted)))
+        )
         if found is None:
             return None
         try:
             with self._limit.lifted():  # they stay for later queries
-                if found.makes and not self._make(found, collection, view):
+                if found.build_attributes and not self._build(found, collection, view):
                     return None
                 columns = self._files.opened(found.path)
         except OSError as error:
-            if found.makes:
-                channel.send(Complaint(f"columns cannot be kept: {error}"))
+            if found.build_attributes:
+                channel.send(LogWarning(f"columns cannot be kept: {error}"))
             return None  # or another file has taken its place since
-        changed = () if found.makes else found.changed
-        return CurrentColumns(columns, wanted, changed, collection, view, self._limit)
+        changed = () if found.build_attributes else found.changed
+        return MergedColumns(columns, wanted, changed, collection, view, self._limit)
 
-    def passing(
-        self, collection: int, tests: Sequence[tuple[str, Test]], view: View, entities: VectorFile
-    ) -> Passing | None:
+    def prefilter(
+        self, collection: int, tests: Sequence[tuple[str, Test]], view: Snapshot, entities: VectorFile
+    ) -> PreFilterSpec | None:
         """Return what knows which entities of a collection may pass tests of attributes; None if nobody does yet."""
         names = tuple(dict.fromkeys([name for name, _ in tests]))
         columns = self.find(collection, names, view)
         if columns is None:
-            self.scanned(collection, names, len(entities.uuids))
-        return None if columns is None else columns.passing(tests, entities)
+            self.report_scan(collection, names, len(entities.uuids))
+        return None if columns is None else columns.prefilter(tests, entities)
 
-    def _make(self, wanted: ColumnsFound, collection: int, view: View) -> bool:
+    def _build(self, wanted: DerivedFileInfo, collection: int, view: Snapshot) -> bool:
         channel = self._channel
-        old = self._files.opened(wanted.old) if wanted.old else None
-        builder, size = ColumnFileBuilder(wanted.makes, _VALUES_MAX, old), 0
+        old = self._files.opened(wanted.base_path) if wanted.base_path else None
+        builder, size = ColumnFileBuilder(wanted.build_attributes, _VALUES_MAX, old), 0
         try:
             if old is None:
                 for shard in sorted(view.shards):
                     builder.add_shard(shard, view.scan(collection, shard))
             else:
-                CurrentColumns(old, wanted.makes, wanted.changed, collection, view, self._limit).merged(builder)
+                MergedColumns(old, wanted.build_attributes, wanted.changed, collection, view, self._limit).merge_into(
+                    builder
+                )
             size = builder.write(Path(wanted.path))
         except CardinalityExceeded:
             pass
@@ -126,16 +137,18 @@ class ColumnsOf:
             size = NOT_WRITTEN
             raise
         finally:
-            channel.tell(MadeColumns(channel.next_number(), wanted.path, wanted.makes, builder.rows, size))
+            channel.notify(
+                ReportColumnsBuilt(channel.next_number(), wanted.path, wanted.build_attributes, builder.rows, size)
+            )
         return size > 0
 
-    def scanned(self, collection: int, names: Sequence[str], rows: int) -> None:
+    def report_scan(self, collection: int, names: Sequence[str], rows: int) -> None:
         """Take note of a scan: if it was long, there may be columns for the next one."""
-        if rows >= _LONG:
-            self._channel.tell(Scanned(self._channel.next_number(), collection, tuple(names)))
+        if rows >= _LONG_SCAN_ROWS:
+            self._channel.notify(ReportScan(self._channel.next_number(), collection, tuple(names)))
 
 
-class _Fresh(NamedTuple):
+class _Delta(NamedTuple):
     """What was written to a shard since its columns were made."""
 
     replaced: IntArray
@@ -147,7 +160,7 @@ class _Fresh(NamedTuple):
     """Their attributes."""
 
 
-class CurrentColumns:
+class MergedColumns:
     """A `query.store.Columns`: what a file has, and what was written since."""
 
     def __init__(
@@ -157,7 +170,7 @@ class CurrentColumns:
         changed: Sequence[bytes],
         collection: int,
         view: KeyReader,
-        limit: Limit | None = None,
+        limit: MemoryLimit | None = None,
     ) -> None:
         """Prepare; `changed` are keys, and `limit` is not for what stays for later queries."""
         self._limit = limit
@@ -179,9 +192,9 @@ class CurrentColumns:
             for at, test in tests
         ]
         for shard, (first, end) in columns.shards.items():
-            fresh = self._fresh(shard, first, end, read)
-            for start in range(first, max(end, first + 1), _ROWS):
-                stop = min(start + _ROWS, end)
+            fresh = self._delta(shard, first, end, read)
+            for start in range(first, max(end, first + 1), _BATCH_ROWS):
+                stop = min(start + _BATCH_ROWS, end)
                 keep = np.ones(stop - start, np.bool_)
                 for of, passes in passing:
                     keep &= passes[of[start:stop]]
@@ -198,20 +211,20 @@ class CurrentColumns:
                     found = [[column[at] for at in order] for column in both]
                 yield Columned(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
 
-    def passing(self, tests: Sequence[tuple[str, Test]], entities: VectorFile) -> Passing:
+    def prefilter(self, tests: Sequence[tuple[str, Test]], entities: VectorFile) -> PreFilterSpec:
         """Return what knows which of some entities may pass tests of attributes."""
         passed = []
         for name, test in tests:
             values = self._values(name)
-            if len(values) <= _TRIED_MAX:
+            if len(values) <= _TESTED_VALUES_MAX:
                 numbers = self.derived(("numbers", name, entities.path), partial(self._numbers_of, name, entities))
                 passed.append((numbers, bytes([bool(test(value)) for value in values])))
-        return Passing(passed, entities.positions_of(self._collection, list(chain(*self._changed.values()))))
+        return PreFilterSpec(passed, entities.positions_of(self._collection, list(chain(*self._changed.values()))))
 
     def _numbers_of(self, name: str, entities: VectorFile) -> npt.NDArray[np.uint16]:
         """Return the numbers of the values of entities, in the order of their vectors, as a search reads them."""
         rows = self._rows_of(entities)[entities.lists.order]
-        found = np.full(len(rows), _TRIED_MAX, np.uint16)  # that of no value
+        found = np.full(len(rows), _TESTED_VALUES_MAX, np.uint16)  # that of no value
         found[rows >= 0] = self._columns.codes(name)[rows[rows >= 0]]
         return found
 
@@ -253,7 +266,7 @@ class CurrentColumns:
 
     def since(self, read: ReadStored) -> Since:
         """Return what was written since the file was made."""
-        found = [self._fresh(shard, first, end, read) for shard, (first, end) in self._columns.shards.items()]
+        found = [self._delta(shard, first, end, read) for shard, (first, end) in self._columns.shards.items()]
         nothing = np.empty(0, np.int64)
         return Since(
             np.concatenate([nothing, *[one.replaced for one in found]]),
@@ -262,15 +275,15 @@ class CurrentColumns:
             [row for one in found for row in one.read],
         )
 
-    def merged(self, builder: ColumnFileBuilder) -> None:
+    def merge_into(self, builder: ColumnFileBuilder) -> None:
         """Have new columns made of all that there is now."""
         for shard, (first, end) in self._columns.shards.items():
-            fresh = self._fresh(shard, first, end, builder.encode)
+            fresh = self._delta(shard, first, end, builder.encode)
             rows = np.delete(np.arange(first, end), fresh.replaced - first)
             places = np.searchsorted(2 * rows + 1, fresh.orders) + np.arange(len(fresh.orders))
             builder.merge(shard, rows, fresh.uuids, fresh.read, places)
 
-    def _fresh(self, shard: int, first: int, end: int, read: ReadStored) -> _Fresh:
+    def _delta(self, shard: int, first: int, end: int, read: ReadStored) -> _Delta:
         changed = self._changed.get(keys.entity_prefix(shard, self._collection), [])
         uuids = np.array([key[-UUID_BYTES:] for key in changed], f"S{UUID_BYTES}")
         old = self._columns.uuids[first:end]
@@ -285,7 +298,7 @@ class CurrentColumns:
             stored = self._view.multi_get(changed[at : at + STEP])
             is_there[at : at + STEP] = [one is not None for one in stored]
             found += read([one for one in stored if one is not None])
-        return _Fresh(rows[was_there] + first, orders[is_there], uuids[is_there], found)
+        return _Delta(rows[was_there] + first, orders[is_there], uuids[is_there], found)
 
 
 def _within(found: IntArray, low: int, high: int) -> slice:

@@ -11,23 +11,23 @@ from themis_server.observability.log import get_logger
 from themis_server.worker import memory
 from themis_server.worker.messages import (
     LENGTH_BYTES,
-    Begin,
-    Close,
-    Complaint,
-    Describe,
+    CloseQuery,
+    DescribeLanguage,
+    ErrorReply,
     FromWorker,
-    More,
+    LogWarning,
+    NextBatch,
     Outcome,
-    Refused,
+    Reply,
     Request,
-    Told,
+    RunQuery,
     ToWorker,
-    Verify,
+    VerifyIndex,
     decode_from_worker,
-    encoded,
+    encode_frame,
 )
 
-Serve: TypeAlias = Callable[[Request], Awaitable[Told | Refused]]
+RequestHandler: TypeAlias = Callable[[Request], Awaitable[Reply | ErrorReply]]
 """Carries out what a query asks of the data; never raises."""
 
 _log = get_logger(__name__).limited()
@@ -53,7 +53,7 @@ class WorkerConnection(asyncio.Protocol):
         self.number = number
         self.pid = 0
         """Its process; 0 until that is born."""
-        self._born_bytes = 0
+        self._initial_bytes = 0
         self.private_bytes = 0
         """What it held of memory when it answered last, beyond what it was born with."""
         self.lost = False
@@ -61,60 +61,60 @@ class WorkerConnection(asyncio.Protocol):
         """How the process ended."""
         self._transport: asyncio.Transport | None = None
         self._received = bytearray()
-        self._serve: Serve | None = None
-        self._requests: deque[tuple[Serve, Request]] = deque()
+        self._serve: RequestHandler | None = None
+        self._requests: deque[tuple[RequestHandler, Request]] = deque()
         self._serving: asyncio.Task[None] | None = None
         self._outcomes: deque[Outcome] = deque()
         self._outcome: asyncio.Future[None] | None = None
         """Somebody waits for the next outcome."""
 
-    def born(self, pid: int) -> None:
+    def on_started(self, pid: int) -> None:
         """Take note of its process, which has just begun."""
-        self.pid, self._born_bytes = pid, memory.taken_by(pid).anonymous
+        self.pid, self._initial_bytes = pid, memory.usage_of(pid).anonymous
 
-    def taken_bytes(self) -> int:
+    def memory_bytes(self) -> int:
         """Return what it has of memory now, beyond what it was born with."""
         if self._outcome is None:
             return self.private_bytes
-        return max(memory.taken_by(self.pid).anonymous - self._born_bytes, 0) if self.pid else 0
+        return max(memory.usage_of(self.pid).anonymous - self._initial_bytes, 0) if self.pid else 0
 
     # Orders
 
-    async def begin(self, order: Begin, serve: Serve) -> Outcome:
+    async def run_query(self, order: RunQuery, serve: RequestHandler) -> Outcome:
         """Have a query begun; return its first rows, or why there are none. Raises `WorkerLost`."""
         self._serve = serve
-        return await self._ask(order)
+        return await self._execute(order)
 
-    async def more(self, rows_max: int) -> Outcome:
+    async def next_batch(self, rows_max: int) -> Outcome:
         """Have the query go on; return as `begin`."""
-        return await self._ask(More(rows_max))
+        return await self._execute(NextBatch(rows_max))
 
-    async def following(self) -> Outcome:
+    async def lookahead(self) -> Outcome:
         """Return whether there are more rows, after an answer that has left it open; return as `begin`."""
-        return await self._next()
+        return await self._next_outcome()
 
     async def describe(self) -> Outcome:
         """Ask which words the language has; raises `WorkerLost`."""
-        return await self._ask(Describe())
+        return await self._execute(DescribeLanguage())
 
-    async def verify(self, order: Verify, serve: Serve) -> Outcome:
+    async def verify(self, order: VerifyIndex, serve: RequestHandler) -> Outcome:
         """Have an index compared with its documents; raises `WorkerLost`."""
         self._serve = serve
-        return await self._ask(order)
+        return await self._execute(order)
 
-    def forget(self) -> None:
+    def close_query(self) -> None:
         """Tell it that nobody wants more of its rows. It must not be computing any."""
-        self._send(Close())
+        self._send(CloseQuery())
 
-    async def _ask(self, order: Begin | More | Describe | Verify) -> Outcome:
+    async def _execute(self, order: RunQuery | NextBatch | DescribeLanguage | VerifyIndex) -> Outcome:
         self._send(order)
-        return await self._next()
+        return await self._next_outcome()
 
-    async def _next(self) -> Outcome:
+    async def _next_outcome(self) -> Outcome:
         assert self._outcome is None, "a worker does one thing at a time"
         while not self._outcomes:
             if self.lost:
-                raise WorkerLost(await self._how())
+                raise WorkerLost(await self._exit_status())
             self._outcome = asyncio.get_running_loop().create_future()
             try:
                 await self._outcome
@@ -122,13 +122,13 @@ class WorkerConnection(asyncio.Protocol):
                 self._outcome = None
         return self._outcomes.popleft()
 
-    async def _how(self) -> int | None:
+    async def _exit_status(self) -> int | None:
         await asyncio.wait([self.status], timeout=_STATUS_WAIT_S)
         return self.status.result() if self.status.done() else None
 
     def _send(self, message: ToWorker) -> None:
         if self._transport is not None:
-            self._transport.write(encoded(message))
+            self._transport.write(encode_frame(message))
 
     # What the transport tells
 
@@ -152,13 +152,13 @@ class WorkerConnection(asyncio.Protocol):
             if len(received) < end:
                 break
             with memoryview(received) as view, view[at + LENGTH_BYTES : end] as body:
-                self._take(decode_from_worker(body))
+                self._dispatch(decode_from_worker(body))
             at = end
         if at:
             del received[:at]
 
-    def _take(self, message: FromWorker) -> None:
-        if isinstance(message, Complaint):
+    def _dispatch(self, message: FromWorker) -> None:
+        if isinstance(message, LogWarning):
             _log.warning("query.files.unread", why=message.detail)
             return
         if not isinstance(message, Request):

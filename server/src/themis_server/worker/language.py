@@ -14,7 +14,7 @@ from themis_server.query.parser.words import RESERVED_WORDS
 _encode: Final = msgspec.json.Encoder().encode
 
 
-def language() -> bytes:
+def describe_language() -> bytes:
     """Return a `QueryLanguage` as JSON."""
     functions = {function.name: function for function in FUNCTIONS.values()}
     return _encode(

@@ -17,10 +17,10 @@ MESSAGE_BYTES_MAX: Final = 1 << 30
 # To the worker.
 
 
-class Begin(msgspec.Struct, array_like=True, frozen=True, tag=1):
+class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """Run a query and answer its first rows.
 
-    `params` is JSON. `shards` are the numbers of all shards. With `whole` all rows are computed before the first are
+    `params` is JSON. `shards` are the numbers of all shards. With `materialize` all rows are computed before the first
     answered, and counted.
     """
 
@@ -31,42 +31,42 @@ class Begin(msgspec.Struct, array_like=True, frozen=True, tag=1):
     rows_max: int
     bytes_max: int
     memory_bytes_max: int
-    whole: bool = False
-    explains: bool = False
+    materialize: bool = False
+    explain: bool = False
     """Whether not its rows are wanted, but how it is carried out: one row, a `QueryPlan`."""
     full_count: bool = False
     profile: bool = False
     fail_on_warning: bool = False
     max_warning_count: int = WARNINGS_MAX
     rules: tuple[str, ...] = ()
-    remembers: bool = False
+    use_cache: bool = False
     """Whether columns in memory may be used, and made."""
-    is_part: bool = False
-    places: int = 1
-    has_all: bool = False
+    is_fragment: bool = False
+    fragment_count: int = 1
+    has_all_shards: bool = False
     """Whether this node has a replica of every shard."""
-    prepares: bool = False
+    is_index_build: bool = False
     """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
     runtime_s: float = math.inf
     """When the node ends the query."""
     idempotency_key: str | None = None
 
 
-class More(msgspec.Struct, array_like=True, frozen=True, tag=2):
+class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
     """Answer the next rows."""
 
     rows_max: int
 
 
-class Close(msgspec.Struct, array_like=True, frozen=True, tag=3):
+class CloseQuery(msgspec.Struct, array_like=True, frozen=True, tag=3):
     """Forget the query: nobody wants more of its rows."""
 
 
-class Describe(msgspec.Struct, array_like=True, frozen=True, tag=6):
+class DescribeLanguage(msgspec.Struct, array_like=True, frozen=True, tag=6):
     """Say which words the language has."""
 
 
-class Verify(msgspec.Struct, array_like=True, frozen=True, tag=8):
+class VerifyIndex(msgspec.Struct, array_like=True, frozen=True, tag=8):
     """Compare an index with the documents of its collection."""
 
     collection: int
@@ -74,14 +74,14 @@ class Verify(msgspec.Struct, array_like=True, frozen=True, tag=8):
     memory_bytes_max: int
 
 
-class Told(msgspec.Struct, array_like=True, frozen=True, tag=4):
+class Reply(msgspec.Struct, array_like=True, frozen=True, tag=4):
     """The answer to request `number`, encoded by itself."""
 
     number: int
     value: msgspec.Raw
 
 
-class Refused(msgspec.Struct, array_like=True, frozen=True, tag=5):
+class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
     """What request `number` ended in: an error of spec/errors.yaml."""
 
     number: int
@@ -90,8 +90,8 @@ class Refused(msgspec.Struct, array_like=True, frozen=True, tag=5):
     fields: dict[str, Any] = {}
 
 
-Order = Begin | More | Close | Describe | Verify
-ToWorker = Order | Told | Refused
+Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex
+ToWorker = Command | Reply | ErrorReply
 
 # From the worker: rows, or why there are none.
 
@@ -99,7 +99,7 @@ ToWorker = Order | Told | Refused
 class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """Rows of the query as JSON, separated by commas; `extra` is what the answer says beside them, as JSON.
 
-    `more` tells whether there are others; if it is None, `Following` does when that is known. `private_bytes` is what
+    `more` tells whether there are others; if it is None, `Lookahead` does when that is known. `private_bytes` is what
     the worker holds beyond what it was born with.
     """
 
@@ -111,36 +111,36 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     private_bytes: int = 0
     reads: tuple[int, ...] | None = None
     """The collections that these rows follow from, and nothing else; None if they may differ next time."""
-    is_brief: bool = False
+    can_run_inline: bool = False
     """Whether the node may run the same text itself."""
     is_replay: bool = False
     """Whether they are the rows of an earlier request with the same idempotency key."""
 
 
-class Following(msgspec.Struct, array_like=True, frozen=True, tag=7):
+class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
     """Whether there are rows after those that were answered; `extra` is what the answer says if there are none."""
 
     more: bool
     extra: bytes
 
 
-class Broken(msgspec.Struct, array_like=True, frozen=True, tag=2):
+class QueryFailure(msgspec.Struct, array_like=True, frozen=True, tag=2):
     """The query has ended in an error of the language.
 
-    `began` tells whether it was being carried out, or was refused before.
+    `at_runtime` tells whether it was being carried out, or was refused before.
     """
 
     number: int
     detail: str
     line: int = 0
     column: int = 0
-    began: bool = False
+    at_runtime: bool = False
     unsupported: bool = False
     written: int = 0
     """How many writes an earlier request with the same idempotency key had made before this error."""
 
 
-class Denied(msgspec.Struct, array_like=True, frozen=True, tag=3):
+class RequestFailure(msgspec.Struct, array_like=True, frozen=True, tag=3):
     """The query has ended in an error that the node has told it."""
 
     code: str
@@ -152,26 +152,26 @@ class OutOfMemory(msgspec.Struct, array_like=True, frozen=True, tag=4):
     """The query has taken as much memory as it may."""
 
 
-class Failed(msgspec.Struct, array_like=True, frozen=True, tag=5):
+class InternalFailure(msgspec.Struct, array_like=True, frozen=True, tag=5):
     """The worker itself has failed; `trace` is for the log and holds no values."""
 
     trace: str
 
 
-class Described(msgspec.Struct, array_like=True, frozen=True, tag=6):
+class LanguageDescription(msgspec.Struct, array_like=True, frozen=True, tag=6):
     """The words of the language: a `QueryLanguage` as JSON."""
 
     json: bytes
 
 
-class Verified(msgspec.Struct, array_like=True, frozen=True, tag=8):
+class IndexReport(msgspec.Struct, array_like=True, frozen=True, tag=8):
     """What came of comparing an index with the documents."""
 
     replicas: int
     """Of how many shards."""
     documents: int
     entries: int
-    lacking: int
+    missing: int
     """How many entries there should be, and are not."""
     surplus: int
     """How many there are, and should not be."""
@@ -179,7 +179,7 @@ class Verified(msgspec.Struct, array_like=True, frozen=True, tag=8):
     """Of some documents whose entries are wrong."""
 
 
-# From the worker: what the query asks of the data. Each is answered by `Told` or `Refused` with its number.
+# From the worker: what the query asks of the data. Each is answered by `Reply` or `ErrorReply` with its number.
 
 
 class FindCollection(msgspec.Struct, array_like=True, frozen=True, tag=10):
@@ -232,29 +232,29 @@ class EndScan(msgspec.Struct, array_like=True, frozen=True, tag=13):
     found: bool
 
 
-class Look(msgspec.Struct, array_like=True, frozen=True, tag=17):
-    """Ask which shards may be read from the files of the node: `Sight`."""
+class OpenSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=17):
+    """Ask which shards may be read from the files of the node: `SnapshotInfo`."""
 
     number: int
 
 
-class LookAgain(msgspec.Struct, array_like=True, frozen=True, tag=18):
-    """Ask whether shards are whole that were just read: `Sight`, of the same shards."""
+class ValidateSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=18):
+    """Ask whether shards are whole that were just read: `SnapshotInfo`, of the same shards."""
 
     number: int
 
 
-class Sight(msgspec.Struct, array_like=True, frozen=True):
+class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """Shards that may be read from files, by their numbers, with how often their state was replaced by another.
 
-    What is read has to include the write with the number `landmark`.
+    What is read has to include the write with the number `sequence_number`.
     """
 
-    landmark: int
+    sequence_number: int
     installs: dict[int, int]
     columns: tuple[int, ...] = ()
     """Collections that may have columns."""
-    ring: int = 0
+    ring_epoch: int = 0
     """The epoch since which keys are in the shards that they are in."""
 
 
@@ -272,7 +272,7 @@ class Ring(msgspec.Struct, array_like=True, frozen=True):
     shards: dict[str, int]
 
 
-class Scanned(msgspec.Struct, array_like=True, frozen=True, tag=20):
+class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
     """Say that some attributes of a large collection were read from all its documents: nothing."""
 
     number: int
@@ -288,23 +288,23 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
     names: tuple[str, ...]
 
 
-class ColumnsFound(msgspec.Struct, array_like=True, frozen=True):
-    """A file of columns, with the keys that were written since; or (`makes`) one to be made, with these attributes.
+class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):
+    """A derived file and the keys written since; or, with `build_attributes`, a file to build.
 
-    What is to be made may be made of an `old` one, and `changed` is what was written since that.
+    What is to be made may be made of an `base_path` one, and `changed` is what was written since that.
     """
 
     path: str
     changed: list[bytes] = []
-    makes: tuple[str, ...] = ()
-    old: str = ""
+    build_attributes: tuple[str, ...] = ()
+    base_path: str = ""
 
 
 NOT_WRITTEN: Final = -1
 """The size of a file that could not be written now, as on a full disk."""
 
 
-class MadeColumns(msgspec.Struct, array_like=True, frozen=True, tag=22):
+class ReportColumnsBuilt(msgspec.Struct, array_like=True, frozen=True, tag=22):
     """Say that a file of columns was made, or with no size that it was not: nothing."""
 
     number: int
@@ -314,33 +314,33 @@ class MadeColumns(msgspec.Struct, array_like=True, frozen=True, tag=22):
     size: int = 0
 
 
-Kind = Literal["vectors", "words"]
+DerivedKind = Literal["vectors", "words"]
 """What is kept of collections beside columns; `names` say which vectors or words."""
 
 
-class WatchKept(msgspec.Struct, array_like=True, frozen=True, tag=31):
-    """Say that something will be asked for that is kept of a collection: nothing. Sent before `Look`."""
+class WatchDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=31):
+    """Say that something will be asked for that is kept of a collection: nothing. Sent before `OpenSnapshot`."""
 
     number: int
     collection: int
-    kind: Kind
+    kind: DerivedKind
     names: tuple[str, ...]
 
 
-class FindKept(msgspec.Struct, array_like=True, frozen=True, tag=32):
+class FindDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=32):
     """Ask for it: `ColumnsFound | None`."""
 
     number: int
     collection: int
-    kind: Kind
+    kind: DerivedKind
     names: tuple[str, ...]
 
 
-class MadeKept(msgspec.Struct, array_like=True, frozen=True, tag=33):
+class ReportDerivedFileBuilt(msgspec.Struct, array_like=True, frozen=True, tag=33):
     """Say that a file of it was made, or with no size that it was not: nothing."""
 
     number: int
-    kind: Kind
+    kind: DerivedKind
     path: str
     names: tuple[str, ...]
     rows: int = 0
@@ -423,7 +423,7 @@ class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
     number: int
 
 
-class Complaint(msgspec.Struct, array_like=True, frozen=True, tag=19):
+class LogWarning(msgspec.Struct, array_like=True, frozen=True, tag=19):
     """Something is not as it should be, and the query goes on without it. Nobody answers."""
 
     detail: str
@@ -435,22 +435,24 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     number: int
 
 
-Outcome = Rows | Following | Broken | Denied | OutOfMemory | Failed | Described | Verified
+Outcome = (
+    Rows | Lookahead | QueryFailure | RequestFailure | OutOfMemory | InternalFailure | LanguageDescription | IndexReport
+)
 Request = (
     FindCollection
     | ListCollections
     | FindGraph
     | ReadPage
     | EndScan
-    | Look
-    | LookAgain
+    | OpenSnapshot
+    | ValidateSnapshot
     | FindRing
-    | Scanned
+    | ReportScan
     | FindColumns
-    | MadeColumns
-    | WatchKept
-    | FindKept
-    | MadeKept
+    | ReportColumnsBuilt
+    | WatchDerivedFile
+    | FindDerivedFile
+    | ReportDerivedFileBuilt
     | Gather
     | FindEntries
     | Fetch
@@ -462,7 +464,7 @@ Request = (
     | Lock
     | Unlock
 )
-FromWorker = Outcome | Request | Complaint
+FromWorker = Outcome | Request | LogWarning
 
 _encode = msgspec.msgpack.Encoder().encode
 
@@ -470,12 +472,12 @@ decode_to_worker: Final = msgspec.msgpack.Decoder(ToWorker).decode
 decode_from_worker: Final = msgspec.msgpack.Decoder(FromWorker).decode
 
 
-def encoded(message: ToWorker | FromWorker) -> bytes:
+def encode_frame(message: ToWorker | FromWorker) -> bytes:
     """Return a message as it is sent."""
     body = _encode(message)
     return len(body).to_bytes(LENGTH_BYTES) + body
 
 
-def told(number: int, value: Any) -> Told:
+def make_reply(number: int, value: Any) -> Reply:
     """Return the answer to a request."""
-    return Told(number, msgspec.Raw(_encode(value)))
+    return Reply(number, msgspec.Raw(_encode(value)))

@@ -16,30 +16,30 @@ from themis_server.query.answer import Answer, Explanation, Question
 from themis_server.query.errors import Number, QueryError, Repeated, Unsupported, place_of
 from themis_server.query.store import Store
 from themis_server.worker import memory
-from themis_server.worker.batches import Batches
-from themis_server.worker.channel import Channel, Denial
-from themis_server.worker.columns import ColumnFiles, ColumnsOf
-from themis_server.worker.files import Files
-from themis_server.worker.language import language
+from themis_server.worker.api_models import query_extra, query_plan
+from themis_server.worker.batches import Batcher
+from themis_server.worker.channel import Channel, RequestError
+from themis_server.worker.columns import ColumnFiles, ColumnProvider
+from themis_server.worker.fulltext import FullTextProvider, WordFiles
+from themis_server.worker.index_verification import verify_index
+from themis_server.worker.language import describe_language
 from themis_server.worker.messages import (
-    Begin,
-    Broken,
-    Denied,
-    Describe,
-    Described,
-    Failed,
-    Following,
+    DescribeLanguage,
     FromWorker,
-    More,
+    InternalFailure,
+    LanguageDescription,
+    Lookahead,
+    NextBatch,
     OutOfMemory,
+    QueryFailure,
+    RequestFailure,
     Rows,
-    Verify,
+    RunQuery,
+    VerifyIndex,
 )
-from themis_server.worker.nearest import Nearest, VectorFiles
-from themis_server.worker.saying import extra, plan
+from themis_server.worker.snapshot import SnapshotSource
 from themis_server.worker.store import NodeStore
-from themis_server.worker.verifying import verified
-from themis_server.worker.words import WordFiles, WordsOf
+from themis_server.worker.vectors import VectorFiles, VectorProvider
 
 _NS_PER_MS: Final = 1_000_000
 
@@ -59,7 +59,7 @@ class Engine(Protocol):
         ...
 
 
-def work(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
+def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
     """Answer the questions that come through a socket; the process ends when the node closes it.
 
     Args:
@@ -67,27 +67,29 @@ def work(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
         engine: carries out questions.
         data: the data directory of the node.
     """
-    channel, files = Channel(sock), Files(data)
+    channel, files = Channel(sock), SnapshotSource(data)
     columns, vectors, words = ColumnFiles(), VectorFiles(), WordFiles()
-    own = memory.Own()
+    own = memory.ProcessMemory()
     while True:
-        order = channel.order()
-        if isinstance(order, Begin):
-            _Query(channel, files, columns, vectors, words, order, own).run(engine)
-        elif isinstance(order, Describe):
-            channel.send(Described(language()))
-        elif isinstance(order, Verify):
-            channel.send(_compared(order, channel, files, own))
+        order = channel.next_command()
+        if isinstance(order, RunQuery):
+            _Execution(channel, files, columns, vectors, words, order, own).run(engine)
+        elif isinstance(order, DescribeLanguage):
+            channel.send(LanguageDescription(describe_language()))
+        elif isinstance(order, VerifyIndex):
+            channel.send(_verify(order, channel, files, own))
 
 
-def _compared(order: Verify, channel: Channel, files: Files, own: memory.Own) -> FromWorker:
+def _verify(order: VerifyIndex, channel: Channel, files: SnapshotSource, own: memory.ProcessMemory) -> FromWorker:
     """Compare an index with the documents; return what came of it."""
     try:
-        with memory.Limit(own, order.memory_bytes_max) as limit:
-            view = files.view(channel, limit)
+        with memory.MemoryLimit(own, order.memory_bytes_max) as limit:
+            view = files.snapshot(channel, limit)
             if view is None:
-                return Denied(ErrorCode.NOT_READY, "no shard of this node can be read from its files now; ask again")
-            return verified(view, order.collection, order.index)
+                return RequestFailure(
+                    ErrorCode.NOT_READY, "no shard of this node can be read from its files now; ask again"
+                )
+            return verify_index(view, order.collection, order.index)
     except Exception as error:
         return _failure_of(error)
 
@@ -96,75 +98,75 @@ def _failure_of(error: Exception) -> FromWorker:
     """Return what is said of an error that is none of the language."""
     if isinstance(error, MemoryError):
         return OutOfMemory()
-    if isinstance(error, Denial):
-        return Denied(error.code, error.detail, error.fields)
+    if isinstance(error, RequestError):
+        return RequestFailure(error.code, error.detail, error.fields)
     # Without its message, which may hold values of parameters or documents.
-    return Failed("".join([*traceback.format_tb(error.__traceback__), type(error).__name__]))
+    return InternalFailure("".join([*traceback.format_tb(error.__traceback__), type(error).__name__]))
 
 
-class _Query:
+class _Execution:
     """One query, from its question to its last rows or until nobody wants more."""
 
     def __init__(
         self,
         channel: Channel,
-        files: Files,
+        files: SnapshotSource,
         columns: ColumnFiles,
         vectors: VectorFiles,
         words: WordFiles,
-        begin: Begin,
-        own: memory.Own,
+        begin: RunQuery,
+        own: memory.ProcessMemory,
     ) -> None:
         self._channel = channel
         self._files = files
         self._columns = columns
         self._vectors = vectors
         self._words = words
-        self._begin = begin
-        self._own = own
-        self._worked_s = 0.0
+        self._command = begin
+        self._memory = own
+        self._executed_s = 0.0
         """Until the pause that ended at `_since_s`."""
         self._since_s = time.perf_counter()
-        self._began = False
+        self._is_planned = False
         """Whether it was planned: what is wrong from now on shows only while it is carried out."""
 
     def run(self, engine: Engine) -> None:
         """Answer rows as they are wanted, and at the end why there are no more."""
         try:
-            with memory.Limit(self._own, self._begin.memory_bytes_max) as limit:
-                self._answer(engine, limit)
+            with memory.MemoryLimit(self._memory, self._command.memory_bytes_max) as limit:
+                self._execute(engine, limit)
         except Exception as error:
-            self._channel.send(self._end_of(error))
+            self._channel.send(self._outcome_of(error))
 
-    def _answer(self, engine: Engine, limit: memory.Limit) -> None:
-        begin, channel = self._begin, self._channel
-        self._own.begin_peak()
+    def _execute(self, engine: Engine, limit: memory.MemoryLimit) -> None:
+        begin, channel = self._command, self._channel
+        self._memory.reset_peak()
         store = NodeStore(
             channel,
             begin.namespace,
             begin.shards,
-            lambda: self._files.view(channel, limit),
-            ColumnsOf(self._columns, channel, limit) if begin.remembers else None,
-            Nearest(self._vectors, channel, limit),
-            WordsOf(self._words, channel, limit),
-            places=begin.places,
-            has_all=begin.has_all,
+            lambda: self._files.snapshot(channel, limit),
+            ColumnProvider(self._columns, channel, limit) if begin.use_cache else None,
+            VectorProvider(self._vectors, channel, limit),
+            FullTextProvider(self._words, channel, limit),
+            places=begin.fragment_count,
+            has_all=begin.has_all_shards,
             runtime_s=begin.runtime_s,
         )
         question, now_ms = _question(begin), time.time_ns() // _NS_PER_MS
-        if begin.explains:
-            explanation = _encode(plan(engine.explain(question, store, now_ms=now_ms, random=Random())))
-            channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._own.private_bytes()))
+        if begin.explain:
+            explanation = _encode(query_plan(engine.explain(question, store, now_ms=now_ms, random=Random())))
+            channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
         answer = engine.answer(question, store, now_ms=now_ms, random=Random())
-        self._began = True
-        batches = Batches(answer.rows, begin.bytes_max)
-        count = batches.compute_all() if begin.whole else None
+        self._is_planned = True
+        batches = Batcher(answer.rows, begin.bytes_max)
+        count = batches.materialize() if begin.materialize else None
         rows_max = begin.rows_max
         while True:
             batch = batches.next(rows_max)
-            said = self._said(answer)
-            private_bytes = self._own.private_bytes()
+            said = self._encode_extra(answer)
+            private_bytes = self._memory.private_bytes()
             channel.send(
                 Rows(
                     batch.json,
@@ -182,31 +184,31 @@ class _Query:
                 return
             if batch.more is None:
                 more = batches.has_more()
-                channel.send(Following(more, b"" if more else self._said(answer)))
-            self._worked_s += time.perf_counter() - self._since_s
-            order = channel.order()
+                channel.send(Lookahead(more, b"" if more else self._encode_extra(answer)))
+            self._executed_s += time.perf_counter() - self._since_s
+            order = channel.next_command()
             self._since_s = time.perf_counter()
-            if not isinstance(order, More):
+            if not isinstance(order, NextBatch):
                 return
             rows_max = order.rows_max
 
-    def _said(self, answer: Answer) -> bytes:
+    def _encode_extra(self, answer: Answer) -> bytes:
         """Return what is to be said of the query so far."""
-        worked_s = self._worked_s + time.perf_counter() - self._since_s
-        return _encode(extra(answer, worked_s, self._own.peak_bytes()))
+        worked_s = self._executed_s + time.perf_counter() - self._since_s
+        return _encode(query_extra(answer, worked_s, self._memory.peak_bytes()))
 
-    def _end_of(self, error: Exception) -> FromWorker:
+    def _outcome_of(self, error: Exception) -> FromWorker:
         if isinstance(error, QueryError):
-            place = (0, 0) if error.at is None else place_of(self._begin.text, error.at)
+            place = (0, 0) if error.at is None else place_of(self._command.text, error.at)
             written = error.written if isinstance(error, Repeated) else 0
-            began = self._began or isinstance(error, Repeated)
-            return Broken(int(error.number), error.detail, *place, began, isinstance(error, Unsupported), written)
+            began = self._is_planned or isinstance(error, Repeated)
+            return QueryFailure(int(error.number), error.detail, *place, began, isinstance(error, Unsupported), written)
         if isinstance(error, RecursionError):
-            return Broken(int(Number.TOO_MUCH_NESTING), "the query nests too deeply", began=self._began)
+            return QueryFailure(int(Number.TOO_MUCH_NESTING), "the query nests too deeply", at_runtime=self._is_planned)
         return _failure_of(error)
 
 
-def _question(begin: Begin) -> Question:
+def _question(begin: RunQuery) -> Question:
     return Question(
         begin.text,
         _params.decode(begin.params),
@@ -215,7 +217,7 @@ def _question(begin: Begin) -> Question:
         fail_on_warning=begin.fail_on_warning,
         max_warning_count=begin.max_warning_count,
         rules=begin.rules,
-        is_part=begin.is_part,
-        prepares=begin.prepares,
+        is_part=begin.is_fragment,
+        prepares=begin.is_index_build,
         idempotency_key=begin.idempotency_key,
     )

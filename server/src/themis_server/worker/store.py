@@ -35,8 +35,8 @@ from themis_server.query.store import (
 from themis_server.query.values.relevance import Formula
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
-from themis_server.worker.columns import ColumnsOf
-from themis_server.worker.files import View
+from themis_server.worker.columns import ColumnProvider
+from themis_server.worker.fulltext import FullTextProvider, MergedTextIndex, fields_of
 from themis_server.worker.messages import (
     CountEntities,
     EndScan,
@@ -56,14 +56,14 @@ from themis_server.worker.messages import (
     Unlock,
     WriteChanges,
 )
-from themis_server.worker.nearest import Nearest
-from themis_server.worker.words import CurrentWords, WordsOf, fields_of
+from themis_server.worker.snapshot import Snapshot
+from themis_server.worker.vectors import VectorProvider
 
 T = TypeVar("T")
 
-_AHEAD: Final = 2
+_PREFETCH_SHARDS: Final = 2
 """So many shards of a collection are read at a time, each a page ahead."""
-_FETCHED_MAX: Final = 250
+_FETCH_BATCH: Final = 250
 """So many entities are asked for at once; what is more goes in several requests, all on their way together."""
 _SPANS_MAX: Final = 50
 """In so many spans another node looks at once: that takes its event loop for two milliseconds at most."""
@@ -88,37 +88,37 @@ class _Points(msgspec.Struct):
 _points = msgspec.json.Decoder(_Points)
 
 
-class Pages:
+class RemoteScan:
     """Pages of a collection, asked of the node: the first of them are on their way at once."""
 
     def __init__(self, channel: Channel, collection: int, shards: Sequence[int]) -> None:
         self._channel = channel
         self._collection = collection
         self._shards = iter(shards)
-        self._asked: deque[tuple[int, int]] = deque()
-        for shard in islice(self._shards, _AHEAD):
-            self._ask(shard, None)
+        self._in_flight: deque[tuple[int, int]] = deque()
+        for shard in islice(self._shards, _PREFETCH_SHARDS):
+            self._request(shard, None)
 
-    def _ask(self, shard: int, after: bytes | None) -> None:
-        number = self._channel.ask(ReadPage(self._channel.next_number(), self._collection, shard, after))
-        self._asked.append((shard, number))
+    def _request(self, shard: int, after: bytes | None) -> None:
+        number = self._channel.request(ReadPage(self._channel.next_number(), self._collection, shard, after))
+        self._in_flight.append((shard, number))
 
     def __iter__(self) -> Iterator[Sequence[tuple[bytes, bytes]]]:
         """Yield pairs of uuid and stored form, many at a time."""
-        while self._asked:
-            shard, number = self._asked.popleft()
-            page = _page.decode(self._channel.answer(number))
+        while self._in_flight:
+            shard, number = self._in_flight.popleft()
+            page = _page.decode(self._channel.wait_reply(number))
             if page.more:
-                self._ask(shard, page.pairs[-1][0])
+                self._request(shard, page.pairs[-1][0])
             elif (following := next(self._shards, None)) is not None:
-                self._ask(following, None)
+                self._request(following, None)
             if page.pairs:
                 yield page.pairs
 
     def close(self) -> None:
         """Forget what is on its way: nobody wants it."""
-        for _, number in self._asked:
-            self._channel.forget(number)
+        for _, number in self._in_flight:
+            self._channel.discard_reply(number)
 
 
 class NodeStore:
@@ -129,10 +129,10 @@ class NodeStore:
         channel: Channel,
         namespace: str,
         shards: Sequence[int],
-        look: Callable[[], View | None],
-        columns: ColumnsOf | None = None,
-        vectors: Nearest | None = None,
-        words: WordsOf | None = None,
+        look: Callable[[], Snapshot | None],
+        columns: ColumnProvider | None = None,
+        vectors: VectorProvider | None = None,
+        words: FullTextProvider | None = None,
         *,
         places: int = 1,
         has_all: bool = False,
@@ -158,84 +158,84 @@ class NodeStore:
         self.has_all = has_all
         self._channel = channel
         self._shards = shards
-        self._look = look
+        self._open_snapshot = look
         self._columns = columns
         self._vectors = vectors
-        self._words = words
-        self._read: dict[int, Sequence[str]] = {}
+        self._fulltext = words
+        self._scanned_attributes: dict[int, Sequence[str]] = {}
         """The attributes for which a collection is scanned."""
-        self._view: View | None = None
-        self._has_looked = False
-        self._found: dict[tuple[str, str], Collection | None] = {}
+        self._snapshot: Snapshot | None = None
+        self._has_snapshot = False
+        self._collections: dict[tuple[str, str], Collection | None] = {}
 
     def gather(self) -> Iterator[Gathering]:
         """Yield the rows of the parts that run next to the data, as they come."""
-        while (found := _gathering.decode(self._asked(Gather(self._channel.next_number())))) is not None:
+        while (found := _gathering.decode(self._call(Gather(self._channel.next_number())))) is not None:
             yield found
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection by its name: one query is told the same each time."""
         key = (namespace or self.namespace, name)
-        if key not in self._found:
+        if key not in self._collections:
             number = self._channel.next_number()
-            self._found[key] = _collection.decode(self._asked(FindCollection(number, *key)))
-        return self._found[key]
+            self._collections[key] = _collection.decode(self._call(FindCollection(number, *key)))
+        return self._collections[key]
 
     def collections(self) -> Sequence[Collection]:
         """All collections of the namespace, by name."""
-        return _collections.decode(self._asked(ListCollections(self._channel.next_number(), self.namespace)))
+        return _collections.decode(self._call(ListCollections(self._channel.next_number(), self.namespace)))
 
     def graph(self, name: str) -> Graph | None:
         """Find a graph by its name."""
-        found: Graph | None = _graph.decode(self._asked(FindGraph(self._channel.next_number(), self.namespace, name)))
+        found: Graph | None = _graph.decode(self._call(FindGraph(self._channel.next_number(), self.namespace, name)))
         return found
 
     def scan(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
         """Read a collection piece by piece."""
-        return self._noted(collection, self._scanned(collection, View.scan, lambda pairs: pairs))
+        return self._report_scan(collection, self._scan(collection, Snapshot.scan, lambda pairs: pairs))
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Read the stored forms alone."""
-        found = self._scanned(collection, View.scan_values, lambda pairs: [stored for _, stored in pairs])
-        return self._noted(collection, found)
+        found = self._scan(collection, Snapshot.scan_values, lambda pairs: [stored for _, stored in pairs])
+        return self._report_scan(collection, found)
 
-    def _noted(self, collection: Collection, pieces: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
+    def _report_scan(self, collection: Collection, pieces: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
         """Pass on what is read, and tell at the end for which attributes it was, if columns could have had them."""
         rows = 0
         for piece in pieces:
             rows += len(piece)
             yield piece
-        names = self._read.pop(collection.id, None)
+        names = self._scanned_attributes.pop(collection.id, None)
         if names is not None and self._columns is not None:
-            self._columns.scanned(collection.id, names, rows)
+            self._columns.report_scan(collection.id, names, rows)
 
-    def _looked(self) -> View | None:
-        if not self._has_looked:
-            self._view, self._has_looked = self._look(), True
-        return self._view
+    def _get_snapshot(self) -> Snapshot | None:
+        if not self._has_snapshot:
+            self._snapshot, self._has_snapshot = self._open_snapshot(), True
+        return self._snapshot
 
-    def _complete_view(self, collection: Collection) -> View | None:
+    def _complete_snapshot(self, collection: Collection) -> Snapshot | None:
         """Return the files if they have all of a collection, as every fast path needs; None: it has to be scanned.
 
         A dropped collection looks empty in them. Only a scan finds out what has its name now.
         """
-        view = self._looked()
+        view = self._get_snapshot()
         if view is None or not view.shards.issuperset(self._shards) or view.is_dropped(collection.id):
             return None
         return view
 
-    def _scanned(
+    def _scan(
         self,
         collection: Collection,
-        here: Callable[[View, int, int], Iterator[Sequence[T]]],
+        here: Callable[[Snapshot, int, int], Iterator[Sequence[T]]],
         there: Callable[[Sequence[tuple[bytes, bytes]]], Sequence[T]],
     ) -> Iterator[Sequence[T]]:
         """Read a collection, `here` from files and what comes from `there`, through the node."""
-        view, found = self._looked(), False
+        view, found = self._get_snapshot(), False
         shards = frozenset[int]() if view is None else view.shards
         elsewhere = [shard for shard in self._shards if shard not in shards]
         while True:
-            with closing(Pages(self._channel, collection.id, elsewhere)) as pages:
+            with closing(RemoteScan(self._channel, collection.id, elsewhere)) as pages:
                 files = [] if view is None else [here(view, collection.id, shard) for shard in sorted(view.shards)]
                 for piece in chain.from_iterable(files):
                     found = True
@@ -245,56 +245,56 @@ class NodeStore:
                     yield there(pairs)
             if not elsewhere and view is not None and not view.is_dropped(collection.id):
                 return
-            instead = _collection.decode(self._asked(EndScan(self._channel.next_number(), collection, found)))
+            instead = _collection.decode(self._call(EndScan(self._channel.next_number(), collection, found)))
             if instead is None:
                 return
             collection = instead
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
         """Return attributes of a collection that are in memory, or that are worth to be brought there."""
-        view = self._complete_view(collection)
+        view = self._complete_snapshot(collection)
         if self._columns is None or view is None:
             return None
         found = self._columns.find(collection.id, names, view)
         if found is None:
-            self._read[collection.id] = names
+            self._scanned_attributes[collection.id] = names
         return found
 
     def found(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries of an index in some spans; None if they have to be looked for."""
-        view = self._looked()
+        view = self._get_snapshot()
         here = frozenset[int]() if view is None else view.shards
         elsewhere = tuple([shard for shard in self._shards if shard not in here])
         if view is not None and not elsewhere:
-            read = view.indexes.excerpts if covered else view.indexes.found
+            read = view.indexes.lookup_covered if covered else view.indexes.lookup
             return read(collection.id, index, spans, part_max)
         if self.has_all:  # it soon has them again
             return None
-        near = [] if view is None else view.indexes.keys_found(collection.id, index, spans, part_max)
+        near = [] if view is None else view.indexes.lookup_keys(collection.id, index, spans, part_max)
         if near is None:
             return None
         channel, asked = self._channel, []
         for start in range(0, len(spans), _SPANS_MAX):
             some = tuple(spans[start : start + _SPANS_MAX])
-            asked.append(channel.ask(FindEntries(channel.next_number(), collection.id, index, some, elsewhere)))
-        far = [_entries.decode(channel.answer(number)) for number in asked]
+            asked.append(channel.request(FindEntries(channel.next_number(), collection.id, index, some, elsewhere)))
+        far = [_entries.decode(channel.wait_reply(number)) for number in asked]
         known = [some for some in far if some is not None]
-        return self._together(view, collection, near, b"".join(known)) if len(known) == len(far) else None
+        return self._merge_by_uuid(view, collection, near, b"".join(known)) if len(known) == len(far) else None
 
-    def _together(
-        self, view: View | None, collection: Collection, near: Sequence[bytes], far: bytes
+    def _merge_by_uuid(
+        self, view: Snapshot | None, collection: Collection, near: Sequence[bytes], far: bytes
     ) -> Iterator[Sequence[tuple[bytes, bytes]]]:
         """Read entities of this node, by their keys, and of others, by their uuids, in the order of all uuids."""
         keys = {key[-_UUID_BYTES:]: key for key in near}
         uuids = sorted({*keys, *[far[at : at + _UUID_BYTES] for at in range(0, len(far), _UUID_BYTES)]})
-        for start in range(0, len(uuids), _FETCHED_MAX):
-            some = uuids[start : start + _FETCHED_MAX]
+        for start in range(0, len(uuids), _FETCH_BATCH):
+            some = uuids[start : start + _FETCH_BATCH]
             apart = [uuid for uuid in some if uuid not in keys]
             found = {uuid: stored for uuid, stored in zip(apart, self.fetch(collection, apart), strict=True) if stored}
             if view is not None:
-                for pairs in view.indexes.fetched([keys[uuid] for uuid in some if uuid in keys]):
+                for pairs in view.indexes.fetch([keys[uuid] for uuid in some if uuid in keys]):
                     found.update(pairs)
             yield [(uuid, found[uuid]) for uuid in some if uuid in found]
 
@@ -302,31 +302,31 @@ class NodeStore:
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with one entry of an index, as they are taken; None if that cannot be said."""
-        view = self._complete_view(collection)
-        return None if view is None else view.indexes.with_entry(collection.id, index, entry)
+        view = self._complete_snapshot(collection)
+        return None if view is None else view.indexes.scan_equal(collection.id, index, entry)
 
     def in_order(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in the order of their entries; None if that cannot be said."""
-        view = self._complete_view(collection)
+        view = self._complete_snapshot(collection)
         if view is None:
             return None
-        return view.indexes.in_order(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
+        return view.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
 
     def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one; None if that cannot be said."""
         if self._vectors is None:
             return None
-        if not self._has_looked:
+        if not self._has_snapshot:
             self._vectors.watch(collection.id, near)
-        view = self._complete_view(collection)
+        view = self._complete_snapshot(collection)
         return None if view is None else self._vectors.pages(collection.id, near, view, self._columns)
 
     def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
         """Return which words an attribute has; None if that is not known without reading the collection."""
         field = Field(attribute, analyzer)
-        found = self._current(collection, [field])
+        found = self._fulltext_index(collection, [field])
         return None if found is None else found.counts(field)
 
     def worded(
@@ -334,59 +334,59 @@ class NodeStore:
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words; None if it is cheaper to read the collection."""
         fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]
-        found = self._current(collection, list(dict.fromkeys(fields)))
+        found = self._fulltext_index(collection, list(dict.fromkeys(fields)))
         return None if found is None else found.pages(wanted, formula, worths)
 
-    def _current(self, collection: Collection, fields: Sequence[Field]) -> CurrentWords | None:
-        if self._words is None:
+    def _fulltext_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex | None:
+        if self._fulltext is None:
             return None
-        if not self._has_looked:
-            self._words.watch(collection.id, fields)
-        view = self._complete_view(collection)
-        return None if view is None else self._words.find(collection.id, fields, view)
+        if not self._has_snapshot:
+            self._fulltext.watch(collection.id, fields)
+        view = self._complete_snapshot(collection)
+        return None if view is None else self._fulltext.find(collection.id, fields, view)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""
         channel = self._channel
 
         def ask(some: Sequence[bytes]) -> tuple[Sequence[bytes], int]:
-            return some, channel.ask(Fetch(channel.next_number(), collection, b"".join(some)))
+            return some, channel.request(Fetch(channel.next_number(), collection, b"".join(some)))
 
-        asked = [ask(uuids[start : start + _FETCHED_MAX]) for start in range(0, len(uuids), _FETCHED_MAX)]
+        asked = [ask(uuids[start : start + _FETCH_BATCH]) for start in range(0, len(uuids), _FETCH_BATCH)]
         found: list[bytes | None] = []
         for some, number in asked:
-            part = _fetched.decode(channel.answer(number))
+            part = _fetched.decode(channel.wait_reply(number))
             while len(part) < len(some):  # they were too large for one answer
-                part += _fetched.decode(channel.answer(ask(some[len(part) :])[1]))
+                part += _fetched.decode(channel.wait_reply(ask(some[len(part) :])[1]))
             found += part
         return found
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids: from the files, if the query reads those already."""
-        view = self._view if self._has_looked and uuids else None
+        view = self._snapshot if self._has_snapshot and uuids else None
         found = None if view is None else view.fetch(collection.id, uuids)
         return self.fetch(collection, uuids) if found is None else found
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
-        return _number.decode(self._asked(CountEntities(self._channel.next_number(), collection)))
+        return _number.decode(self._call(CountEntities(self._channel.next_number(), collection)))
 
     def points(self, collection: Collection, wanted: PointsWanted) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        answer = _json.decode(self._asked(ReadPoints(self._channel.next_number(), collection, wanted)))
+        answer = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, wanted)))
         return _points.decode(answer).series
 
     def write(
         self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
     ) -> Sequence[Ended]:
         """Make changes, in order."""
-        self._has_looked = False  # what is read from here on includes what is written
+        self._has_snapshot = False  # what is read from here on includes what is written
         if not collection.id:
-            self._found.clear()  # it is there from now on
+            self._collections.clear()  # it is there from now on
         number = self._channel.next_number()
-        ends = _ends.decode(self._asked(WriteChanges(number, collection, tuple(changes), atomic, key)))
+        ends = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
         if any(ended.end is End.WRITTEN for ended in ends):
-            self._backoff.progressed()
+            self._backoff.reset()
         return ends
 
     def back_off(self) -> bool:
@@ -398,22 +398,22 @@ class NodeStore:
 
     def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
         """Compare and swap the record of an idempotency key."""
-        return _json.decode(self._asked(SwapRecord(self._channel.next_number(), key, fingerprint, expected, wanted)))
+        return _json.decode(self._call(SwapRecord(self._channel.next_number(), key, fingerprint, expected, wanted)))
 
     def lock(self, collections: Sequence[str]) -> None:
         """Wait for the exclusive locks of collections."""
-        self._asked(Lock(self._channel.next_number(), self.namespace, tuple(collections)))
+        self._call(Lock(self._channel.next_number(), self.namespace, tuple(collections)))
         self._refresh()
 
     def unlock(self) -> None:
         """Release them."""
-        self._asked(Unlock(self._channel.next_number()))
+        self._call(Unlock(self._channel.next_number()))
 
     def _refresh(self) -> None:
-        self._has_looked = False
-        self._found = {name: found for name, found in self._found.items() if found is not None}
-        self._asked(Refresh(self._channel.next_number()))
+        self._has_snapshot = False
+        self._collections = {name: found for name, found in self._collections.items() if found is not None}
+        self._call(Refresh(self._channel.next_number()))
 
-    def _asked(self, request: Request) -> msgspec.Raw:
-        raw: msgspec.Raw = self._channel.answer(self._channel.ask(request))
+    def _call(self, request: Request) -> msgspec.Raw:
+        raw: msgspec.Raw = self._channel.wait_reply(self._channel.request(request))
         return raw

@@ -8,7 +8,7 @@ import pytest
 
 from themis_server.api.asking import Asking
 from themis_server.config import Query
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 
 OPTIONS = (
@@ -60,7 +60,7 @@ def _calls_as_deep_as_in_a_server() -> Iterator[None]:
     sys.setrecursionlimit(before)
 
 
-def _outcome(read: Callable[[], Asked]) -> object:
+def _outcome(read: Callable[[], QueryRequest]) -> object:
     try:
         return read()
     except ThemisServerError as error:
@@ -75,7 +75,7 @@ def test_what_was_read_before_is_read_the_same(strict: bool) -> None:
             for token in (None, "shard_001:5", "no token"):
                 outcome = _outcome(lambda body=body, token=token: asking.asked(body, token))  # type: ignore[misc]
                 assert outcome == _outcome(lambda body=body, token=token: asking.read(body, token))  # type: ignore[misc]
-                assert isinstance(outcome, Asked) == (body in GOOD and token != "no token")
+                assert isinstance(outcome, QueryRequest) == (body in GOOD and token != "no token")
 
 
 def test_texts_are_told_apart_from_the_question_once_it_was_asked() -> None:

@@ -13,10 +13,10 @@ from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.data_service import DataOf, QueryData
-from themis_server.coordinator.locks import Locks
+from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_writer import Changes
-from themis_server.coordinator.request import Asked
-from themis_server.derived.registry import ColumnsKept
+from themis_server.coordinator.request import QueryRequest
+from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.listing import Listing
 from themis_server.gateway.read_session import Reads
@@ -33,16 +33,16 @@ from themis_server.storage.watch import WriteWatch
 from themis_server.worker.messages import (
     CountEntities,
     EndScan,
+    ErrorReply,
     Fetch,
     FindCollection,
     ListCollections,
-    Look,
-    LookAgain,
+    OpenSnapshot,
     Page,
     ReadPage,
-    Refused,
     Request,
-    Sight,
+    SnapshotInfo,
+    ValidateSnapshot,
     WriteChanges,
 )
 
@@ -83,7 +83,7 @@ class _Worker:
     def __init__(self, node: InProcess) -> None:
         changes = Changes(node.router, node.shards, node.writer, _check, part_bytes_max=300, atomic_bytes_max=100_000)
         state, records = _State(), Records(node.router, node.shards, node.writer)
-        nothing = ColumnsKept(state, Path("never made"), 0)
+        nothing = DerivedFileRegistry(state, Path("never made"), 0)
         here = Here("node-1", state)
         of = DataOf(
             node.router,
@@ -97,14 +97,16 @@ class _Worker:
             Asking(Reading(node.router, node.shards, Listing(node.shards, page_bytes_max=1000))),
             1.0,
             records,
-            Locks(records.swap),
+            LockManager(records.swap),
         )
-        asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1)
+        asked = QueryRequest(
+            text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
+        )
         self.data = QueryData(of, asked, Reads(node.router, node.shards, asked.consistency), None)
 
     async def ask(self, request: Request, kind: Any) -> Any:
         told = await self.data.serve(request)
-        if isinstance(told, Refused):
+        if isinstance(told, ErrorReply):
             raise ThemisServerError(ErrorCode(told.code), told.detail, **told.fields)
         return msgspec.msgpack.decode(told.value, type=kind)
 
@@ -190,12 +192,12 @@ async def test_a_collection_that_is_dropped_while_it_is_read_ends_the_query(node
 
 async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProcess) -> None:
     worker = _Worker(node)
-    whole = await worker.ask(Look(1), Sight)
-    assert whole == Sight(17, dict.fromkeys(worker.data.shards, 0), ring=node.topology.table_epoch)
+    whole = await worker.ask(OpenSnapshot(1), SnapshotInfo)
+    assert whole == SnapshotInfo(17, dict.fromkeys(worker.data.shards, 0), ring_epoch=node.topology.table_epoch)
     node.replicas.by_group[1].view.installs = 1  # type: ignore[misc]  # a snapshot takes its place
     node.replicas.by_group[2].view.removed = True  # type: ignore[misc]
-    assert (await worker.ask(LookAgain(2), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
-    assert (await worker.ask(Look(3), Sight)).installs.keys() == whole.installs.keys() - {1, 2}
+    assert (await worker.ask(ValidateSnapshot(2), SnapshotInfo)).installs.keys() == whole.installs.keys() - {1, 2}
+    assert (await worker.ask(OpenSnapshot(3), SnapshotInfo)).installs.keys() == whole.installs.keys() - {1, 2}
 
 
 async def test_no_files_are_read_while_the_disk_takes_no_landmark(
@@ -205,7 +207,7 @@ async def test_no_files_are_read_while_the_disk_takes_no_landmark(
         raise DiskFull("no space left on device")
 
     monkeypatch.setattr(_State, "sequence_number", full)
-    assert (await _Worker(node).ask(Look(1), Sight)).installs == {}
+    assert (await _Worker(node).ask(OpenSnapshot(1), SnapshotInfo)).installs == {}
 
 
 async def test_a_query_tells_what_it_has_seen_of_each_shard(node: InProcess) -> None:

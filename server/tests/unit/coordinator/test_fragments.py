@@ -7,8 +7,8 @@ import asyncio
 import pytest
 
 from themis_server.coordinator import fragments
-from themis_server.coordinator.fragments import Begun, Parts
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.fragments import FirstBatch, Fragments
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.provenance import Provenance
 
 _BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
@@ -21,24 +21,26 @@ class _EndlessPart:
         self.renewed: asyncio.Queue[str] = asyncio.Queue()
         self.ended = asyncio.Event()
 
-    async def begin_part(self, node_id: str, asked: Asked) -> Begun:
-        return Begun(_BODY, {})
+    async def begin_fragment(self, node_id: str, asked: QueryRequest) -> FirstBatch:
+        return FirstBatch(_BODY, {})
 
     async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
         return _BODY
 
-    async def renew_part(self, text: str) -> None:
+    async def renew_fragment(self, text: str) -> None:
         self.renewed.put_nowait(text)
 
-    async def end_part(self, text: str) -> None:
+    async def end_fragment(self, text: str) -> None:
         self.ended.set()
 
 
 async def test_a_part_is_renewed_while_its_rows_wait_and_no_longer(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragments, "_IDLE_TTL_MIN_S", 0)
-    asked = Asked(text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=0.01)
+    asked = QueryRequest(
+        text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=0.01
+    )
     runner, before = _EndlessPart(), asyncio.all_tasks()
-    running = Parts("node-1", asked, {"node-2": (1,)}, runner, Provenance("node-1"))
+    running = Fragments("node-1", asked, {"node-2": (1,)}, runner, Provenance("node-1"))
 
     async with asyncio.timeout(30):
         await running.next()

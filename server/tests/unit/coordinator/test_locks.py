@@ -6,7 +6,7 @@ import asyncio
 
 import pytest
 
-from themis_server.coordinator.locks import HeldLocks, Locks
+from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 
 LEASE_S = 0.1
@@ -18,7 +18,7 @@ class Node:
     def __init__(self, records: dict[str, bytes], lease_s: float = LEASE_S) -> None:
         self.records = records
         self.is_cut_off = False
-        self.locks = Locks(self._swap, lease_s)
+        self.locks = LockManager(self._swap, lease_s)
 
     async def _swap(self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
         await asyncio.sleep(0)

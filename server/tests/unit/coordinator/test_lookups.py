@@ -11,10 +11,10 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.names import uuid_of_name
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.inline import BriefQueries
+from themis_server.coordinator.inline import InlineExecutor
+from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.lookups import Lookups
-from themis_server.coordinator.matrices import Matrices
-from themis_server.coordinator.request import Asked
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 from themis_server.gateway.read_session import Reads
 from themis_server.metadata import indexes
@@ -37,7 +37,7 @@ class _Asker:
     def __init__(self, node: InProcess) -> None:
         self.node = node
         self.lookups = Lookups(node.router, node.shards, EntityCache(node.state, 0), node.clock)
-        self.brief = BriefQueries(node.catalog, node.clock, self.lookups, cast(Matrices, None))
+        self.brief = InlineExecutor(node.catalog, node.clock, self.lookups, cast(InlineVectorSearch, None))
 
     async def put(self, key: str, document: bytes, collection: str = "users", namespace: str = "app") -> None:
         is_name = len(key) != 36
@@ -52,15 +52,17 @@ class _Asker:
     def at_length(self, text: str, params: dict[str, Any], **more: Any) -> Any:
         """Return the answer that running the plan gives; None if a worker has to be asked."""
         asked = _asked(text, params, **more)
-        self.brief.keep(asked, Rows(b"", 0, False, b"", is_brief=True))
+        self.brief.keep(asked, Rows(b"", 0, False, b"", can_run_inline=True))
         reads = Reads(self.node.router, self.node.shards, asked.consistency)
         rows = self.brief.answer_now(asked, reads)
         return None if rows is None else (*_told(rows), session.render(reads.sources.session))
 
 
-def _asked(text: str, params: dict[str, Any], **more: Any) -> Asked:
+def _asked(text: str, params: dict[str, Any], **more: Any) -> QueryRequest:
     given: dict[str, Any] = {"namespace": "app", "rows_max": 1000, **more}
-    return Asked(text=text, params=msgspec.json.encode(params), runtime_s=1, memory_bytes_max=1, idle_ttl_s=1, **given)
+    return QueryRequest(
+        text=text, params=msgspec.json.encode(params), runtime_s=1, memory_bytes_max=1, idle_ttl_s=1, **given
+    )
 
 
 def _told(rows: Rows) -> tuple[bytes, int, bool | None, int | None, Any]:
@@ -145,8 +147,8 @@ async def test_what_is_not_plainly_there_is_looked_at_more_closely(asker: _Asker
         {"full_count": True},
         {"rules": ("-all",)},
         {"profile": True},
-        {"explains": True},
-        {"part_of": (1,)},
+        {"explain": True},
+        {"fragment_shards": (1,)},
         {"consistency": Consistency(Level.EVENTUAL)},
         {"namespace": "other"},
     ],
@@ -155,7 +157,7 @@ async def test_what_another_plan_may_answer_is_looked_at_more_closely(asker: _As
     params = {"key": "alice"}
     assert asker.at_length(WHOLE, params) is not None
     assert asker.shortly(WHOLE, params, **more) is None
-    assert asker.shortly(WHOLE, params, counts=True, fail_on_warning=True, rows_max=1, whole=True) is not None
+    assert asker.shortly(WHOLE, params, count=True, fail_on_warning=True, rows_max=1, materialize=True) is not None
 
 
 @pytest.mark.parametrize("limit", ["0", "1, 1", "@n"])

@@ -13,14 +13,14 @@ from server.tests.unit.inprocess import refused
 from themis_server._generated import models
 from themis_server.clock import SystemClock
 from themis_server.coordinator import failures
-from themis_server.coordinator.admission import Turns
+from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.query_manager import parse_cursor
-from themis_server.coordinator.request import Asked, QueryLimits
-from themis_server.coordinator.response import Answered
-from themis_server.coordinator.running_query import Means, Query
+from themis_server.coordinator.request import QueryLimits, QueryRequest
+from themis_server.coordinator.response import ResultBatch
+from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Broken, Following, Outcome, OutOfMemory, Rows
+from themis_server.worker.messages import Lookahead, Outcome, OutOfMemory, QueryFailure, Rows
 
 EXTRA = msgspec.json.encode(
     models.QueryExtra(
@@ -51,13 +51,13 @@ class _Worker:
         self.lost = False
         self.forgotten = 0
 
-    async def begin(self, *_: Any) -> Outcome:
+    async def run_query(self, *_: Any) -> Outcome:
         return await self._next()
 
-    async def more(self, _: int) -> Outcome:
+    async def next_batch(self, _: int) -> Outcome:
         return await self._next()
 
-    async def following(self) -> Outcome:
+    async def lookahead(self) -> Outcome:
         return await self._next()
 
     async def _next(self) -> Outcome:
@@ -66,10 +66,10 @@ class _Worker:
             raise step
         return await step() if callable(step) else step
 
-    def forget(self) -> None:
+    def close_query(self) -> None:
         self.forgotten += 1
 
-    def taken_bytes(self) -> int:
+    def memory_bytes(self) -> int:
         return 0
 
 
@@ -81,13 +81,13 @@ class _Workers:
         self.given_back = 0
         self.ended = 0
 
-    async def take(self) -> _Worker:
+    async def acquire(self) -> _Worker:
         return self.worker
 
-    def give_back(self, _: _Worker) -> None:
+    def release(self, _: _Worker) -> None:
         self.given_back += 1
 
-    def end(self, _: _Worker) -> None:
+    def kill(self, _: _Worker) -> None:
         self.ended += 1
 
 
@@ -117,23 +117,23 @@ class Stage:
             waiting_max=0,
             cursors_max=1,
             wait_s=1,
-            answer_bytes_max=1000,
+            batch_bytes_max=1000,
             row_bytes_max=1000,
             memory_total_bytes_max=1000,
-            remembered_bytes_max=0,
+            result_cache_bytes_max=0,
             slow_s=1,
         )
         self.workers = _Workers(_Worker(*steps))
-        self.ended: list[Query] = []
-        self.turns = Turns(running_max=running_max, waiting_max=0, wait_s=1)
+        self.ended: list[RunningQuery] = []
+        self.turns = AdmissionQueue(running_max=running_max, waiting_max=0, wait_s=1)
         self.data = _Data()
-        means = Means("n-1", self.workers, self.turns, limits, SystemClock(), lambda: room, self.ended.append)  # type: ignore[arg-type]
+        means = QueryServices("n-1", self.workers, self.turns, limits, SystemClock(), lambda: room, self.ended.append)  # type: ignore[arg-type]
         wanted = {"text": "RETURN 1", "params": b"{}", "namespace": "default", "rows_max": 2}
         defaults = {"runtime_s": 10.0, "memory_bytes_max": 1 << 20, "idle_ttl_s": 60.0}
-        self.query = Query(Asked(**{**wanted, **defaults, **asked}), "abc", self.data, means)  # type: ignore[arg-type]
+        self.query = RunningQuery(QueryRequest(**{**wanted, **defaults, **asked}), "abc", self.data, means)  # type: ignore[arg-type]
 
 
-def read(answered: Answered) -> tuple[list[int], str | None]:
+def read(answered: ResultBatch) -> tuple[list[int], str | None]:
     """Return the rows of an answer and its cursor."""
     result = msgspec.json.decode(answered.body, type=models.QueryResult)
     return [msgspec.json.decode(row) for row in result.results], result.cursor
@@ -178,7 +178,7 @@ async def test_two_who_ask_for_the_same_rows_share_them() -> None:
 
 
 async def test_the_last_answer_says_so_if_that_is_soon_known() -> None:
-    stage = Stage(rows(1, 2, more=None), Following(False, EXTRA))
+    stage = Stage(rows(1, 2, more=None), Lookahead(False, EXTRA))
     assert read(await stage.query.first()) == ([1, 2], None)
     assert (stage.workers.worker.forgotten, stage.workers.given_back) == (1, 1)
 
@@ -188,7 +188,7 @@ async def test_rows_do_not_wait_for_one_that_takes_long() -> None:
 
     async def late() -> Outcome:
         await release.wait()
-        return Following(False, EXTRA)
+        return Lookahead(False, EXTRA)
 
     stage = Stage(rows(1, 2, more=None), late, rows())
     assert read(await stage.query.first()) == ([1, 2], "n-1-abc-2")
@@ -198,7 +198,7 @@ async def test_rows_do_not_wait_for_one_that_takes_long() -> None:
 
 
 async def test_an_error_behind_rows_comes_after_them() -> None:
-    stage = Stage(rows(1, more=None), Broken(1569, "enough", began=True))
+    stage = Stage(rows(1, more=None), QueryFailure(1569, "enough", at_runtime=True))
     assert read(await stage.query.first()) == ([1], "n-1-abc-2")
     for _ in range(2):
         await refused(stage.query.next(2, None, None), ErrorCode.QUERY_FAILED)
@@ -208,9 +208,9 @@ async def test_an_error_behind_rows_comes_after_them() -> None:
 @pytest.mark.parametrize(
     ("step", "code", "kept"),
     [
-        (Broken(1501, "?", 1, 2), ErrorCode.QUERY_SYNTAX, True),
-        (Broken(1203, "?"), ErrorCode.QUERY_INVALID, True),
-        (Broken(1210, "?", began=True), ErrorCode.QUERY_CONFLICT, True),
+        (QueryFailure(1501, "?", 1, 2), ErrorCode.QUERY_SYNTAX, True),
+        (QueryFailure(1203, "?"), ErrorCode.QUERY_INVALID, True),
+        (QueryFailure(1210, "?", at_runtime=True), ErrorCode.QUERY_CONFLICT, True),
         (OutOfMemory(), ErrorCode.QUERY_LIMIT, False),
         (WorkerLost(-9), ErrorCode.NOT_READY, False),
         (WorkerLost(-6), ErrorCode.QUERY_LIMIT, False),
@@ -268,7 +268,7 @@ async def test_a_cursor_that_nobody_asks_gives_its_worker_back() -> None:
     stage = Stage(rows(1, more=True), idle_ttl_s=0.01)
     await stage.query.first()
     async with asyncio.timeout(5):
-        while stage.query.lives:
+        while stage.query.is_active:
             await asyncio.sleep(0.001)
     await refused(stage.query.next(2, None, None), ErrorCode.CURSOR_NOT_FOUND)
     assert (stage.workers.worker.forgotten, stage.workers.given_back) == (1, 1)
@@ -282,7 +282,7 @@ async def test_asking_again_for_the_last_rows_keeps_a_cursor() -> None:
     while loop.time() < until_s:
         await stage.query.next(2, 0, None)
         await asyncio.sleep(0.02)
-    assert stage.query.lives
+    assert stage.query.is_active
 
 
 async def test_without_room_for_a_cursor_only_what_was_written_counts() -> None:
@@ -293,21 +293,21 @@ async def test_without_room_for_a_cursor_only_what_was_written_counts() -> None:
 
 
 async def test_turns_are_given_in_order_and_refused_when_too_many_wait() -> None:
-    turns = Turns(running_max=1, waiting_max=1, wait_s=0.05)
+    turns = AdmissionQueue(running_max=1, waiting_max=1, wait_s=0.05)
     order: list[int] = []
 
     async def work(number: int) -> None:
-        async with turns.turn():
+        async with turns.slot():
             order.append(number)
             await asyncio.sleep(0)
 
-    async with turns.turn():
+    async with turns.slot():
         waiting = asyncio.create_task(work(1))
         await asyncio.sleep(0)
         await refused(work(2), ErrorCode.TOO_MANY_REQUESTS)
     await waiting
     assert order == [1]
-    async with turns.turn():
+    async with turns.slot():
         await refused(work(3), ErrorCode.TOO_MANY_REQUESTS)
     assert (turns.running, turns.waiting) == (0, 0)
 

@@ -8,13 +8,13 @@ import pytest
 
 from server.tests.unit.coordinator.test_data_service import _Worker, put
 from server.tests.unit.inprocess import InProcess
-from themis_server.coordinator.request import Asked
-from themis_server.coordinator.result_cache import Remembered
+from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.result_cache import ResultCache
 from themis_server.gateway.provenance import Provenance
 from themis_server.worker.messages import Rows
 
-_ASKED = Asked(
-    text="q", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1, remembers=True
+_ASKED = QueryRequest(
+    text="q", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1, use_cache=True
 )
 
 
@@ -24,11 +24,11 @@ async def node() -> AsyncIterator[InProcess]:
         yield started
 
 
-async def _is_hit(cache: Remembered, collection: int) -> bool:
+async def _is_hit(cache: ResultCache, collection: int) -> bool:
     """Ask as a node does: after a miss the query runs, and reads a collection."""
     known = await cache.look_up(_ASKED, Provenance("node-1"))
     if known.rows is None:
-        cache.keep(_ASKED, known, Rows(b"1", 1, False, b'{"warnings":[]}', reads=(collection,)), 1.0)
+        cache.store(_ASKED, known, Rows(b"1", 1, False, b'{"warnings":[]}', reads=(collection,)), 1.0)
     return known.rows is not None
 
 
@@ -39,7 +39,7 @@ async def _users(node: InProcess) -> int:
 
 
 async def test_a_result_goes_with_the_name_although_the_shards_keep_the_documents(node: InProcess) -> None:
-    cache, old = Remembered(node.shards, node.catalog, 1 << 20), await _users(node)
+    cache, old = ResultCache(node.shards, node.catalog, 1 << 20), await _users(node)
     assert [await _is_hit(cache, old) for _ in range(3)] == [False, False, True]
 
     await node.catalog.begin_drop_collection("app", "users")
@@ -49,7 +49,7 @@ async def test_a_result_goes_with_the_name_although_the_shards_keep_the_document
 
 
 async def test_nothing_is_cached_of_a_collection_that_only_the_shards_know_to_be_dropped(node: InProcess) -> None:
-    cache, users = Remembered(node.shards, node.catalog, 1 << 20), await _users(node)
+    cache, users = ResultCache(node.shards, node.catalog, 1 << 20), await _users(node)
     assert [await _is_hit(cache, users) for _ in range(3)] == [False, False, True]
 
     await node.shards.drop_collections([users])

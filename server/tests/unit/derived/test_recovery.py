@@ -11,8 +11,8 @@ import pytest
 
 from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, put
 from themis_server.derived import feed_position, manifest, recovery
-from themis_server.derived.recovery import Lasting
-from themis_server.derived.registry import ColumnsKept
+from themis_server.derived.recovery import DerivedFileRecovery
+from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import DropCollection, Trim
 from themis_server.statemachine.version import VERSION_MAX
@@ -20,7 +20,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
 from themis_server.storage.watch import WriteWatch
-from themis_server.worker.messages import ColumnsFound
+from themis_server.worker.messages import DerivedFileInfo
 
 MINE, OTHER = 1, 2
 
@@ -64,8 +64,8 @@ class _Node:
 
     def start(self, bytes_max: int = 1000, made_by: str = "", replay_s: float = 0, renew_s: float = 60) -> None:
         self.state.watches.clear()
-        self.kept = ColumnsKept(self.state, self.folder, bytes_max, are_apart=True)
-        self.lasting = Lasting(
+        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max, are_apart=True)
+        self.lasting = DerivedFileRecovery(
             self.kept, self.state, lambda: self.installs, made_by=made_by, replay_s=replay_s, renew_s=renew_s
         )
 
@@ -79,16 +79,18 @@ class _Node:
     def write(self, *numbers: int, collection: int = MINE) -> None:
         self.fed.mutate(*[put(number, collection=collection) for number in numbers])
 
-    async def ask(self, name: str = "a") -> ColumnsFound:
+    async def ask(self, name: str = "a") -> DerivedFileInfo:
         """Ask as a search does, and make the file if it is told to."""
         shards = tuple(self.installs.items())
-        self.kept.scanned(MINE, [name], shards)
+        self.kept.record_scan(MINE, [name], shards)
         marks = self.kept.marks()
-        await self.kept.checked(MINE, [name], shards)
+        await self.kept.wait_for_recovery(MINE, [name], shards)
         found = self.kept.find(MINE, [name], shards, marks)
         assert found is not None
-        if found.makes:
-            self.kept.made(found.path, found.makes, marks, 3, Path(found.path).write_bytes(b"vectors"))
+        if found.build_attributes:
+            self.kept.finish_build(
+                found.path, found.build_attributes, marks, 3, Path(found.path).write_bytes(b"vectors")
+            )
         return found
 
     async def make(self, name: str = "a") -> Path:
@@ -99,13 +101,13 @@ class _Node:
     async def lacks(self, path: Path) -> set[int]:
         """Return the entities that a search is told to read beside a file."""
         found = await self.ask()
-        assert (found.path, found.makes) == (str(path), ())
+        assert (found.path, found.build_attributes) == (str(path), ())
         assert all(key.startswith(keys.entity_prefix(SHARD, MINE)) for key in found.changed)
         return {int.from_bytes(key[-16:]) for key in found.changed}
 
     async def makes_anew(self, path: Path) -> bool:
         found = await self.ask()
-        return bool(found.makes) and not found.old and not list(self.folder.glob(f"{path.name}*"))
+        return bool(found.build_attributes) and not found.base_path and not list(self.folder.glob(f"{path.name}*"))
 
 
 async def _until(holds: Callable[[], bool]) -> None:
@@ -311,10 +313,10 @@ async def test_a_stop_leaves_the_file_whose_successor_is_not_ready(node: _Node) 
     wanted = node.kept.find(MINE, ["a"], ((SHARD, 0),), node.kept.marks())
     assert wanted is not None
     await node.lasting.close()
-    node.kept.given_up(wanted.path)
+    node.kept.abort_build(wanted.path)
     node.start()
     found = await node.ask()
-    assert (found.old, len(found.changed)) == (str(path), 1001)
+    assert (found.base_path, len(found.changed)) == (str(path), 1001)
     assert (await node.ask()).changed == []
 
 

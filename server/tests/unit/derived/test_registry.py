@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from themis_server.derived.registry import ColumnsKept
+from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.watch import WriteWatch
@@ -50,32 +50,38 @@ def state() -> _State:
 
 
 @pytest.fixture
-def kept(state: _State, tmp_path: Path) -> ColumnsKept:
-    return ColumnsKept(state, tmp_path / "columns", 1000)
+def kept(state: _State, tmp_path: Path) -> DerivedFileRegistry:
+    return DerivedFileRegistry(state, tmp_path / "columns", 1000)
 
 
-def _make(kept: ColumnsKept, *names: str, rows: int = 10, size: int = 100) -> str:
-    kept.scanned(7, names, HERE)
+def _make(kept: DerivedFileRegistry, *names: str, rows: int = 10, size: int = 100) -> str:
+    kept.record_scan(7, names, HERE)
     marks = kept.marks()
     wanted = kept.find(7, names, HERE, marks)
     assert wanted is not None
-    assert set(wanted.makes) >= set(names)
+    assert set(wanted.build_attributes) >= set(names)
     Path(wanted.path).write_text("made")
-    kept.made(wanted.path, wanted.makes, marks, rows, size)
+    kept.finish_build(wanted.path, wanted.build_attributes, marks, rows, size)
     return wanted.path
 
 
-def test_columns_are_made_for_the_second_scan_and_told_with_later_writes(kept: ColumnsKept, state: _State) -> None:
+def test_columns_are_made_for_the_second_scan_and_told_with_later_writes(
+    kept: DerivedFileRegistry, state: _State
+) -> None:
     state.write(1)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
     path = _make(kept, "a", "b")
     state.write(2)
     found = kept.find(7, ["b"], HERE, kept.marks())
     assert found is not None
-    assert (found.path, found.changed, found.makes) == (path, [keys.entity_prefix(1, 7) + (2).to_bytes(16)], ())
+    assert (found.path, found.changed, found.build_attributes) == (
+        path,
+        [keys.entity_prefix(1, 7) + (2).to_bytes(16)],
+        (),
+    )
 
 
-def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: ColumnsKept) -> None:
+def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: DerivedFileRegistry) -> None:
     old = _make(kept, "a")
     assert kept.find(7, ["b"], HERE, kept.marks()) is None
     new = _make(kept, "b")
@@ -85,72 +91,72 @@ def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: 
 
 
 def test_what_is_kept_apart_does_not_take_the_place_of_others(state: _State, tmp_path: Path) -> None:
-    kept = ColumnsKept(state, tmp_path / "vectors", 1000, are_apart=True)
+    kept = DerivedFileRegistry(state, tmp_path / "vectors", 1000, are_apart=True)
     paths = [_make(kept, name) for name in ("a", "b")]
     found = [kept.find(7, [name], HERE, kept.marks()) for name in ("a", "b")]
     assert [one and one.path for one in found] == paths
 
 
 def test_much_that_was_written_makes_a_new_file_and_the_old_one_serves_meanwhile(
-    kept: ColumnsKept, state: _State
+    kept: DerivedFileRegistry, state: _State
 ) -> None:
     old = _make(kept, "a")
     state.write(*range(1001))
     marks = kept.marks()
     wanted, meanwhile = kept.find(7, ["a"], HERE, marks), kept.find(7, ["a"], HERE, marks)
     assert wanted is not None
-    assert (wanted.makes, wanted.old, len(wanted.changed)) == (("a",), old, 1001)
+    assert (wanted.build_attributes, wanted.base_path, len(wanted.changed)) == (("a",), old, 1001)
     assert meanwhile is not None
     assert (meanwhile.path, len(meanwhile.changed)) == (old, 1001)
 
 
-def test_another_state_of_a_shard_needs_other_columns(kept: ColumnsKept, state: _State) -> None:
+def test_another_state_of_a_shard_needs_other_columns(kept: DerivedFileRegistry, state: _State) -> None:
     path = _make(kept, "a")
     assert kept.find(7, ["a"], ((1, 2), (2, 0)), kept.marks()) is None
     assert (Path(path).exists(), state.watches) == (False, [])
 
 
-def test_what_is_no_gain_is_not_tried_again(kept: ColumnsKept, state: _State) -> None:
+def test_what_is_no_gain_is_not_tried_again(kept: DerivedFileRegistry, state: _State) -> None:
     _make(kept, "a", size=0)
-    kept.scanned(7, ["a"], HERE)
+    kept.record_scan(7, ["a"], HERE)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
     assert state.watches == []
 
 
-def test_a_file_whose_maker_has_ended_is_forgotten(kept: ColumnsKept, state: _State) -> None:
-    kept.scanned(7, ["a"], HERE)
+def test_a_file_whose_maker_has_ended_is_forgotten(kept: DerivedFileRegistry, state: _State) -> None:
+    kept.record_scan(7, ["a"], HERE)
     wanted = kept.find(7, ["a"], HERE, kept.marks())
     assert wanted is not None
-    kept.given_up(wanted.path)
+    kept.abort_build(wanted.path)
     assert state.watches == []
     _make(kept, "a")
 
 
-def test_no_file_is_made_of_a_look_from_before_the_watch_began(kept: ColumnsKept) -> None:
-    kept.scanned(7, ["a"], HERE)
+def test_no_file_is_made_of_a_look_from_before_the_watch_began(kept: DerivedFileRegistry) -> None:
+    kept.record_scan(7, ["a"], HERE)
     marks = kept.marks()
     wanted = kept.find(7, ["a"], HERE, marks)
     assert wanted is not None
-    kept.given_up(wanted.path)
-    kept.scanned(7, ["a"], HERE)
+    kept.abort_build(wanted.path)
+    kept.record_scan(7, ["a"], HERE)
     assert kept.find(7, ["a"], HERE, marks) is None
 
 
-def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: ColumnsKept, state: _State) -> None:
-    kept.scanned(7, ["a", "b"], HERE)
+def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: DerivedFileRegistry, state: _State) -> None:
+    kept.record_scan(7, ["a", "b"], HERE)
     marks = kept.marks()
     state.write(1)
     _make(kept, "a")
-    kept.scanned(7, ["c"], HERE)
+    kept.record_scan(7, ["c"], HERE)
     assert kept.find(7, ["c"], HERE, marks) is None
 
 
-def test_there_is_room_for_so_much(kept: ColumnsKept, state: _State) -> None:
+def test_there_is_room_for_so_much(kept: DerivedFileRegistry, state: _State) -> None:
     path = _make(kept, "a", size=1001)
     assert (Path(path).exists(), state.watches) == (False, [])
 
 
-def test_a_file_that_the_disk_did_not_take_is_removed_and_made_later(kept: ColumnsKept) -> None:
+def test_a_file_that_the_disk_did_not_take_is_removed_and_made_later(kept: DerivedFileRegistry) -> None:
     partial = _make(kept, "a", size=NOT_WRITTEN)
     assert not Path(partial).exists()
 
@@ -159,7 +165,7 @@ def test_a_file_that_the_disk_did_not_take_is_removed_and_made_later(kept: Colum
     assert [str(file.path) for file in kept.files()] == [whole]
 
 
-def test_collections_are_scanned_while_the_folder_cannot_be_made(kept: ColumnsKept) -> None:
+def test_collections_are_scanned_while_the_folder_cannot_be_made(kept: DerivedFileRegistry) -> None:
     kept.folder.touch()
-    kept.scanned(7, ["a"], HERE)
+    kept.record_scan(7, ["a"], HERE)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None

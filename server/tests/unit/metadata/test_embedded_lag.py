@@ -13,8 +13,8 @@ from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.store_suite import taken
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import SystemClock
-from themis_server.coordinator.graphs import GraphQuestions
-from themis_server.coordinator.vectors import VectorQuestions
+from themis_server.coordinator.graph_search import GraphSearch
+from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata import catalog as catalogs
@@ -286,11 +286,11 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
     queries.nearby.return_value, questions.rows.return_value = [found], ["users/b"]
 
     await leading.create_collection(UrnPrefix("graph", "app", "knows"), CollectionOptions(), 6)
-    reached = await GraphQuestions(freshness, questions).reached(
+    reached = await GraphSearch(freshness, questions).traverse(
         "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
     )
     await leading.create_collection(UrnPrefix("vector", "app", "songs"), CollectionOptions(), 7)
-    nearest = await VectorQuestions(freshness, queries, questions).nearest(
+    nearest = await VectorSearch(freshness, queries, questions).nearest(
         [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
     )
 

@@ -37,8 +37,8 @@ from themis_server.query.store import (
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
-from themis_server.worker.columns import CurrentColumns
-from themis_server.worker.words import CurrentWords
+from themis_server.worker.columns import MergedColumns
+from themis_server.worker.fulltext import MergedTextIndex
 
 _PAGE = 100
 
@@ -159,7 +159,7 @@ class MemoryStore:
         with TemporaryDirectory() as folder:
             builder.write(Path(folder) / "columns")
             file = ColumnFile(Path(folder) / "columns")
-        return CurrentColumns(file, names, changed, collection.id, _Stored(stored))
+        return MergedColumns(file, names, changed, collection.id, _Stored(stored))
 
     def found(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
@@ -227,12 +227,14 @@ class MemoryStore:
         self.asked.append(f"words of {collection.name}")
         return self._words(collection).pages(wanted, formula, worths)
 
-    def _words(self, collection: Collection) -> CurrentWords:
+    def _words(self, collection: Collection) -> MergedTextIndex:
         """Half of the entities are in the file, the others were written since."""
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
         fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de", "text_fr")]
         early = [(key[-16:], one) for key, one in sorted(stored.items())[::2]]
-        return CurrentWords(build_segment(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored))
+        return MergedTextIndex(
+            build_segment(fields, [(1, [early])]), sorted(stored)[1::2], collection.id, _Stored(stored)
+        )
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read by uuid."""

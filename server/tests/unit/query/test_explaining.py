@@ -11,13 +11,13 @@ from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.models import QueryPlan
 from themis_server.query.execution.measuring import Measures
 from themis_server.query.store import Measured
-from themis_server.worker.saying import plan
+from themis_server.worker.api_models import query_plan
 
 
 def profile(text: str, store: MemoryStore, **options: Any) -> QueryPlan:
     explain = ask(text, store, profile=True, **options).answer.explain
     assert explain is not None
-    return plan(explain())
+    return query_plan(explain())
 
 
 @pytest.mark.parametrize(

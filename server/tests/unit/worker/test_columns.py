@@ -18,8 +18,8 @@ from themis_server.storage.engine import Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.worker.columns import CurrentColumns
-from themis_server.worker.files import View
+from themis_server.worker.columns import MergedColumns
+from themis_server.worker.snapshot import Snapshot
 
 SHARDS = (1, 2, 3)
 VALUES: list[Any] = [None, True, 1, 1.0, "1", -0.0, 0, [1, {"a": 2}], [3, 4], {"b": []}, "Ä\0", 1 << 63, 5e-324]
@@ -50,9 +50,9 @@ class _Data:
         self.engine.write(overlay)
         return list(set(changed))
 
-    def view(self) -> View:
+    def view(self) -> Snapshot:
         assert self._reader.catch_up(self.engine.sequence_number())
-        return View(self._reader, frozenset(SHARDS))
+        return Snapshot(self._reader, frozenset(SHARDS))
 
 
 @pytest.fixture(params=range(4))
@@ -62,7 +62,7 @@ def data(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[_Data]:
     made.engine.close()
 
 
-def _built(view: View, path: Path, names: Sequence[str]) -> ColumnFile:
+def _built(view: Snapshot, path: Path, names: Sequence[str]) -> ColumnFile:
     builder = ColumnFileBuilder(names, 1000)
     for shard in SHARDS:
         builder.add_shard(shard, view.scan(7, shard))
@@ -70,11 +70,11 @@ def _built(view: View, path: Path, names: Sequence[str]) -> ColumnFile:
     return ColumnFile(path)
 
 
-def _scanned(view: View, names: Sequence[str]) -> list[tuple[Any, ...]]:
+def _scanned(view: Snapshot, names: Sequence[str]) -> list[tuple[Any, ...]]:
     return [row for shard in SHARDS for page in view.scan_values(7, shard) for row in Fields(names).of(page)]
 
 
-def _read(columns: CurrentColumns, names: Sequence[str], *tests: tuple[int, Test]) -> tuple[int, list[tuple[Any, ...]]]:
+def _read(columns: MergedColumns, names: Sequence[str], *tests: tuple[int, Test]) -> tuple[int, list[tuple[Any, ...]]]:
     pieces = list(columns.pieces(Fields(names).of, tests))
     rows = [row for piece in pieces for row in zip(*piece.columns, strict=True)]
     return sum([piece.scanned for piece in pieces]), rows
@@ -93,7 +93,7 @@ def test_columns_give_what_a_scan_gives_whatever_was_written_since(data: _Data, 
         view = data.view()
         for names in (["a", "b"], ["c"]):
             expected = _scanned(view, names)
-            scanned, rows = _read(CurrentColumns(columns, names, list(set(changed)), 7, view), names)
+            scanned, rows = _read(MergedColumns(columns, names, list(set(changed)), 7, view), names)
             assert (scanned, _exactly(rows)) == (len(expected), _exactly(expected))
 
 
@@ -104,11 +104,11 @@ def test_new_columns_are_made_of_old_ones_and_what_was_written_since(data: _Data
         changed = data.change(count)
         view = data.view()
         builder = ColumnFileBuilder(names, 1000, columns)
-        CurrentColumns(columns, names, changed, 7, view).merged(builder)
+        MergedColumns(columns, names, changed, 7, view).merge_into(builder)
         path = tmp_path / f"{count}-changed"
         builder.write(path)
         columns = ColumnFile(path)
-        _, rows = _read(CurrentColumns(columns, names, [], 7, view), names)
+        _, rows = _read(MergedColumns(columns, names, [], 7, view), names)
         assert _exactly(rows) == _exactly(_scanned(view, names))
 
 
@@ -116,7 +116,7 @@ def test_tests_leave_out_what_fails_them_and_nothing_else(data: _Data, tmp_path:
     columns = _built(data.view(), tmp_path / "columns", ["a", "b"])
     changed = data.change(30)
     view = data.view()
-    current = CurrentColumns(columns, ["a", "b"], changed, 7, view)
+    current = MergedColumns(columns, ["a", "b"], changed, 7, view)
     scanned, rows = _read(current, ["a", "b"], (0, lambda a: a == 1), (1, lambda b: b is None))
     expected = _scanned(view, ["a", "b"])
     assert scanned == len(expected)

@@ -15,8 +15,8 @@ from themis_server.indexes.vector import ivf, vector_file
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
 from themis_server.query.store import Near
 from themis_server.storage import keys, values
-from themis_server.worker.columns import CurrentColumns
-from themis_server.worker.matrix import Search, TooLong
+from themis_server.worker.columns import MergedColumns
+from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
 
 COLLECTION, DIMENSION, COUNT = 7, 8, 6000
 SHARDS = (1, 2)
@@ -72,10 +72,12 @@ class Data:
         """Return whom a search finds until enough pass all tests, as a query would."""
         passing = None
         if near.tests:
-            current = CurrentColumns(self.columns, ["n"], list(self.changed), COLLECTION, self)
-            passing = current.passing(near.tests, self.vectors)
+            current = MergedColumns(self.columns, ["n"], list(self.changed), COLLECTION, self)
+            passing = current.prefilter(near.tests, self.vectors)
         changed = list(self.changed)
-        search = Search(self.vectors, changed, COLLECTION, self, READER, passing=passing, numbers_max=numbers_max)
+        search = NeighborSearch(
+            self.vectors, changed, COLLECTION, self, READER, passing=passing, numbers_max=numbers_max
+        )
         kept: list[bytes] = []
         for page in search.pages(near):
             documents = [(uuid, msgspec.json.decode(values.document_of(stored))) for uuid, stored in page]
@@ -145,7 +147,7 @@ def test_what_was_written_since_is_found_and_what_was_deleted_is_not(data: Data)
 def test_who_wants_none_gets_an_answer(data: Data) -> None:
     near = Near("v", vector(), "cosine", 0, 0.9)
     for recall_wanted in (0.9, 1.0):
-        search = Search(data.vectors, [], COLLECTION, data, READER)
+        search = NeighborSearch(data.vectors, [], COLLECTION, data, READER)
         assert list(next(search.pages(near._replace(recall=recall_wanted))))
 
 
@@ -165,5 +167,5 @@ def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, mo
 def test_who_has_little_time_does_not_compare_them_all(data: Data) -> None:
     near = Near("v", vector(), "cosine", 10, 0.9)
     assert data.found(near, numbers_max=COUNT * DIMENSION // 2)
-    with pytest.raises(TooLong):
+    with pytest.raises(BudgetExceeded):
         data.found(near._replace(recall=1.0), numbers_max=COUNT * DIMENSION // 2)

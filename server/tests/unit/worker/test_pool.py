@@ -11,13 +11,13 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-from themis_server.worker.messages import Described
-from themis_server.worker.pool import Workers
+from themis_server.worker.messages import LanguageDescription
+from themis_server.worker.pool import WorkerPool
 
 
 @asynccontextmanager
-async def workers(data: Path, **options: Any) -> AsyncIterator[Workers]:
-    made = Workers(data, **{"idle_max": 1, "keep_bytes_max": 64 << 20, **options})
+async def workers(data: Path, **options: Any) -> AsyncIterator[WorkerPool]:
+    made = WorkerPool(data, **{"idle_max": 1, "keep_bytes_max": 64 << 20, **options})
     try:
         yield made
     finally:
@@ -33,36 +33,36 @@ async def until(probe: Callable[[], bool]) -> None:
 
 async def test_a_worker_is_used_again_and_no_more_are_kept_than_wanted(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
-        first, second = await pool.take(), await pool.take()
-        assert isinstance(await first.describe(), Described)
-        pool.give_back(first)
-        pool.give_back(second)
+        first, second = await pool.acquire(), await pool.acquire()
+        assert isinstance(await first.describe(), LanguageDescription)
+        pool.release(first)
+        pool.release(second)
         await until(lambda: list(pool.all.values()) == [first])
-        assert await pool.take() is first
-        assert isinstance(await first.describe(), Described)
+        assert await pool.acquire() is first
+        assert isinstance(await first.describe(), LanguageDescription)
 
 
 async def test_a_worker_that_nobody_needs_ends(tmp_path: Path) -> None:
-    async with workers(tmp_path, rest_s=0.05) as pool:
-        worker = await pool.take()
-        pool.give_back(worker)
+    async with workers(tmp_path, idle_timeout_s=0.05) as pool:
+        worker = await pool.acquire()
+        pool.release(worker)
         await until(lambda: not pool.all)
-        assert await pool.take() is not worker
+        assert await pool.acquire() is not worker
 
 
 async def test_a_worker_that_has_grown_is_not_kept(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
-        worker = await pool.take()
+        worker = await pool.acquire()
         worker.private_bytes = 65 << 20
-        pool.give_back(worker)
+        pool.release(worker)
         await until(lambda: not pool.all)
 
 
 async def test_workers_leave_the_cores_to_their_node(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
-        worker = await pool.take()
+        worker = await pool.acquire()
         await until(lambda: worker.pid > 0)
-        assert isinstance(await worker.describe(), Described)
+        assert isinstance(await worker.describe(), LanguageDescription)
         assert os.getpriority(os.PRIO_PROCESS, worker.pid) > os.getpriority(os.PRIO_PROCESS, 0)
         if _kernel() >= (6, 12) and os.uname().machine == "x86_64":
             assert _turn_ns(worker.pid) == 100_000_000

@@ -24,34 +24,34 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from themis_server.worker.messages import (
     LENGTH_BYTES,
-    Begin,
-    Broken,
-    Close,
-    Complaint,
-    Denied,
+    CloseQuery,
     EndScan,
-    Failed,
+    ErrorReply,
     Fetch,
     FindCollection,
     FindRing,
-    Following,
     FromWorker,
-    Look,
-    LookAgain,
-    More,
+    InternalFailure,
+    LogWarning,
+    Lookahead,
+    NextBatch,
+    OpenSnapshot,
     OutOfMemory,
     Page,
+    QueryFailure,
     ReadPage,
-    Refused,
+    RequestFailure,
     Ring,
     Rows,
-    Sight,
+    RunQuery,
+    SnapshotInfo,
     ToWorker,
+    ValidateSnapshot,
     decode_from_worker,
-    encoded,
-    told,
+    encode_frame,
+    make_reply,
 )
-from themis_server.worker.process import work
+from themis_server.worker.process import run_worker
 
 # Python warns of a fork while there are threads, which tests before these may have left.
 pytestmark = pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
@@ -79,7 +79,7 @@ class _Node:
         self._socket = sock
 
     def send(self, message: ToWorker) -> None:
-        self._socket.sendall(encoded(message))
+        self._socket.sendall(encode_frame(message))
 
     def receive(self) -> FromWorker:
         size = int.from_bytes(self._exactly(LENGTH_BYTES))
@@ -94,7 +94,7 @@ class _Node:
     def ask(self, text: str = "", **options: Any) -> FromWorker:
         """Begin a query, and return what comes first."""
         limits = {"rows_max": 10, "bytes_max": 1 << 20, "memory_bytes_max": 64 << 20, **options}
-        self.send(Begin(text, b"{}", "default", (1, 2), **limits))
+        self.send(RunQuery(text, b"{}", "default", (1, 2), **limits))
         return self.receive()
 
 
@@ -106,7 +106,7 @@ def worker(make: Make, data: Path = Path("/nowhere")) -> Iterator[_Node]:
     if pid == 0:
         ours.close()
         try:
-            work(theirs, _Engine(make), data)
+            run_worker(theirs, _Engine(make), data)
         finally:
             os._exit(1)
     theirs.close()
@@ -129,9 +129,9 @@ def test_rows_come_in_answers_of_bounded_size() -> None:
         first = node.ask(rows_max=2)
         assert isinstance(first, Rows)
         assert (_json(first), first.more) == ([0, 1], None)
-        assert isinstance(following := node.receive(), Following)
+        assert isinstance(following := node.receive(), Lookahead)
         assert following.more
-        node.send(More(10))
+        node.send(NextBatch(10))
         last = node.receive()
         assert isinstance(last, Rows)
         assert (_json(last), last.more) == ([2, 3, 4], False)
@@ -144,12 +144,12 @@ def test_a_query_that_nobody_wants_makes_room_for_the_next() -> None:
         for _ in range(3):
             assert _json(node.ask(rows_max=1)) == [0]
             node.receive()
-            node.send(Close())
+            node.send(CloseQuery())
 
 
 def test_all_rows_are_computed_first_if_that_is_asked() -> None:
     with worker(lambda *_: iter(range(5))) as node:
-        rows = node.ask(rows_max=2, whole=True)
+        rows = node.ask(rows_max=2, materialize=True)
         assert isinstance(rows, Rows)
         assert (_json(rows), rows.count, rows.more) == ([0, 1], 5, True)
 
@@ -159,7 +159,7 @@ def test_errors_of_the_language_say_where_they_are() -> None:
         raise QueryError(Number.PARSE, "there", at=5)
 
     with worker(make) as node:
-        assert node.ask("one\ntwo") == Broken(1501, "there", 2, 2)
+        assert node.ask("one\ntwo") == QueryFailure(1501, "there", 2, 2)
 
 
 def test_a_failure_tells_the_log_no_values() -> None:
@@ -168,7 +168,7 @@ def test_a_failure_tells_the_log_no_values() -> None:
 
     with worker(make) as node:
         failed = node.ask()
-        assert isinstance(failed, Failed)
+        assert isinstance(failed, InternalFailure)
         assert failed.trace.endswith("ValueError")
         assert "secret" not in failed.trace.replace('raise ValueError("secret")', "")
 
@@ -189,7 +189,7 @@ def test_deep_recursion_is_an_error_of_the_query() -> None:
 
     with worker(lambda *_: iter([deeper(0)])) as node:
         broken = node.ask()
-        assert isinstance(broken, Broken)
+        assert isinstance(broken, QueryFailure)
         assert broken.number == Number.TOO_MUCH_NESTING
 
 
@@ -199,22 +199,22 @@ def test_pages_are_asked_for_before_they_are_needed_and_of_two_shards_at_a_time(
 
     with worker(make) as node:
         look = node.ask()
-        assert isinstance(look, Look)
-        node.send(told(look.number, Sight(1, {})))  # nothing can be read from files
+        assert isinstance(look, OpenSnapshot)
+        node.send(make_reply(look.number, SnapshotInfo(1, {})))  # nothing can be read from files
         first, second = node.receive(), node.receive()
         assert isinstance(first, ReadPage)
         assert isinstance(second, ReadPage)
         assert (first.shard, second.shard) == (1, 2)
-        node.send(told(first.number, Page([(b"k" * 16, b"a")], True)))
+        node.send(make_reply(first.number, Page([(b"k" * 16, b"a")], True)))
         third = node.receive()
         assert isinstance(third, ReadPage)
         assert (third.shard, third.after) == (1, b"k" * 16)
-        node.send(told(third.number, Page([(b"l" * 16, b"c")], False)))
-        node.send(told(second.number, Page([(b"m" * 16, b"b")], False)))
+        node.send(make_reply(third.number, Page([(b"l" * 16, b"c")], False)))
+        node.send(make_reply(second.number, Page([(b"m" * 16, b"b")], False)))
         end = node.receive()
         assert isinstance(end, EndScan)
         assert (end.collection, end.found) == (ITEMS, True)
-        node.send(told(end.number, None))
+        node.send(make_reply(end.number, None))
         assert _json(node.receive()) == ["a", "b", "c"]
 
 
@@ -234,20 +234,20 @@ def test_a_shard_whose_state_was_replaced_meanwhile_is_read_from_the_node(tmp_pa
         _stored(engine, 1, b"a", b"b")
         _stored(engine, 2, b"c", b"d")
         look = node.ask()
-        assert isinstance(look, Look)
+        assert isinstance(look, OpenSnapshot)
         landmark = engine.sequence_number()
         _stored(engine, 3, b"e")  # more than the node has spoken of
-        node.send(told(look.number, Sight(landmark, {1: 2, 2: 4})))
+        node.send(make_reply(look.number, SnapshotInfo(landmark, {1: 2, 2: 4})))
         again = node.receive()
-        assert isinstance(again, LookAgain)
-        node.send(told(again.number, Sight(landmark, {1: 2, 2: 6})))
+        assert isinstance(again, ValidateSnapshot)
+        node.send(make_reply(again.number, SnapshotInfo(landmark, {1: 2, 2: 6})))
         read = node.receive()
         assert isinstance(read, ReadPage)
         assert read.shard == 2
-        node.send(told(read.number, Page([(b"x" * 16, b"from the node")], False)))
+        node.send(make_reply(read.number, Page([(b"x" * 16, b"from the node")], False)))
         end = node.receive()
         assert isinstance(end, EndScan)
-        node.send(told(end.number, None))
+        node.send(make_reply(end.number, None))
         assert _json(node.receive()) == ["a", "b", "from the node"]
         engine.close()
 
@@ -278,14 +278,14 @@ def test_what_a_search_shows_is_read_from_the_files_that_have_it(
             overlay.put(keys.dropped(1, ITEMS.id), b"")
             engine.write(overlay)
         look = node.ask()
-        assert isinstance(look, Look)
-        node.send(told(look.number, Sight(engine.sequence_number(), {1: 0, 2: 0}, ring=3)))
+        assert isinstance(look, OpenSnapshot)
+        node.send(make_reply(look.number, SnapshotInfo(engine.sequence_number(), {1: 0, 2: 0}, ring_epoch=3)))
         asked = node.receive()
         assert isinstance(asked, FindRing)
-        node.send(told(asked.number, ring))
+        node.send(make_reply(asked.number, ring))
         said = node.receive()
         if isinstance(said, Fetch):
-            node.send(told(said.number, [b"from the node"] * 2))
+            node.send(make_reply(said.number, [b"from the node"] * 2))
             said = node.receive()
         assert _json(said) == expected
         engine.close()
@@ -303,9 +303,9 @@ def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Pa
         overlay = Overlay(engine)
         overlay.put(keys.dropped(marked, ITEMS.id), b"")
         engine.write(overlay)
-        look = node.ask(remembers=True)
-        assert isinstance(look, Look)
-        node.send(told(look.number, Sight(engine.sequence_number(), {1: 0, 2: 0}, (ITEMS.id,))))
+        look = node.ask(use_cache=True)
+        assert isinstance(look, OpenSnapshot)
+        node.send(make_reply(look.number, SnapshotInfo(engine.sequence_number(), {1: 0, 2: 0}, (ITEMS.id,))))
         assert _json(node.receive()) == [None] * 3
         engine.close()
 
@@ -316,10 +316,10 @@ def test_files_that_cannot_be_read_are_complained_of_and_done_without(tmp_path: 
 
     with worker(make, tmp_path) as node:
         look = node.ask()
-        assert isinstance(look, Look)
-        node.send(told(look.number, Sight(1, {1: 0, 2: 0})))
+        assert isinstance(look, OpenSnapshot)
+        node.send(make_reply(look.number, SnapshotInfo(1, {1: 0, 2: 0})))
         complaint = node.receive()
-        assert isinstance(complaint, Complaint)
+        assert isinstance(complaint, LogWarning)
         assert "cannot open" in complaint.detail
         assert isinstance(node.receive(), ReadPage)
 
@@ -328,8 +328,8 @@ def test_what_the_node_refuses_ends_the_query() -> None:
     with worker(lambda _, store: iter([store.collection("items")])) as node:
         asked = node.ask()
         assert isinstance(asked, FindCollection)
-        node.send(Refused(asked.number, "no_leader", "nobody leads", {"retry_after_s": 1}))
-        assert node.receive() == Denied("no_leader", "nobody leads", {"retry_after_s": 1})
+        node.send(ErrorReply(asked.number, "no_leader", "nobody leads", {"retry_after_s": 1}))
+        assert node.receive() == RequestFailure("no_leader", "nobody leads", {"retry_after_s": 1})
 
 
 def test_a_worker_ends_when_its_node_is_gone() -> None:
@@ -337,14 +337,14 @@ def test_a_worker_ends_when_its_node_is_gone() -> None:
     pid = os.fork()
     if pid == 0:
         ours.close()
-        work(theirs, _Engine(lambda *_: iter(())), Path("/nowhere"))
+        run_worker(theirs, _Engine(lambda *_: iter(())), Path("/nowhere"))
     theirs.close()
     ours.close()
     assert os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) == 0
 
 
-@pytest.mark.parametrize("explains", [True, False])
-def test_a_plan_is_one_row(explains: bool) -> None:
+@pytest.mark.parametrize("explain", [True, False])
+def test_a_plan_is_one_row(explain: bool) -> None:
     with worker(lambda *_: iter([1])) as node:
-        (row,) = _json(node.ask(explains=explains))
-        assert (row["text"] if explains else row) == ("a plan" if explains else 1)
+        (row,) = _json(node.ask(explain=explain))
+        assert (row["text"] if explain else row) == ("a plan" if explain else 1)

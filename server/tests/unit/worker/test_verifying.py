@@ -16,9 +16,9 @@ from themis_server.storage.engine import Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.worker.files import View
-from themis_server.worker.messages import Verified
-from themis_server.worker.verifying import verified
+from themis_server.worker.index_verification import verify_index
+from themis_server.worker.messages import IndexReport
+from themis_server.worker.snapshot import Snapshot
 
 COLLECTION, COUNT, SHARDS = 7, 100, (1, 2)
 INDEX = Index(3, ("name", "tags[*]"))
@@ -48,12 +48,12 @@ class _Data:
             overlay.put(keys.indexes(shard, COLLECTION), layouts.encode(layout))
         self.engine.write(overlay)
 
-    def view(self) -> View:
+    def view(self) -> Snapshot:
         assert self._reader.catch_up(self.engine.sequence_number())
-        return View(self._reader, frozenset(SHARDS))
+        return Snapshot(self._reader, frozenset(SHARDS))
 
-    def verified(self) -> Verified:
-        return verified(self.view(), COLLECTION, INDEX.number)
+    def verified(self) -> IndexReport:
+        return verify_index(self.view(), COLLECTION, INDEX.number)
 
 
 @pytest.fixture
@@ -64,7 +64,7 @@ def data(tmp_path: Path) -> Iterator[_Data]:
 
 
 def test_an_index_that_has_all_is_sound(data: _Data) -> None:
-    assert data.verified() == Verified(2, COUNT, sum(number % 4 for number in range(COUNT)), 0, 0)
+    assert data.verified() == IndexReport(2, COUNT, sum(number % 4 for number in range(COUNT)), 0, 0)
 
 
 def test_wrong_entries_are_counted_and_their_documents_named(data: _Data) -> None:
@@ -76,14 +76,14 @@ def test_wrong_entries_are_counted_and_their_documents_named(data: _Data) -> Non
 
     found = data.verified()
 
-    assert (found.lacking, found.surplus) == (1, 1)
+    assert (found.missing, found.surplus) == (1, 1)
     assert found.uuids == [entries[5][-16:], (1000).to_bytes(16)]
 
 
 def test_an_index_is_compared_as_far_as_it_is_built(data: _Data) -> None:
     data.build((50).to_bytes(16))
     found = data.verified()
-    assert (found.documents, found.lacking) == (50, 0)
+    assert (found.documents, found.missing) == (50, 0)
     assert found.surplus == sum(number % 4 for number in range(50, COUNT))
 
 
@@ -94,7 +94,7 @@ def test_a_wrong_excerpt_would_be_answered_and_is_found(data: _Data) -> None:
     overlay.put(entry, planted)
     data.engine.write(overlay)
 
-    (page,) = data.view().indexes.excerpts(COLLECTION, INDEX.number, [Span(b"", b"\xff")], 1) or []
+    (page,) = data.view().indexes.lookup_covered(COLLECTION, INDEX.number, [Span(b"", b"\xff")], 1) or []
 
     assert dict(page)[uuid] == planted
     assert values.document_of(dict(page)[(2).to_bytes(16)]) == b'{"name":"n2","tags":[0,1]}'

@@ -14,7 +14,7 @@ from themis_server.api.catalogue import once, page_by_name, time_of
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.coordinator.graphs import GraphQuestions
+from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.gateway.catalog import CatalogChanges, Remembered
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.graphs import GraphChanges, graph_of
@@ -36,7 +36,7 @@ class GraphHandlers:
         self,
         freshness: Freshness,
         changes: CatalogChanges,
-        questions: GraphQuestions,
+        questions: GraphSearch,
         clock: Clock,
         *,
         strict_json: bool,
@@ -109,7 +109,7 @@ class GraphHandlers:
         """Answer what can be reached from an entity."""
         call.query()
         body = decode_body(_traversal, await call.body(), strict=self._strict_json)
-        nodes = self._questions.reached(
+        nodes = self._questions.traverse(
             body.start,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
             edges=None if body.edge_type is msgspec.UNSET else body.edge_type,
@@ -125,7 +125,7 @@ class GraphHandlers:
         """Answer the best paths between two entities."""
         call.query()
         body = decode_body(_search, await call.body(), strict=self._strict_json)
-        paths = self._questions.paths(
+        paths = self._questions.shortest_paths(
             body.start,
             body.target,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,

@@ -18,7 +18,7 @@ from themis_server.api.catalogue import once, time_of
 from themis_server.api.codec import check_count, decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.coordinator.index_verifier import Verifying
+from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
 from themis_server.gateway.catalog_sync import Freshness
@@ -48,7 +48,7 @@ class IndexHandlers:
         router: Router,
         changes: CatalogChanges,
         shards: Shards,
-        verifying: Verifying,
+        verifying: IndexVerifier,
         clock: Clock,
         *,
         strict_json: bool,
@@ -155,14 +155,14 @@ class IndexHandlers:
         await self._freshness.confirm_all()
         collection = self._catalog.collection(namespace, name)
         index = indexes.named(self._catalog, collection, text)
-        answers = await call.while_wanted(self._verifying.everywhere(collection.id, index.number))
+        answers = await call.while_wanted(self._verifying.verify(collection.id, index.number))
         nodes = [
             models.IndexOnNode(
                 node_id=node_id,
                 replicas=found.replicas,
                 documents=found.documents,
                 entries=found.entries,
-                lacking=found.lacking,
+                lacking=found.missing,
                 surplus=found.surplus,
                 urns=[f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids],
             )

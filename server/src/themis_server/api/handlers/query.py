@@ -15,9 +15,9 @@ from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
-from themis_server.coordinator.cluster_queries import Everyone, QueriesEverywhere
-from themis_server.coordinator.query_info import Seen
-from themis_server.coordinator.query_manager import Queries
+from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
+from themis_server.coordinator.query_info import QueryInfo
+from themis_server.coordinator.query_manager import QueryManager
 from themis_server.gateway import session
 
 T = TypeVar("T")
@@ -31,7 +31,9 @@ _following = msgspec.json.Decoder(models.QueryNext)
 class QueryHandlers:
     """Serves queries."""
 
-    def __init__(self, here: Queries, everywhere: QueriesEverywhere, settings: Settings, *, strict_json: bool) -> None:
+    def __init__(
+        self, here: QueryManager, everywhere: ClusterQueries, settings: Settings, *, strict_json: bool
+    ) -> None:
         self._here = here
         self._everywhere = everywhere
         self._asking = Asking(settings, strict_json=strict_json)
@@ -60,7 +62,7 @@ class QueryHandlers:
         if first is None:
             asked = self._asking.asked(raw, token)
             if key is None:
-                first = self._here.answer_now(asked)
+                first = self._here.try_inline(asked)
             else:
                 asked = msgspec.structs.replace(asked, idempotency_key=key)
             if first is None:
@@ -125,12 +127,12 @@ def _or(given: T | msgspec.UnsetType, default: T) -> T:
     return default if isinstance(given, msgspec.UnsetType) else given
 
 
-def _listed(everyone: Everyone) -> Answer:
+def _listed(everyone: QueryListing) -> Answer:
     items = [_info(query) for query in everyone.queries]
     return Answer(200, _encode(models.QueryList(items=items, missing=everyone.missing)))
 
 
-def _info(query: Seen) -> models.QueryInfo:
+def _info(query: QueryInfo) -> models.QueryInfo:
     return models.QueryInfo(
         query_id=query.query_id,
         node_id=query.node_id,

@@ -13,7 +13,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.routes import Handler
-from themis_server.coordinator.vectors import RECALL, VectorQuestions, Words
+from themis_server.coordinator.vector_search import RECALL, TextQuery, VectorSearch
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"
@@ -36,7 +36,7 @@ _filtering: Final = msgspec.json.Decoder(_Filtering)
 class VectorHandlers:
     """Serves searches by vectors."""
 
-    def __init__(self, questions: VectorQuestions, *, strict_json: bool) -> None:
+    def __init__(self, questions: VectorSearch, *, strict_json: bool) -> None:
         self._questions = questions
         self._strict_json = strict_json
 
@@ -76,10 +76,10 @@ class VectorHandlers:
         return Answer(200, _encode(models.VectorMatches(results=results)))
 
 
-def _words(body: models.VectorSearch) -> Words | None:
+def _words(body: models.VectorSearch) -> TextQuery | None:
     if body.text is msgspec.UNSET:
         return None
-    return Words(
+    return TextQuery(
         body.text,
         _TEXT_ATTRIBUTE if body.text_attribute is msgspec.UNSET else body.text_attribute,
         _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer,

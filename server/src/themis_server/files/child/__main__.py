@@ -11,19 +11,19 @@ from themis.files.writers import WRITERS, Manner
 from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
 from themis_server.files.messages import ListRows, Order, Told, WriteCsv
-from themis_server.worker.memory import Limit, Own
-from themis_server.worker.nursery import die_with, give_way, offer_memory
+from themis_server.worker.fork_server import die_with, lower_priority, raise_oom_score
+from themis_server.worker.memory import MemoryLimit, ProcessMemory
 
 
 def main() -> None:
     """Carry out one order."""
     node, door, memory_bytes_max = map(int, sys.argv[1:])
     die_with(node)
-    give_way()
-    offer_memory()
+    lower_priority()
+    raise_oom_score()
     order = msgspec.json.Decoder(Order).decode(sys.stdin.buffer.readline())
     # A buffer of its own, whatever PYTHONUNBUFFERED says.
-    with open(sys.stdout.fileno(), "wb", closefd=False) as out, Limit(Own(), memory_bytes_max):
+    with open(sys.stdout.fileno(), "wb", closefd=False) as out, MemoryLimit(ProcessMemory(), memory_bytes_max):
 
         def tell(told: Told) -> None:
             out.write(msgspec.json.encode(told) + b"\n")

@@ -7,9 +7,9 @@ from itertools import chain
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
-from themis_server.coordinator.generated_queries import Questions
+from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.coordinator.nearby import Nearby
-from themis_server.coordinator.query_manager import Queries
+from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.vector_filters import Condition, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import Freshness
@@ -19,11 +19,11 @@ from themis_server.query.errors import Number
 from themis_server.query.execution.nearest import RECALL
 from themis_server.query.store import Near
 
-__all__ = ["RECALL", "Metric", "VectorQuestions", "Words"]
+__all__ = ["RECALL", "Metric", "TextQuery", "VectorSearch"]
 
 Metric = Literal["cosine", "dot", "l2"]
 
-_OF_VECTORS: Final = "vector"
+_VECTOR_MODEL: Final = "vector"
 _METRICS: Final = {"cosine": "cosine", "dot": "product", "l2": "distance"}
 _MEASURES: Final = {
     "cosine": ("APPROX_NEAR_COSINE(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
@@ -31,14 +31,14 @@ _MEASURES: Final = {
     "distance": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
 }
 """What compares two vectors, where the nearest stand, and a score that is greater for what is nearer."""
-_TEXT: Final = """\
+_VECTOR_QUERY: Final = """\
 FOR d IN @@where{filters}
   LET near = {measure}
   FILTER IS_NUMBER(near)
   SORT near {way}
   LIMIT @k
   RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
-_BY_WORDS: Final = """\
+_TEXT_QUERY: Final = """\
 FOR d IN @@where
   SEARCH ANALYZER(d.@within IN TOKENS(@text, "{analyzer}"), "{analyzer}"){filters}
   SORT BM25(d) DESC
@@ -46,13 +46,13 @@ FOR d IN @@where
   RETURN {{urn: URN(d), score: BM25(d), doc: UNSET(d, @by)}}"""
 _HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
 _HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
-_RANKED: Final = 50
+_FUSION_CANDIDATES: Final = 50
 """At least so many of each kind are merged: what is good in both may be among the very best in neither."""
-_DAMPING: Final = 60
+_RRF_K: Final = 60
 """The usual constant of reciprocal rank fusion: it keeps the first of one list from outweighing all else."""
 
 
-class Words(NamedTuple):
+class TextQuery(NamedTuple):
     """What is looked for beside a vector."""
 
     text: str
@@ -60,10 +60,10 @@ class Words(NamedTuple):
     analyzer: str
 
 
-class VectorQuestions:
+class VectorSearch:
     """Looks for what is near."""
 
-    def __init__(self, freshness: Freshness, queries: Queries, questions: Questions) -> None:
+    def __init__(self, freshness: Freshness, queries: QueryManager, questions: GeneratedQueries) -> None:
         self._queries = queries
         self._freshness = freshness
         self._questions = questions
@@ -79,7 +79,7 @@ class VectorQuestions:
         attribute: str,
         metric: Metric,
         recall: float,
-        words: Words | None = None,
+        words: TextQuery | None = None,
     ) -> list[Any]:
         """Return the `k` nearest as objects with `urn`, `score` and `doc`, the nearest first.
 
@@ -104,17 +104,17 @@ class VectorQuestions:
         if metric == "cosine" and not any(embedding):
             detail = "a vector of zeros has no direction, and no cosine with another: use the metric l2 or dot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
-        near = Near(attribute, embedding, _METRICS[metric], k if words is None else max(k, _RANKED), recall)
+        near = Near(attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall)
         collections = await self._collections(namespace, collection)
-        nearest = _best([await self._near(one, near, conditions) for one in collections], near.first)
+        nearest = _top([await self._search_vectors(one, near, conditions) for one in collections], near.first)
         if not nearest:
             await self._require_vectors(collections, near)
         if words is None:
             return nearest
-        worded = _best([await self._worded(one, near, conditions, words) for one in collections], near.first)
+        worded = _top([await self._search_text(one, near, conditions, words) for one in collections], near.first)
         if not worded and words.text.strip():
             await self._require_texts(collections, words.attribute)
-        return _fused(nearest, worded)[:k]
+        return _fuse(nearest, worded)[:k]
 
     async def _require_vectors(self, collections: Sequence[Collection], near: Near) -> None:
         """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
@@ -150,14 +150,14 @@ class VectorQuestions:
                 return rows[0]
         return None
 
-    async def _near(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> list[Any]:
+    async def _search_vectors(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> list[Any]:
         if (search := Nearby.of(collection, near, conditions)) is not None:
             found = await self._queries.nearby(search)
             if found is not None:
                 return found
         filters, params = as_aql(conditions)
         measure, way, score = _MEASURES[near.metric]
-        text = _TEXT.format(filters=filters, measure=measure, way=way, score=score)
+        text = _VECTOR_QUERY.format(filters=filters, measure=measure, way=way, score=score)
         try:
             return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
         except ThemisServerError as error:
@@ -165,11 +165,11 @@ class VectorQuestions:
                 raise
             return []  # another collection may have such vectors: `_require_vectors` judges all together
 
-    async def _worded(
-        self, collection: Collection, near: Near, conditions: Sequence[Condition], words: Words
+    async def _search_text(
+        self, collection: Collection, near: Near, conditions: Sequence[Condition], words: TextQuery
     ) -> list[Any]:
         filters, params = as_aql(conditions)
-        text = _BY_WORDS.format(filters=filters, analyzer=words.analyzer)
+        text = _TEXT_QUERY.format(filters=filters, analyzer=words.analyzer)
         return await self._rows(text, params | {"within": words.attribute, "text": words.text}, collection, near)
 
     async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: Near) -> list[Any]:
@@ -183,7 +183,7 @@ class VectorQuestions:
         await self._freshness.confirm_all()
         catalog.namespace(namespace)
         collections = catalog.collections.get(namespace, {})
-        found = [collections[name] for name in sorted(collections) if collections[name].record.model == _OF_VECTORS]
+        found = [collections[name] for name in sorted(collections) if collections[name].record.model == _VECTOR_MODEL]
         if not found:
             detail = f"the namespace {namespace!r} has no collection of model vector: say in which collection to look"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
@@ -194,15 +194,15 @@ def _names(collections: Sequence[Collection]) -> str:
     return ", ".join([repr(one.name) for one in collections])
 
 
-def _best(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
+def _top(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
     """Return the rows with the greatest scores, of those of several collections."""
     return sorted(chain.from_iterable(found), key=itemgetter("score"), reverse=True)[:count]
 
 
-def _fused(*rankings: Sequence[Any]) -> list[Any]:
+def _fuse(*rankings: Sequence[Any]) -> list[Any]:
     """Merge rows by their ranks, for their scores cannot be compared."""
     rows: dict[str, Any] = {}
     for ranking in rankings:
         for rank, row in enumerate(ranking, 1):
-            rows.setdefault(row["urn"], {**row, "score": 0.0})["score"] += 1 / (_DAMPING + rank)
+            rows.setdefault(row["urn"], {**row, "score": 0.0})["score"] += 1 / (_RRF_K + rank)
     return sorted(rows.values(), key=lambda row: -row["score"])

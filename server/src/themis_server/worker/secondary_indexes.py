@@ -15,15 +15,15 @@ from themis_server.storage import keys
 from themis_server.storage.pages import Pair, entities_at, paged, values_at
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 
-_FETCHED: Final = 256
-_FIRST: Final = 16
+_BATCH_MAX: Final = 256
+_FIRST_ORDERED_BATCH: Final = 16
 """So many documents come first in an order, then more and more."""
-_FIRST_OF_ENTRY: Final = 64
-_FEW: Final = 1000
+_FIRST_EQUAL_BATCH: Final = 64
+_MATCHES_ALWAYS_ALLOWED: Final = 1000
 """So many documents are read by an index, however few there are."""
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """So much of excerpts waits in memory; beyond it documents are read, a few at a time."""
-_SAME_MAX: Final = 10_000
+_TIES_MAX: Final = 10_000
 _UUID_BYTES: Final = 16
 _COUNT_BYTES: Final = 8
 
@@ -31,7 +31,7 @@ Pairs = list[tuple[bytes, bytes]]
 """Documents: the uuid and the stored form of each."""
 
 
-class IndexView:
+class IndexReader:
     """The indexes of some shards, as they were at one moment."""
 
     def __init__(self, state: ReadOnlyInstance, shards: Sequence[int]) -> None:
@@ -49,19 +49,19 @@ class IndexView:
         for page in self._state.scan(prefix, keys.after_prefix(prefix)):
             yield from [value + key[len(prefix) :] for key, value in page]
 
-    def found(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
+    def lookup(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
         """Return the documents with entries in some spans, in the order of a scan.
 
         None if the index is not complete, or they are more than `part_max` of the collection.
         """
-        wanted = self.keys_found(collection, index, spans, part_max)
-        return None if wanted is None else self.fetched(wanted)
+        wanted = self.lookup_keys(collection, index, spans, part_max)
+        return None if wanted is None else self.fetch(wanted)
 
-    def keys_found(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> list[bytes] | None:
+    def lookup_keys(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> list[bytes] | None:
         """Return the keys of these documents."""
         if not self._is_complete(collection, index):
             return None
-        left = self._found_max(collection, part_max)
+        left = self._matches_max(collection, part_max)
         wanted: list[bytes] = []
         for shard in self._shards:
             prefix, uuids = keys.index_prefix(shard, collection, index), set[bytes]()
@@ -75,11 +75,13 @@ class IndexView:
             wanted += [before + uuid for uuid in sorted(uuids)]
         return wanted
 
-    def excerpts(self, collection: int, index: int, spans: Sequence[Span], part_max: float) -> Iterator[Pairs] | None:
+    def lookup_covered(
+        self, collection: int, index: int, spans: Sequence[Span], part_max: float
+    ) -> Iterator[Pairs] | None:
         """Return what `found` does, but in the place of a document the excerpt that its entry has, if any."""
         if not self._is_complete(collection, index):
             return None
-        left, room = self._found_max(collection, part_max), _EXCERPTS_BYTES_MAX
+        left, room = self._matches_max(collection, part_max), _EXCERPTS_BYTES_MAX
         wanted: list[tuple[bytes, bytes]] = []
         for shard in self._shards:
             prefix, before = keys.index_prefix(shard, collection, index), keys.entity_prefix(shard, collection)
@@ -91,23 +93,25 @@ class IndexView:
                     if len(wanted) + len(found) > left:
                         return None
             wanted += sorted(found.items())
-        return paged(self._completed(wanted))
+        return paged(self._fill_uncovered(wanted))
 
-    def _completed(self, excerpts: Sequence[Pair]) -> Iterator[Pair]:
+    def _fill_uncovered(self, excerpts: Sequence[Pair]) -> Iterator[Pair]:
         lacking = values_at(self._state, [key for key, excerpt in excerpts if not excerpt])
         for key, excerpt in excerpts:
             if stored := excerpt or next(lacking):
                 yield key[-_UUID_BYTES:], stored
 
-    def _found_max(self, collection: int, part_max: float) -> int:
-        return max(int(part_max * self._count(collection)), _FEW)
+    def _matches_max(self, collection: int, part_max: float) -> int:
+        return max(int(part_max * self._count(collection)), _MATCHES_ALWAYS_ALLOWED)
 
-    def with_entry(self, collection: int, index: int, entry: Span) -> Iterator[Pairs] | None:
+    def scan_equal(self, collection: int, index: int, entry: Span) -> Iterator[Pairs] | None:
         """Return the documents with one entry, read as they are taken; None if the index is not complete.
 
         Equal entries are ordered by their uuids, so shard after shard they come in the order of a scan.
         """
-        return self._as_taken(self._keys(collection, index, entry)) if self._is_complete(collection, index) else None
+        return (
+            self._fetch_lazily(self._keys(collection, index, entry)) if self._is_complete(collection, index) else None
+        )
 
     def _keys(self, collection: int, index: int, span: Span) -> Iterator[bytes]:
         for shard in self._shards:
@@ -115,13 +119,13 @@ class IndexView:
             for page in self._state.scan_keys(prefix + span.start, prefix + span.end):
                 yield from [before + key[-_UUID_BYTES:] for key in page]
 
-    def _as_taken(self, wanted: Iterator[bytes]) -> Iterator[Pairs]:
-        size = _FIRST_OF_ENTRY
+    def _fetch_lazily(self, wanted: Iterator[bytes]) -> Iterator[Pairs]:
+        size = _FIRST_EQUAL_BATCH
         while some := list(islice(wanted, size)):
-            yield from self.fetched(some)
-            size = _FETCHED
+            yield from self.fetch(some)
+            size = _BATCH_MAX
 
-    def in_order(
+    def scan_ordered(
         self, collection: int, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterator[Pair] | None] | None:
         """Return the documents of a span in the order of their entries, those with equal ones in that of a scan.
@@ -143,18 +147,18 @@ class IndexView:
             reverse=descends,
         )
         wanted: list[bytes] = []
-        size = _FIRST
+        size = _FIRST_ORDERED_BATCH
         for _, same in groupby(entries, lambda place: ordering_prefix(place[0], fixed_bytes)):
             places = []
             for place in same:
                 places.append(place)
-                if len(places) > _SAME_MAX:
+                if len(places) > _TIES_MAX:
                     yield None
                     return
             wanted += [keys.entity_prefix(self._shards[at], collection) + uuid for _, at, uuid in sorted(places)]
             if len(wanted) >= size:
                 yield entities_at(self._state, wanted)
-                wanted, size = [], min(2 * size, _FETCHED)
+                wanted, size = [], min(2 * size, _BATCH_MAX)
         yield entities_at(self._state, wanted)
 
     def _entries(
@@ -174,6 +178,6 @@ class IndexView:
         counts = self._state.multi_get([keys.count(shard, collection) for shard in self._shards])
         return sum([int.from_bytes((raw or b"")[:_COUNT_BYTES]) for raw in counts])
 
-    def fetched(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
+    def fetch(self, wanted: Sequence[bytes]) -> Iterator[Pairs]:
         """Read documents by their keys."""
         return paged(entities_at(self._state, list(wanted)))

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, Final, Literal
 
 from themis_server._generated.urn import parse_prefix, split_urn
-from themis_server.coordinator.generated_queries import Questions
+from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.storage.references import canonical_reference, normalized_reference
@@ -17,9 +17,9 @@ from themis_server.storage.references import canonical_reference, normalized_ref
 Direction = Literal["outbound", "inbound", "any"]
 
 NODES_MAX: Final = 100_000
-_OF_EDGES: Final = "graph"
+_EDGE_MODEL: Final = "graph"
 
-_REACHED: Final = """\
+_TRAVERSAL: Final = """\
 FOR v IN @low..@high {direction} @start {edges} OPTIONS {{order: "bfs", uniqueVertices: "global"}}
   FILTER v != null
   LIMIT @limit
@@ -34,14 +34,14 @@ FOR p IN {direction} K_SHORTEST_PATHS @start TO @target {edges} OPTIONS {{weight
   }}"""
 
 
-class GraphQuestions:
+class GraphSearch:
     """Asks about graphs."""
 
-    def __init__(self, freshness: Freshness, questions: Questions) -> None:
+    def __init__(self, freshness: Freshness, questions: GeneratedQueries) -> None:
         self._freshness = freshness
-        self._questions = questions
+        self._queries = questions
 
-    async def reached(
+    async def traverse(
         self,
         start: str,
         *,
@@ -60,15 +60,15 @@ class GraphQuestions:
         """
         most = NODES_MAX + 1 if limit is None else limit
         params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": most}
-        text = _REACHED + ("v._id" if ids else "URN(v)")
-        rows = await self._rows(text, _place_of(start, "start", namespace), edges, direction, params)
+        text = _TRAVERSAL + ("v._id" if ids else "URN(v)")
+        rows = await self._rows(text, _namespace_of(start, "start", namespace), edges, direction, params)
         if len(rows) > NODES_MAX:
             raise ThemisServerError(
                 ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities can be reached: give a limit", limit=NODES_MAX
             )
         return rows
 
-    async def paths(
+    async def shortest_paths(
         self,
         start: str,
         target: str,
@@ -80,21 +80,21 @@ class GraphQuestions:
         limit: int,
     ) -> list[Any]:
         """Return the best paths between two entities: as the API has them."""
-        _place_of(target, "target", namespace)
+        _namespace_of(target, "target", namespace)
         params = {"start": start, "target": target, "limit": limit, "weight": weight or ""}
-        return await self._rows(_PATHS, _place_of(start, "start", namespace), edges, direction, params)
+        return await self._rows(_PATHS, _namespace_of(start, "start", namespace), edges, direction, params)
 
     async def _rows(
         self, text: str, namespace: str, edges: str | None, direction: Direction, params: Mapping[str, Any]
     ) -> list[Any]:
-        names = await self._edges(namespace, edges)
+        names = await self._edge_collections(namespace, edges)
         if not names:
             return []
         collections = {f"@e{at}": name for at, name in enumerate(names)}
         written = text.format(direction=direction.upper(), edges=", ".join([f"@{key}" for key in collections]))
-        return await self._questions.rows(written, {**params, **collections}, namespace)
+        return await self._queries.rows(written, {**params, **collections}, namespace)
 
-    async def _edges(self, namespace: str, name: str | None) -> list[str]:
+    async def _edge_collections(self, namespace: str, name: str | None) -> list[str]:
         """Return the collections of edges to follow: the one that is named, or all of them."""
         catalog = self._freshness.catalog
         if name is not None:
@@ -103,10 +103,10 @@ class GraphQuestions:
         await self._freshness.confirm_all()
         catalog.namespace(namespace)
         found = catalog.collections.get(namespace, {})
-        return [name for name in sorted(found) if found[name].record.model == _OF_EDGES]
+        return [name for name in sorted(found) if found[name].record.model == _EDGE_MODEL]
 
 
-def _place_of(reference: str, what: str, namespace: str) -> str:
+def _namespace_of(reference: str, what: str, namespace: str) -> str:
     """Return the namespace of an entity: that of its URN, or the one where others are looked for."""
     found = canonical_reference(normalized_reference(reference), namespace)
     if found is None:

@@ -28,13 +28,13 @@ from typing import Final, NamedTuple, NoReturn
 
 RECORD: Final = struct.Struct(">cIi")
 FORK: Final = b"F"
-END: Final = b"E"
-BORN: Final = b"B"
-ENDED: Final = b"X"
+KILL: Final = b"E"
+STARTED: Final = b"B"
+EXITED: Final = b"X"
 
-_GIVES_WAY: Final = 5
+_NICENESS: Final = 5
 """How much nicer workers are than their node: whoever reads or writes a document does not wait for a scan."""
-_TURN_NS: Final = 100_000_000
+_TIME_SLICE_NS: Final = 100_000_000
 """How long workers want to keep a core (Linux 6.12): who wants one for less comes first, even while a worker has it."""
 _SCHED_ATTR: Final = struct.Struct("=IIQiIQQQ")
 """`struct sched_attr`: its size, policy, flags, niceness, priority, and three times of which the first is the turn."""
@@ -42,10 +42,10 @@ _KEEP_POLICY: Final = 0x08
 """Whoever runs the node as a batch, say, means its workers, too."""
 _SCHED_SETATTR: Final = {"x86_64": 314, "aarch64": 274}
 """The number of Linux's system call, which the C library has no function for."""
-_KILLED_FIRST: Final = 500
+_OOM_SCORE_ADJ: Final = 500
 """By how much sooner the kernel ends a worker than others of its size when memory runs out (-1000 to 1000)."""
 _PR_SET_PDEATHSIG: Final = 1
-_HELD_BACK: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+_IGNORED_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 """Signals that a terminal or a service manager sends to the whole group of the node: the node decides."""
 
 
@@ -57,7 +57,7 @@ class Record(NamedTuple):
     value: int = 0
 
 
-class Nursery:
+class ForkServer:
     """Forks workers and ends them."""
 
     def __init__(self, control: socket.socket, work: Callable[[socket.socket], NoReturn]) -> None:
@@ -70,8 +70,8 @@ class Nursery:
 
     def run(self) -> None:
         """Do what the node says until it is gone."""
-        give_way()
-        for number in _HELD_BACK:
+        lower_priority()
+        for number in _IGNORED_SIGNALS:
             signal.signal(number, signal.SIG_IGN)
         self._wake.setblocking(False)
         signal.signal(signal.SIGCHLD, lambda *_: None)
@@ -85,11 +85,11 @@ class Nursery:
                 self._woken.recv(4096)
                 self._reap()
             if self._control in ready:
-                there = self._obey()
+                there = self._handle_record()
         for pid in self._workers.values():
             os.kill(pid, signal.SIGKILL)
 
-    def _obey(self) -> bool:
+    def _handle_record(self) -> bool:
         """Carry out one record; False if the node is gone."""
         try:
             data, sockets, _, _ = socket.recv_fds(self._control, RECORD.size, 1)
@@ -100,7 +100,7 @@ class Nursery:
         record = Record(*RECORD.unpack(data))
         if record.kind == FORK:
             self._fork(record.worker, socket.socket(fileno=sockets[0]))
-        elif record.kind == END and record.worker in self._workers:
+        elif record.kind == KILL and record.worker in self._workers:
             os.kill(self._workers[record.worker], signal.SIGKILL)
         return True
 
@@ -110,7 +110,7 @@ class Nursery:
         if pid == 0:
             try:
                 die_with(nursery)
-                offer_memory()
+                raise_oom_score()
                 signal.set_wakeup_fd(-1)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 for others in (self._control, self._woken, self._wake):
@@ -122,29 +122,29 @@ class Nursery:
                 os._exit(1)
         sock.close()
         self._workers[worker] = pid
-        self._tell(Record(BORN, worker, pid))
+        self._send(Record(STARTED, worker, pid))
 
     def _reap(self) -> None:
         for worker, pid in list(self._workers.items()):
             ended, status = os.waitpid(pid, os.WNOHANG)
             if ended:
                 del self._workers[worker]
-                self._tell(Record(ENDED, worker, os.waitstatus_to_exitcode(status)))
+                self._send(Record(EXITED, worker, os.waitstatus_to_exitcode(status)))
 
-    def _tell(self, record: Record) -> None:
+    def _send(self, record: Record) -> None:
         try:
             self._control.sendall(RECORD.pack(*record))
         except OSError:
             sys.exit(0)
 
 
-def give_way() -> None:
+def lower_priority() -> None:
     """Let this process, and all that it forks, have what the node leaves of the cores."""
-    os.nice(_GIVES_WAY)
+    os.nice(_NICENESS)
     call = _SCHED_SETATTR.get(os.uname().machine)
     if sys.platform == "linux" and call is not None:
         nice = os.getpriority(os.PRIO_PROCESS, 0)
-        attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TURN_NS, 0, 0)
+        attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TIME_SLICE_NS, 0, 0)
         ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # an older kernel refuses it, or takes the niceness alone
 
 
@@ -156,7 +156,7 @@ def die_with(parent: int) -> None:
         os._exit(0)
 
 
-def offer_memory() -> None:
+def raise_oom_score() -> None:
     """Have the kernel end this process before its node, should the machine run out of memory."""
     with suppress(OSError):
-        Path("/proc/self/oom_score_adj").write_text(f"{_KILLED_FIRST}")
+        Path("/proc/self/oom_score_adj").write_text(f"{_OOM_SCORE_ADJ}")

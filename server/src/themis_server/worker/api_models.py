@@ -12,7 +12,7 @@ from themis_server.query.explaining import Explained
 _DECIMALS: Final = 6
 
 
-def extra(answer: Answer, worked_s: float, memory_bytes_max: int) -> models.QueryExtra:
+def query_extra(answer: Answer, worked_s: float, memory_bytes_max: int) -> models.QueryExtra:
     """Return what is to be said of a query so far."""
     stats = answer.stats
     return models.QueryExtra(
@@ -26,11 +26,11 @@ def extra(answer: Answer, worked_s: float, memory_bytes_max: int) -> models.Quer
             execution_time_s=round(worked_s, _DECIMALS),
             memory_bytes_max=memory_bytes_max,
         ),
-        plan=None if answer.explain is None else plan(answer.explain()),
+        plan=None if answer.explain is None else query_plan(answer.explain()),
     )
 
 
-def plan(explanation: Explanation) -> models.QueryPlan:
+def query_plan(explanation: Explanation) -> models.QueryPlan:
     """Return how a query is carried out."""
     used = {name: "write" for name in explanation.written} | {
         name: "read" for name in explanation.read if name not in explanation.written

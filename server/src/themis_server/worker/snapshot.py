@@ -23,12 +23,12 @@ from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.worker.channel import Channel
-from themis_server.worker.indexes import IndexView
-from themis_server.worker.memory import Limit
-from themis_server.worker.messages import Complaint, FindRing, Look, LookAgain, Ring, Sight
+from themis_server.worker.memory import MemoryLimit
+from themis_server.worker.messages import FindRing, LogWarning, OpenSnapshot, Ring, SnapshotInfo, ValidateSnapshot
+from themis_server.worker.secondary_indexes import IndexReader
 
-_TRIES_MAX: Final = 3
-_sight = msgspec.msgpack.Decoder(Sight)
+_ATTEMPTS_MAX: Final = 3
+_snapshot_info = msgspec.msgpack.Decoder(SnapshotInfo)
 _ring = msgspec.msgpack.Decoder(Ring)
 
 
@@ -45,7 +45,7 @@ class Placement:
         return list(map(self._shards.__getitem__, map(self._owner_of, map(uuid_from_bytes, uuids))))
 
 
-class View:
+class Snapshot:
     """Shards as they were at one moment."""
 
     def __init__(
@@ -58,7 +58,7 @@ class View:
         self._state = state
         self._placement = placement
         self._dropped: dict[int, bool] = {}
-        self.indexes = IndexView(state, sorted(shards))
+        self.indexes = IndexReader(state, sorted(shards))
         self.shards = shards
         """The numbers of those that can be read here: one at least."""
         self.columns = columns
@@ -99,7 +99,7 @@ class View:
         return self._dropped[collection]
 
 
-class Files:
+class SnapshotSource:
     """The files of the node; they stay open from one query to the next."""
 
     def __init__(self, data: Path) -> None:
@@ -108,41 +108,47 @@ class Files:
         self._state: ReadOnlyInstance | None = None
         self._placement: Placement | None = None
 
-    def view(self, channel: Channel, limit: Limit) -> View | None:
+    def snapshot(self, channel: Channel, limit: MemoryLimit) -> Snapshot | None:
         """Return the state of the shards that may be read here; None if the files cannot be read."""
-        for _ in range(_TRIES_MAX):
-            sight = _sight.decode(channel.answer(channel.ask(Look(channel.next_number()))))
+        for _ in range(_ATTEMPTS_MAX):
+            sight = _snapshot_info.decode(channel.wait_reply(channel.request(OpenSnapshot(channel.next_number()))))
             if not sight.installs:
                 return None
             try:
                 with limit.lifted():
-                    state = self._opened()
-                    is_there = state.catch_up(sight.landmark)
+                    state = self._open()
+                    is_there = state.catch_up(sight.sequence_number)
             except EngineError as error:
                 self._state = None
-                channel.send(Complaint(str(error)))
+                channel.send(LogWarning(str(error)))
                 return None
             if is_there:
-                return self._whole(state, sight, channel)
-        channel.send(Complaint("the state of the node did not stand still long enough to be read from its files"))
+                return self._validate(state, sight, channel)
+        channel.send(LogWarning("the state of the node did not stand still long enough to be read from its files"))
         return None
 
-    def _opened(self) -> ReadOnlyInstance:
+    def _open(self) -> ReadOnlyInstance:
         if self._state is None:
             self._state = ReadOnlyInstance(self._data / "data", self._data / "queries")
         return self._state
 
-    def _placed(self, epoch: int, channel: Channel) -> Placement | None:
+    def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:
         """Return where keys were when the node spoke of an epoch; None if they have moved since."""
         if self._placement is None or self._placement.epoch < epoch:
-            self._placement = Placement(_ring.decode(channel.answer(channel.ask(FindRing(channel.next_number())))))
+            self._placement = Placement(
+                _ring.decode(channel.wait_reply(channel.request(FindRing(channel.next_number()))))
+            )
         return self._placement if self._placement.epoch == epoch else None
 
-    def _whole(self, state: ReadOnlyInstance, sight: Sight, channel: Channel) -> View | None:
+    def _validate(self, state: ReadOnlyInstance, sight: SnapshotInfo, channel: Channel) -> Snapshot | None:
         """Return what can be read of a state. If there is more in it than what was looked at, a shard may be half
         there: a snapshot takes the place of what it had."""
         shards = frozenset(sight.installs)
-        if state.sequence > sight.landmark:
-            again = _sight.decode(channel.answer(channel.ask(LookAgain(channel.next_number()))))
+        if state.sequence > sight.sequence_number:
+            again = _snapshot_info.decode(channel.wait_reply(channel.request(ValidateSnapshot(channel.next_number()))))
             shards = frozenset(shard for shard, installs in again.installs.items() if installs == sight.installs[shard])
-        return View(state, shards, sight.columns, partial(self._placed, sight.ring, channel)) if shards else None
+        return (
+            Snapshot(state, shards, sight.columns, partial(self._placement_at, sight.ring_epoch, channel))
+            if shards
+            else None
+        )

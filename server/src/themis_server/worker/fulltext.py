@@ -29,19 +29,26 @@ from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
 from themis_server.worker.channel import Channel
-from themis_server.worker.files import View
-from themis_server.worker.memory import Limit
-from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
+from themis_server.worker.memory import MemoryLimit
+from themis_server.worker.messages import (
+    NOT_WRITTEN,
+    DerivedFileInfo,
+    FindDerivedFile,
+    LogWarning,
+    ReportDerivedFileBuilt,
+    WatchDerivedFile,
+)
+from themis_server.worker.snapshot import Snapshot
 
 _OPEN_MAX: Final = 8
-_PART_MAX: Final = 0.1
+_MATCHED_FRACTION_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole."""
-_FIRST: Final = 64
+_FIRST_BATCH: Final = 64
 """So many of the best come first, then more and more."""
-_ROUNDED: Final = 1e-9
+_SCORE_TOLERANCE: Final = 1e-9
 """What the order of additions may change of a score, as a part of the greatest."""
 Pairs = list[tuple[bytes, bytes]]
-_found = msgspec.msgpack.Decoder(ColumnsFound | None)
+_file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class WordFiles:
@@ -61,7 +68,7 @@ class WordFiles:
         return found
 
 
-class CurrentWords:
+class MergedTextIndex:
     """The words of a collection as a query looks at it."""
 
     def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, view: KeyReader) -> None:
@@ -89,22 +96,22 @@ class CurrentWords:
     def _read(self, some: Sequence[bytes]) -> Iterator[Pairs]:
         return paged(entities_at(self._view, list(some)))
 
-    def counts(self, field: Field) -> FieldCounts:
+    def counts(self, field: Field) -> FieldStatistics:
         """Return how many words a field has."""
-        return FieldCounts(self.parts, field)
+        return FieldStatistics(self.parts, field)
 
     def pages(
         self, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
     ) -> Iterator[Iterable[Pair]] | None:
         """Yield entities as `query.store.Store.worded` does."""
-        found = [np.flatnonzero(_meeting(segment, wanted) & holds) for segment, holds in self.parts]
+        found = [np.flatnonzero(_matching_rows(segment, wanted) & holds) for segment, holds in self.parts]
         if formula is None:
-            if sum(map(len, found)) > _PART_MAX * sum([int(holds.sum()) for _, holds in self.parts]):
+            if sum(map(len, found)) > _MATCHED_FRACTION_MAX * sum([int(holds.sum()) for _, holds in self.parts]):
                 return None
             return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
-        return self._best(found, formula, worths)
+        return self._ranked(found, formula, worths)
 
-    def _best(self, found: Sequence[Any], formula: Formula, worths: Sequence[Worth]) -> Iterator[Iterable[Pair]]:
+    def _ranked(self, found: Sequence[Any], formula: Formula, worths: Sequence[Worth]) -> Iterator[Iterable[Pair]]:
         scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
         for attribute, analyzer, word, boost in worths:
             field = Field(attribute, analyzer)
@@ -120,8 +127,8 @@ class CurrentWords:
         of_found = np.concatenate([added[rows] for added, rows in zip(scores, found, strict=True)])
         part = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
         rows = np.concatenate(found)
-        ranking = Ranking(_FIRST)
-        ranking.add(of_found, _ROUNDED * float(np.abs(of_found).max(initial=0)))
+        ranking = Ranking(_FIRST_BATCH)
+        ranking.add(of_found, _SCORE_TOLERANCE * float(np.abs(of_found).max(initial=0)))
         for places in pages(ranking):
             some = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
             yield entities_at(self._view, sorted(some))
@@ -137,7 +144,7 @@ class CurrentWords:
         ]
 
 
-class FieldCounts:
+class FieldStatistics:
     """A `query.store.WordCounts`."""
 
     def __init__(self, parts: Sequence[tuple[Segment, RowMask]], field: Field) -> None:
@@ -151,7 +158,7 @@ class FieldCounts:
         return sum([int(np.count_nonzero(holds[words.find(word).rows])) for words, holds in self._parts])
 
 
-def _meeting(segment: Segment, wanted: Wanted) -> RowMask:
+def _matching_rows(segment: Segment, wanted: Wanted) -> RowMask:
     """Return which rows may meet a condition."""
     match wanted:
         case Has(attribute, analyzer, some, least):
@@ -162,7 +169,7 @@ def _meeting(segment: Segment, wanted: Wanted) -> RowMask:
             return found >= least
         case Every(parts) | Some(parts):
             joined = np.logical_and if isinstance(wanted, Every) else np.logical_or
-            met: RowMask = joined.reduce([_meeting(segment, part) for part in parts])
+            met: RowMask = joined.reduce([_matching_rows(segment, part) for part in parts])
             return met
 
 
@@ -175,53 +182,53 @@ def fields_of(wanted: Wanted) -> Iterator[Field]:
             yield from fields_of(part)
 
 
-class WordsOf:
+class FullTextProvider:
     """Finds the words of collections for one query."""
 
-    def __init__(self, files: WordFiles, channel: Channel, limit: Limit) -> None:
+    def __init__(self, files: WordFiles, channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
-        self._known: dict[int, tuple[frozenset[Field], CurrentWords | None]] = {}
+        self._indexes: dict[int, tuple[frozenset[Field], MergedTextIndex | None]] = {}
 
     def watch(self, collection: int, fields: Sequence[Field]) -> None:
         """Have writes to a collection watched, before the query looks at the data: then a file can be made of it."""
-        self._channel.tell(WatchKept(self._channel.next_number(), collection, "words", _names(fields)))
+        self._channel.notify(WatchDerivedFile(self._channel.next_number(), collection, "words", _names(fields)))
 
-    def find(self, collection: int, fields: Sequence[Field], view: View) -> CurrentWords | None:
+    def find(self, collection: int, fields: Sequence[Field], view: Snapshot) -> MergedTextIndex | None:
         """Return the words of some fields; None if there are none."""
-        known = self._known.get(collection)
+        known = self._indexes.get(collection)
         if known is None or not known[0].issuperset(fields):
-            known = self._known[collection] = (frozenset(fields), self._find(collection, fields, view))
+            known = self._indexes[collection] = (frozenset(fields), self._find(collection, fields, view))
         return known[1]
 
-    def _find(self, collection: int, fields: Sequence[Field], view: View) -> CurrentWords | None:
+    def _find(self, collection: int, fields: Sequence[Field], view: Snapshot) -> MergedTextIndex | None:
         channel = self._channel
-        wanted = FindKept(channel.next_number(), collection, "words", _names(fields))
-        found = _found.decode(channel.answer(channel.ask(wanted)))
+        wanted = FindDerivedFile(channel.next_number(), collection, "words", _names(fields))
+        found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
         if found is None:
             return None
         try:
             with self._limit.lifted():  # it stays for later queries
-                if found.makes:
-                    self._make(found, collection, view)
-                return CurrentWords(
-                    self._files.opened(found.path), [] if found.makes else found.changed, collection, view
+                if found.build_attributes:
+                    self._build(found, collection, view)
+                return MergedTextIndex(
+                    self._files.opened(found.path), [] if found.build_attributes else found.changed, collection, view
                 )
         except OSError as error:
-            if found.makes:
-                channel.send(Complaint(f"words cannot be kept: {error}"))
+            if found.build_attributes:
+                channel.send(LogWarning(f"words cannot be kept: {error}"))
             return None
 
-    def _make(self, wanted: ColumnsFound, collection: int, view: View) -> None:
+    def _build(self, wanted: DerivedFileInfo, collection: int, view: Snapshot) -> None:
         rows = size = 0
         try:
-            if wanted.old:
-                old = CurrentWords(self._files.opened(wanted.old), wanted.changed, collection, view)
+            if wanted.base_path:
+                old = MergedTextIndex(self._files.opened(wanted.base_path), wanted.changed, collection, view)
                 segment = merge_segments(old.parts)
             else:
                 segment = build_segment(
-                    [_field(name) for name in wanted.makes],
+                    [_field(name) for name in wanted.build_attributes],
                     [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)],
                 )
             rows, size = len(segment.uuids), write(Path(wanted.path), segment)
@@ -229,8 +236,10 @@ class WordsOf:
             size = NOT_WRITTEN
             raise
         finally:
-            made = MadeKept(self._channel.next_number(), "words", wanted.path, wanted.makes, rows, size)
-            self._channel.tell(made)
+            made = ReportDerivedFileBuilt(
+                self._channel.next_number(), "words", wanted.path, wanted.build_attributes, rows, size
+            )
+            self._channel.notify(made)
 
 
 def _names(fields: Sequence[Field]) -> tuple[str, ...]:

@@ -13,14 +13,21 @@ from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, w
 from themis_server.query.store import Near
 from themis_server.storage.pages import Pair
 from themis_server.worker.channel import Channel
-from themis_server.worker.columns import ColumnsOf
-from themis_server.worker.files import View
-from themis_server.worker.matrix import Search
-from themis_server.worker.memory import Limit
-from themis_server.worker.messages import NOT_WRITTEN, ColumnsFound, Complaint, FindKept, MadeKept, WatchKept
+from themis_server.worker.columns import ColumnProvider
+from themis_server.worker.memory import MemoryLimit
+from themis_server.worker.messages import (
+    NOT_WRITTEN,
+    DerivedFileInfo,
+    FindDerivedFile,
+    LogWarning,
+    ReportDerivedFileBuilt,
+    WatchDerivedFile,
+)
+from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.snapshot import Snapshot
 
 _OPEN_MAX: Final = 8
-_found = msgspec.msgpack.Decoder(ColumnsFound | None)
+_file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class VectorFiles:
@@ -40,10 +47,10 @@ class VectorFiles:
         return found
 
 
-class Nearest:
+class VectorProvider:
     """Finds entities by their vectors for one query."""
 
-    def __init__(self, files: VectorFiles, channel: Channel, limit: Limit) -> None:
+    def __init__(self, files: VectorFiles, channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
@@ -51,33 +58,35 @@ class Nearest:
     def watch(self, collection: int, near: Near) -> None:
         """Have writes to a collection watched, before the query looks at the data: then a matrix can be made of it."""
         channel = self._channel
-        channel.tell(WatchKept(channel.next_number(), collection, "vectors", names_of(near)))
+        channel.notify(WatchDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near)))
 
     def pages(
-        self, collection: int, near: Near, view: View, columns: ColumnsOf | None
+        self, collection: int, near: Near, view: Snapshot, columns: ColumnProvider | None
     ) -> Iterator[Iterator[Pair]] | None:
         """Yield entities as `query.store.Store.nearest` does; None: there is no matrix."""
         channel, reader = self._channel, VectorReader(near.attribute, len(near.to))
-        wanted = FindKept(channel.next_number(), collection, "vectors", names_of(near))
-        found = _found.decode(channel.answer(channel.ask(wanted)))
+        wanted = FindDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near))
+        found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
         if found is None:
             return None
         try:
             with self._limit.lifted():  # it stays for later queries
-                if found.makes and not self._make(found, collection, view, reader, len(near.to)):
+                if found.build_attributes and not self._build(found, collection, view, reader, len(near.to)):
                     return None
                 vectors = self._files.opened(found.path)
         except OSError as error:
-            if found.makes:
-                channel.send(Complaint(f"vectors cannot be kept: {error}"))
+            if found.build_attributes:
+                channel.send(LogWarning(f"vectors cannot be kept: {error}"))
             return None
-        changed = [] if found.makes else found.changed
+        changed = [] if found.build_attributes else found.changed
         passing = None
         if near.tests and columns is not None:
-            passing = columns.passing(collection, near.tests, view, vectors)
-        return Search(vectors, changed, collection, view, reader, passing=passing).pages(near)
+            passing = columns.prefilter(collection, near.tests, view, vectors)
+        return NeighborSearch(vectors, changed, collection, view, reader, passing=passing).pages(near)
 
-    def _make(self, wanted: ColumnsFound, collection: int, view: View, reader: VectorReader, dimension: int) -> bool:
+    def _build(
+        self, wanted: DerivedFileInfo, collection: int, view: Snapshot, reader: VectorReader, dimension: int
+    ) -> bool:
         rows = size = 0
         try:
             shards = [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)]
@@ -86,11 +95,13 @@ class Nearest:
             size = NOT_WRITTEN
             raise
         finally:
-            made = MadeKept(self._channel.next_number(), "vectors", wanted.path, wanted.makes, rows, size)
-            self._channel.tell(made)
+            made = ReportDerivedFileBuilt(
+                self._channel.next_number(), "vectors", wanted.path, wanted.build_attributes, rows, size
+            )
+            self._channel.notify(made)
         return size > 0
 
 
-def names_of(near: Near) -> tuple[str, ...]:
+def vector_file_names(near: Near) -> tuple[str, ...]:
     """Return the name under which the vectors of an attribute are known."""
     return (f"{len(near.to)}:{near.attribute}",)

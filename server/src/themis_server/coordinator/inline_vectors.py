@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from itertools import islice
 from typing import Final
 
-from themis_server.derived.registry import ColumnsKept, Shards
+from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
 from themis_server.indexes.secondary.lookup import Pairs
 from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.store import Near
 from themis_server.shard.replica import Replica
-from themis_server.worker.columns import ColumnFiles, CurrentColumns
-from themis_server.worker.matrix import Search, TooLong
-from themis_server.worker.nearest import VectorFiles, names_of
+from themis_server.worker.columns import ColumnFiles, MergedColumns
+from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
+from themis_server.worker.vectors import VectorFiles, vector_file_names
 
 _NUMBERS_MAX: Final = 2_000_000
 """So many are multiplied in half a millisecond."""
@@ -23,10 +23,10 @@ _VALUES_BYTES_MAX: Final = 64 << 10
 _CHANGED_MAX: Final = 100
 
 
-class Matrices:
+class InlineVectorSearch:
     """Looks into the files. Belongs to the event loop."""
 
-    def __init__(self, vectors: ColumnsKept, columns: ColumnsKept) -> None:
+    def __init__(self, vectors: DerivedFileRegistry, columns: DerivedFileRegistry) -> None:
         self._kept_vectors = vectors
         self._kept_columns = columns
         self._vectors = VectorFiles()
@@ -51,19 +51,19 @@ class Matrices:
                     return None
                 if count >= near.first:
                     return found, False
-        except (TooLong, OSError):
+        except (BudgetExceeded, OSError):
             return None
         return found, True
 
-    def search(self, collection: int, near: Near, replicas: Sequence[Replica]) -> Search | None:
-        """Return a search in all shards that takes little time or raises `TooLong`; None if a worker has to look.
+    def search(self, collection: int, near: Near, replicas: Sequence[Replica]) -> NeighborSearch | None:
+        """Return a search of all shards with a small budget; None if a worker must run it.
 
         Raises:
             OSError: a file cannot be opened.
         """
         shards = tuple(sorted([(replica.group, replica.view.installs) for replica in replicas]))
         view = replicas[0].engine
-        known = _found(self._kept_vectors, collection, names_of(near), shards)
+        known = _found(self._kept_vectors, collection, vector_file_names(near), shards)
         if known is None:
             return None
         path, changed = known
@@ -78,15 +78,17 @@ class Matrices:
             columns = self._columns.opened(known[0])
             if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
                 return None
-            passing = CurrentColumns(columns, names, known[1], collection, view).passing(near.tests, vectors)
+            passing = MergedColumns(columns, names, known[1], collection, view).prefilter(near.tests, vectors)
         reader = VectorReader(near.attribute, len(near.to))
-        return Search(vectors, changed, collection, view, reader, passing=passing, numbers_max=_NUMBERS_MAX)
+        return NeighborSearch(vectors, changed, collection, view, reader, passing=passing, numbers_max=_NUMBERS_MAX)
 
 
-def _found(kept: ColumnsKept, collection: int, names: Sequence[str], shards: Shards) -> tuple[str, list[bytes]] | None:
+def _found(
+    kept: DerivedFileRegistry, collection: int, names: Sequence[str], shards: ShardInstalls
+) -> tuple[str, list[bytes]] | None:
     """Return a file, and the keys that were written since it was made; None: there is none, or they are many."""
     found = kept.find(collection, names, shards, kept.marks())
-    if found is not None and found.makes:
-        kept.postponed(found.path)
+    if found is not None and found.build_attributes:
+        kept.postpone_build(found.path)
         return None
     return None if found is None or len(found.changed) > _CHANGED_MAX else (found.path, found.changed)
