@@ -89,7 +89,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("stored fields of an index", "IndexCreate/stored/maxItems"),
         Limit("columns of a primary key", "CollectionSchemaChange/primary_key/maxItems"),
         Limit("checks of a schema", "api.handlers.schemas:_CHECKS_MAX"),
-        Limit("one check", "query.checks:TEXT_MAX", "characters"),
+        Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(
             "patterns with lookarounds or backreferences, on one document",
             "schema.patterns:SECONDS_MAX",

@@ -22,7 +22,7 @@ from benchmarks.peers.peer import PeerMissingError, Setting
 from benchmarks.peers.vectors import PgVector, faiss, pgvector
 from themis_server.indexes.vector.ranking import Page
 from themis_server.indexes.vector.vector_file import VectorReader
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.storage.memory import MemoryEngine
 from themis_server.worker.columns import PreFilterSpec
 from themis_server.worker.neighbor_search import NeighborSearch
@@ -177,7 +177,9 @@ def _alone(_stack: contextlib.ExitStack, setting: Setting, made: Vectors) -> tup
     ]
 
     def ask(question: Question) -> Page:
-        return next(searches[question.language].ranked(Near("embedding", question.to, "cosine", NEAREST, RECALL)))
+        return next(
+            searches[question.language].ranked(VectorQuery("embedding", question.to, "cosine", NEAREST, RECALL))
+        )
 
     def measure(duration_s: float, _number: int) -> Cost:
         begun_s, before_s, times = time.monotonic(), time.thread_time(), 0

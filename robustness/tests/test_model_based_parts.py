@@ -19,7 +19,7 @@ from robustness.model_based.families import FAMILIES
 from robustness.model_based.judge import Ranking, Rows
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.values import merged, order_key
-from themis_server.query.plan.rules import switched_on
+from themis_server.query.optimizer import switched_on
 
 
 def test_the_model_imports_only_the_standard_library() -> None:

@@ -27,7 +27,7 @@ from themis_server.gateway.snapshot import Here
 from themis_server.metadata import releases
 from themis_server.metadata.topology import shard_id
 from themis_server.observability.log import get_logger
-from themis_server.query.store import Collection, Gathering, Graph
+from themis_server.query.store import Collection, FragmentRows, Graph
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import FoundPart
 from themis_server.storage.engine import EngineError
@@ -235,7 +235,7 @@ class QueryData:
         self.reads.saw(served)
         return Page(page.pairs, page.more)
 
-    async def _gather(self, _: Gather) -> Gathering | None:
+    async def _gather(self, _: Gather) -> FragmentRows | None:
         assert self._parts is not None, "only a query that has parts is split"
         return await self._parts.next()
 

@@ -20,7 +20,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing import Routing
-from themis_server.query.store import Gathering, Measured
+from themis_server.query.store import FragmentRows, StepProfile
 
 _BATCH_ROWS: Final = 20_000
 """So many rows a part sends at once, if they are no more bytes than an answer may have."""
@@ -78,7 +78,7 @@ class _Stats(msgspec.Struct):
 
 
 class _Plan(msgspec.Struct):
-    steps: tuple[Measured, ...]
+    steps: tuple[StepProfile, ...]
 
 
 class _Extra(msgspec.Struct):
@@ -130,11 +130,11 @@ class Fragments:
         self._shards_by_node = places
         self._runner = runner
         self._provenance = sources
-        self._ready: asyncio.Queue[Gathering | Exception | None] = asyncio.Queue(len(places))
+        self._ready: asyncio.Queue[FragmentRows | Exception | None] = asyncio.Queue(len(places))
         self._running: list[asyncio.Task[None]] = []
         self._unfinished = len(places)
 
-    async def next(self) -> Gathering | None:
+    async def next(self) -> FragmentRows | None:
         """Return rows of any part, None after the last; raises what a part has ended in."""
         if not self._running:
             self._running = [
@@ -172,7 +172,7 @@ class Fragments:
                 count, told, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
                 steps = () if extra.plan is None else extra.plan.steps
-                await self._enqueue(Gathering(bytes(result.results), warnings, count, node_id, steps), cursor)
+                await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps), cursor)
                 if cursor is not None:
                     body = await self._runner.next(cursor, None, None)
             await self._ready.put(None)
@@ -184,7 +184,7 @@ class Fragments:
         except Exception as error:  # whoever waits for rows has to be told, whatever it is
             await self._ready.put(error)
 
-    async def _enqueue(self, rows: Gathering, cursor: str | None) -> None:
+    async def _enqueue(self, rows: FragmentRows, cursor: str | None) -> None:
         """Wait until there is room for rows: that takes as long as the client needs for those of all parts."""
         renewing = None if cursor is None else asyncio.create_task(self._renew(cursor), name="query-part-renewal")
         try:

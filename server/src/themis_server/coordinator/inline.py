@@ -24,20 +24,20 @@ from themis_server.gateway.read_session import NotProven, Reads, as_known
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import Pairs
 from themis_server.metadata.catalog import Catalog
-from themis_server.query.answer import Question, answer
+from themis_server.query.engine import Statement, execute_query
 from themis_server.query.errors import QueryError
 from themis_server.query.planning import PLANS_KEPT
 from themis_server.query.store import (
     Collection,
     Columns,
-    Gathering,
+    FragmentRows,
     Graph,
-    Near,
-    PointsWanted,
     SeriesPoints,
-    Wanted,
-    WordCounts,
-    Worth,
+    SeriesQuery,
+    TermStatistics,
+    TermWeight,
+    TextQuery,
+    VectorQuery,
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.shard.replica import Replica
@@ -162,7 +162,7 @@ class InlineExecutor:
 
     def _answered(self, asked: QueryRequest, store: _Documents) -> Rows | None:
         began_s = self._clock.monotonic_s()
-        question = Question(
+        question = Statement(
             asked.text,
             _params(asked.params),
             full_count=asked.full_count,
@@ -170,8 +170,8 @@ class InlineExecutor:
             max_warning_count=asked.max_warning_count,
             rules=asked.rules,
         )
-        found = answer(question, store, now_ms=self._clock.unix_ms(), random=_no_random)
-        if not found.is_brief:
+        found = execute_query(question, store, now_ms=self._clock.unix_ms(), random=_no_random)
+        if not found.can_inline:
             return None
         rows: list[bytes] = []
         size = 0
@@ -193,8 +193,8 @@ class InlineExecutor:
 class _Documents:
     """A `query.store.Store` of a few documents; whatever else a query may ask for is too much."""
 
-    places = 1
-    has_all = True
+    fragment_count = 1
+    has_all_data = True
 
     def __init__(
         self, namespace: str, catalog: Catalog, reads: Reads, fetched: Fetched, matrices: InlineVectorSearch
@@ -212,7 +212,7 @@ class _Documents:
         found = self._catalog.collections.get(namespace or self.namespace, {}).get(name)
         return _too_much() if found is None else as_known(found)
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Pairs]:
+    def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Pairs]:
         """Read the entities whose vectors are nearest to one."""
 
         def read(replicas: Sequence[Replica]) -> tuple[list[Pairs], bool] | None:
@@ -251,7 +251,7 @@ class _Documents:
         if self._documents_left < 0 or self._bytes_left < 0:
             _too_much()
 
-    def gather(self) -> Iterator[Gathering]:
+    def gather(self) -> Iterator[FragmentRows]:
         """Refuse."""
         _too_much()
 
@@ -275,7 +275,7 @@ class _Documents:
         """Refuse."""
         _too_much()
 
-    def found(
+    def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities that an index leads to."""
@@ -285,28 +285,28 @@ class _Documents:
         self._take([stored for _, stored in found])
         return iter([found])
 
-    def with_entry(
+    def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Refuse."""
         _too_much()
 
-    def in_order(
+    def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Refuse."""
         _too_much()
 
-    def points(self, collection: Collection, wanted: PointsWanted) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
         """Refuse."""
         _too_much()
 
-    def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Refuse."""
         _too_much()
 
-    def worded(
-        self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+    def fulltext_search(
+        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Refuse."""
         _too_much()

@@ -9,7 +9,7 @@ from typing import Final
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
 from themis_server.indexes.secondary.lookup import Pairs
 from themis_server.indexes.vector.vector_file import VectorReader
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.shard.replica import Replica
 from themis_server.worker.columns import ColumnFiles, MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
@@ -33,7 +33,7 @@ class InlineVectorSearch:
         self._columns = ColumnFiles()
 
     def nearest(
-        self, collection: int, near: Near, replicas: Sequence[Replica], count_max: int
+        self, collection: int, near: VectorQuery, replicas: Sequence[Replica], count_max: int
     ) -> tuple[list[Pairs], bool] | None:
         """Return the nearest entities, as many as are wanted or some more, and whether those are all.
 
@@ -49,13 +49,13 @@ class InlineVectorSearch:
                 count += len(found[-1])
                 if count > count_max:
                     return None
-                if count >= near.first:
+                if count >= near.limit:
                     return found, False
         except (BudgetExceeded, OSError):
             return None
         return found, True
 
-    def search(self, collection: int, near: Near, replicas: Sequence[Replica]) -> NeighborSearch | None:
+    def search(self, collection: int, near: VectorQuery, replicas: Sequence[Replica]) -> NeighborSearch | None:
         """Return a search of all shards with a small budget; None if a worker must run it.
 
         Raises:
@@ -68,8 +68,8 @@ class InlineVectorSearch:
             return None
         path, changed = known
         vectors, passing = self._vectors.opened(path), None
-        if near.tests:
-            names = tuple(dict.fromkeys([name for name, _ in near.tests]))
+        if near.predicates:
+            names = tuple(dict.fromkeys([name for name, _ in near.predicates]))
             known = (
                 None if len(vectors.uuids) > _FILTERED_MAX else _found(self._kept_columns, collection, names, shards)
             )
@@ -78,8 +78,8 @@ class InlineVectorSearch:
             columns = self._columns.opened(known[0])
             if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
                 return None
-            passing = MergedColumns(columns, names, known[1], collection, view).prefilter(near.tests, vectors)
-        reader = VectorReader(near.attribute, len(near.to))
+            passing = MergedColumns(columns, names, known[1], collection, view).prefilter(near.predicates, vectors)
+        reader = VectorReader(near.attribute, len(near.target))
         return NeighborSearch(vectors, changed, collection, view, reader, passing=passing, numbers_max=_NUMBERS_MAX)
 
 

@@ -20,7 +20,7 @@ from themis_server.gateway.read_session import Reads, as_known
 from themis_server.indexes.secondary.entries import value_at
 from themis_server.indexes.vector.ranking import Measure
 from themis_server.metadata.catalog import Collection
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.pages import Pair
@@ -41,17 +41,17 @@ _value: Final = msgspec.json.Decoder().decode
 class Nearby:
     """One such search in one collection."""
 
-    def __init__(self, collection: Collection, near: Near, comparisons: Sequence[Comparison]) -> None:
+    def __init__(self, collection: Collection, near: VectorQuery, comparisons: Sequence[Comparison]) -> None:
         """Prepare; the comparisons are plain."""
         self._collection = collection
         self._tests = [(one.names, one.predicate()) for one in comparisons]
-        self._near = near._replace(tests=[(names[0], test) for names, test in self._tests if len(names) == 1])
+        self._near = near._replace(predicates=[(names[0], test) for names, test in self._tests if len(names) == 1])
 
     @classmethod
-    def of(cls, collection: Collection, near: Near, conditions: Sequence[Condition]) -> Nearby | None:
+    def of(cls, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]) -> Nearby | None:
         """Return the search, if it may be answered in this way."""
         plain = [one for one in conditions if isinstance(one, Comparison) and _is_plain(one)]
-        is_small = near.first <= _DOCUMENTS_MAX and len(conditions) <= _CONDITIONS_MAX
+        is_small = near.limit <= _DOCUMENTS_MAX and len(conditions) <= _CONDITIONS_MAX
         if is_small and not near.attribute.startswith("_") and len(plain) == len(conditions):
             return cls(collection, near, plain)
         return None
@@ -73,13 +73,13 @@ class Nearby:
         found.sort(key=itemgetter(0), reverse=not is_distance)
         return [
             {"urn": prefix + uuid_from_bytes(uuid), "score": 1 / (1 + near) if is_distance else near, "doc": document}
-            for near, uuid, document in found[: self._near.first]
+            for near, uuid, document in found[: self._near.limit]
         ]
 
     def _enough(self, pages: Iterator[Iterator[Pair]]) -> list[tuple[float, bytes, Any]] | None:
         """Measure entities until enough meet the conditions; None if that would take long."""
         near, write = self._near, attributes.writer(self._collection.name).one
-        measure, found = Measure(near.metric, list(near.to)).of_json, []
+        measure, found = Measure(near.metric, list(near.target)).of_json, []
         count = size = 0
         for page in pages:
             for uuid, stored in page:
@@ -91,7 +91,7 @@ class Nearby:
                     nearness = measure(bytes(document.pop(near.attribute, _NULL)))
                     if nearness is not None and isfinite(nearness):
                         found.append((nearness, uuid, document))
-            if len(found) >= near.first:
+            if len(found) >= near.limit:
                 break
         return found
 

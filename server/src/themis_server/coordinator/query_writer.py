@@ -16,7 +16,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import TURNS_MAX, Checked, conforming, revision_of
 from themis_server.metadata import catalog
 from themis_server.query.errors import Number
-from themis_server.query.store import Change, Collection, End, Ended
+from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.statemachine.command import KeyReused, Mutate, Outcome, Status, Write, WriteOp
 
 _WRITE_BYTES: Final = 64
@@ -24,10 +24,10 @@ _WRITE_BYTES: Final = 64
 _SLICE: Final = 100
 """After so many changes others get their turn."""
 _ENDS: Final = {
-    Status.PRECONDITION_FAILED: End.CONFLICT,
-    Status.NOT_FOUND: End.MISSING,
-    Status.DOCUMENT_TOO_LARGE: End.TOO_LARGE,
-    Status.NOT_MADE: End.UNDONE,
+    Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
+    Status.NOT_FOUND: WriteStatus.MISSING,
+    Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
+    Status.NOT_MADE: WriteStatus.UNDONE,
 }
 _UNMADE: Final = (Status.COLLECTION_DROPPED, Status.RULES_LACKING)
 """What says something of the shard, and nothing of the document."""
@@ -36,7 +36,7 @@ _UNMADE: Final = (Status.COLLECTION_DROPPED, Status.RULES_LACKING)
 class Made(NamedTuple):
     """What became of changes: the end of each, how many documents were written, and why not all ends are known."""
 
-    ends: list[Ended]
+    ends: list[WriteOutcome]
     written: int
     error: ThemisServerError | None = None
 
@@ -84,7 +84,7 @@ class Changes:
     async def make(
         self,
         collection: Collection,
-        changes: Sequence[Change],
+        changes: Sequence[Mutation],
         sources: Provenance,
         *,
         atomic: bool,
@@ -118,13 +118,13 @@ class Changes:
     async def _make(
         self,
         collection: catalog.Collection,
-        changes: Sequence[Change],
+        changes: Sequence[Mutation],
         sources: Provenance,
         *,
         atomic: bool,
         key: str | None,
     ) -> Made:
-        ends: list[Ended | None] = [None] * len(changes)
+        ends: list[WriteOutcome | None] = [None] * len(changes)
         written = 0
         failed: ThemisServerError | None = None
         table_epoch = self._router.table_epoch
@@ -162,7 +162,12 @@ class Changes:
         )
 
     async def _waves(
-        self, collection: catalog.Collection, changes: Sequence[Change], ends: list[Ended | None], *, atomic: bool
+        self,
+        collection: catalog.Collection,
+        changes: Sequence[Mutation],
+        ends: list[WriteOutcome | None],
+        *,
+        atomic: bool,
     ) -> list[list[_Part]]:
         """Return the commands that write the changes: those of a wave side by side, one for each shard at most."""
         waves: list[list[_Part]] = []
@@ -172,7 +177,7 @@ class Changes:
                 await asyncio.sleep(0)
             document = change.document or b""
             if len(document) > self._writer.limits.document_bytes_max:
-                ends[place] = Ended(End.TOO_LARGE, 0)
+                ends[place] = WriteOutcome(WriteStatus.TOO_LARGE, 0)
                 continue
             if change.document is not None:
                 self._check(document)
@@ -213,11 +218,11 @@ class Changes:
         )
 
 
-def _write(collection: catalog.Collection, change: Change, document: bytes) -> Write:
+def _write(collection: catalog.Collection, change: Mutation, document: bytes) -> Write:
     op = WriteOp.DELETE if change.document is None else WriteOp.PUT
     events = collection.record.options.change_feed
     return Write(op, collection.id, change.uuid, document, change.versions, events, change.name)
 
 
-def _ended(outcome: Outcome, document: bytes) -> Ended:
-    return Ended(_ENDS.get(Status(outcome.status), End.WRITTEN), outcome.version, document)
+def _ended(outcome: Outcome, document: bytes) -> WriteOutcome:
+    return WriteOutcome(_ENDS.get(Status(outcome.status), WriteStatus.WRITTEN), outcome.version, document)

@@ -7,7 +7,7 @@ from operator import ge, gt, le, lt
 from typing import Any, Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.store import Test
+from themis_server.query.store import Predicate
 from themis_server.query.values.order import compare, equal, sort_key
 
 DEPTH_MAX: Final = 16
@@ -37,7 +37,7 @@ class Comparison(NamedTuple):
         """The type that the attribute must have: else a missing year would be less than 2020, and a text greater."""
         return _TYPES.get(type(self.value)) if self.operator in _RANGES else None
 
-    def predicate(self) -> Test:
+    def predicate(self) -> Predicate:
         """Return the test of an attribute's value that gives what the AQL of `as_aql` gives."""
         operator, other, required = self.operator, self.value, self.required_type
         if operator in _RANGES:

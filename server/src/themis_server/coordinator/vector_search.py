@@ -16,8 +16,8 @@ from themis_server.gateway.catalog_sync import Freshness
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
-from themis_server.query.execution.nearest import RECALL
-from themis_server.query.store import Near
+from themis_server.query.execution.vector_search import RECALL
+from themis_server.query.store import VectorQuery
 
 __all__ = ["RECALL", "Metric", "TextQuery", "VectorSearch"]
 
@@ -104,21 +104,23 @@ class VectorSearch:
         if metric == "cosine" and not any(embedding):
             detail = "a vector of zeros has no direction, and no cosine with another: use the metric l2 or dot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
-        near = Near(attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall)
+        near = VectorQuery(
+            attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall
+        )
         collections = await self._collections(namespace, collection)
-        nearest = _top([await self._search_vectors(one, near, conditions) for one in collections], near.first)
+        nearest = _top([await self._search_vectors(one, near, conditions) for one in collections], near.limit)
         if not nearest:
             await self._require_vectors(collections, near)
         if words is None:
             return nearest
-        worded = _top([await self._search_text(one, near, conditions, words) for one in collections], near.first)
+        worded = _top([await self._search_text(one, near, conditions, words) for one in collections], near.limit)
         if not worded and words.text.strip():
             await self._require_texts(collections, words.attribute)
         return _fuse(nearest, worded)[:k]
 
-    async def _require_vectors(self, collections: Sequence[Collection], near: Near) -> None:
+    async def _require_vectors(self, collections: Sequence[Collection], near: VectorQuery) -> None:
         """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
-        attribute, dimension = near.attribute, len(near.to)
+        attribute, dimension = near.attribute, len(near.target)
         if await self._first(collections, f"{_HAS_VECTOR} && LENGTH(d.@by) == @n", by=attribute, n=dimension):
             return
         if other := await self._first(collections, _HAS_VECTOR, "LENGTH(d.@by)", by=attribute):
@@ -150,7 +152,9 @@ class VectorSearch:
                 return rows[0]
         return None
 
-    async def _search_vectors(self, collection: Collection, near: Near, conditions: Sequence[Condition]) -> list[Any]:
+    async def _search_vectors(
+        self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
+    ) -> list[Any]:
         if (search := Nearby.of(collection, near, conditions)) is not None:
             found = await self._queries.nearby(search)
             if found is not None:
@@ -159,21 +163,21 @@ class VectorSearch:
         measure, way, score = _MEASURES[near.metric]
         text = _VECTOR_QUERY.format(filters=filters, measure=measure, way=way, score=score)
         try:
-            return await self._rows(text, params | {"embedding": near.to, "recall": near.recall}, collection, near)
+            return await self._rows(text, params | {"embedding": near.target, "recall": near.recall}, collection, near)
         except ThemisServerError as error:
             if error.fields.get("error_num") != Number.VECTOR_SEARCH_NOT_APPLIED:
                 raise
             return []  # another collection may have such vectors: `_require_vectors` judges all together
 
     async def _search_text(
-        self, collection: Collection, near: Near, conditions: Sequence[Condition], words: TextQuery
+        self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition], words: TextQuery
     ) -> list[Any]:
         filters, params = as_aql(conditions)
         text = _TEXT_QUERY.format(filters=filters, analyzer=words.analyzer)
         return await self._rows(text, params | {"within": words.attribute, "text": words.text}, collection, near)
 
-    async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: Near) -> list[Any]:
-        params = {**params, "@where": collection.name, "by": near.attribute, "k": near.first}
+    async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: VectorQuery) -> list[Any]:
+        params = {**params, "@where": collection.name, "by": near.attribute, "k": near.limit}
         return await self._questions.rows(text, params, collection.namespace)
 
     async def _collections(self, namespace: str, name: str | None) -> list[Collection]:

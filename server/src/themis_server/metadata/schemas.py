@@ -19,7 +19,7 @@ import orjson
 
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.checks import Check, InvalidCheck, attributes_of, check_of
+from themis_server.query.check_constraints import Check, InvalidCheck, compile_check, referenced_attributes
 from themis_server.schema.defaults import Defaults, TooLarge
 from themis_server.schema.filling import UUID, extended_patch, generated, with_additions
 from themis_server.schema.keys import NoKey, row_key
@@ -105,7 +105,7 @@ class Schema:
     @cached_property
     def _checks(self) -> list[_Check]:
         return [
-            _Check(name, text, next(iter(attributes_of(text)), ""), check_of(text))
+            _Check(name, text, next(iter(referenced_attributes(text)), ""), compile_check(text))
             for name, text in self.record.checks.items()
         ]
 
@@ -121,7 +121,7 @@ class Schema:
             raise InvalidSchema(str(error), f"/schema{error.pointer}") from None
         for name, text in self.record.checks.items():
             try:
-                check_of(text)
+                compile_check(text)
             except InvalidCheck as error:
                 raise InvalidSchema(str(error), f"/checks/{name}") from None
 

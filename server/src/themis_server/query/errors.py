@@ -87,14 +87,14 @@ class QueryError(Exception):
         self.at = at
 
 
-class Unsupported(QueryError):
+class UnsupportedError(QueryError):
     """The query asks for something of AQL that is not there; the detail says what."""
 
     def __init__(self, detail: str, at: int | None = None) -> None:
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
 
 
-class Repeated(QueryError):
+class ReplayedError(QueryError):
     """The error of an earlier request with the same idempotency key, and how many writes that had made."""
 
     def __init__(self, number: Number, detail: str, at: int | None, written: int) -> None:
@@ -102,14 +102,14 @@ class Repeated(QueryError):
         self.written = written
 
 
-class Place(NamedTuple):
+class TextPosition(NamedTuple):
     """A place in a text for people: both counted from 1."""
 
     line: int
     column: int
 
 
-def place_of(text: str, at: int) -> Place:
+def text_position(text: str, at: int) -> TextPosition:
     """Return the line and the column of an offset."""
     before = text[:at]
-    return Place(before.count("\n") + 1, at - (before.rfind("\n") + 1) + 1)
+    return TextPosition(before.count("\n") + 1, at - (before.rfind("\n") + 1) + 1)

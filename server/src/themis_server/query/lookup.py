@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index
-from themis_server.query.plan.steps import Block, Keep, Limit, Parameter, Result, Scan, Step, Variable, Within
+from themis_server.query.planner.steps import Block, Filter, IndexRange, Limit, Parameter, Result, Scan, Step, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Binary, Literal, Member, Node, Object
 from themis_server.storage import attributes
@@ -48,16 +48,16 @@ def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
     """Return a plan as a look-up, if it is one; `fixed` are the parameters whose values are part of it."""
     match tuple([step for step in block.steps if not _lets_one_pass(step)]):
         case (
-            Scan(variable, collection, key=Parameter(name), joined_by=()),
-            Keep(Binary("==", left, right)),
+            Scan(variable, collection, key=Parameter(name), build_keys=()),
+            Filter(Binary("==", left, right)),
             Result(value, distinct=False),
         ) if name not in fixed and (_is_key(left, variable, right, name) or _is_key(right, variable, left, name)):
             rows = _rows_of(value, variable, collection)
             return None if rows is None else Lookup(collection, name, rows)
     match block.steps:
         case (
-            Scan(variable, collection, key=None, within=Within(index=index, equal=(Parameter(name),))),
-            Keep(
+            Scan(variable, collection, key=None, index_range=IndexRange(index=index, equal=(Parameter(name),))),
+            Filter(
                 Binary("==", Attribute() as compared, Parameter()) | Binary("==", Parameter(), Attribute() as compared)
             ),
             Result(value, distinct=False),
@@ -71,7 +71,7 @@ def lookup_of(block: Block, fixed: Container[str]) -> Lookup | None:
 
 def _lets_one_pass(step: Step) -> bool:
     """Whether it is a LIMIT that a single row never reaches."""
-    return isinstance(step, Limit) and not step.offset and step.count != 0 and not step.counts_all
+    return isinstance(step, Limit) and not step.offset and step.count != 0 and not step.full_count
 
 
 def _is_key(one: Node, variable: Variable, other: Node, parameter: str) -> bool:

@@ -12,21 +12,21 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.code.programs import Program, compiled
+from themis_server.query.codegen.compiler import Program, compiled
 from themis_server.query.errors import Number
-from themis_server.query.execution.measuring import Measures
+from themis_server.query.execution.profiling import Profiler
 from themis_server.query.lookup import Lookup, lookup_of
+from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimiser, switched_on
+from themis_server.query.optimizer.fragmentation import is_ranked, near_part, split
+from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, largest_first
 from themis_server.query.parser import parse
-from themis_server.query.plan.brief import is_brief
-from themis_server.query.plan.building import Builder, counting_all
-from themis_server.query.plan.facts import is_pure
-from themis_server.query.plan.ordering import LARGEST_FIRST, largest_first
-from themis_server.query.plan.parameters import Parameters
-from themis_server.query.plan.rules import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimiser, switched_on
-from themis_server.query.plan.splitting import is_ranked, near_part, split
-from themis_server.query.plan.steps import Block
-from themis_server.query.plan.vector_searches import VectorSearch, vector_searches
-from themis_server.query.plan.writes import Writes, with_volatile_scans, writes_of
+from themis_server.query.planner.analysis import is_pure
+from themis_server.query.planner.builder import Builder, counting_all
+from themis_server.query.planner.inline import can_inline
+from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.steps import Block
+from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
+from themis_server.query.planner.write_analysis import Writes, with_volatile_scans, writes_of
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 
@@ -35,7 +35,7 @@ KEPT_CHARACTERS_MAX: Final = 4096
 """Longer texts are planned anew each time: they are mostly written by programs, with values in them."""
 
 
-class Question(msgspec.Struct, frozen=True, array_like=True):
+class Statement(msgspec.Struct, frozen=True, array_like=True):
     """A query as it was sent, without what concerns only the place where it runs."""
 
     text: str
@@ -45,9 +45,9 @@ class Question(msgspec.Struct, frozen=True, array_like=True):
     fail_on_warning: bool = False
     max_warning_count: int = WARNINGS_MAX
     rules: tuple[str, ...] = ()
-    is_part: bool = False
+    is_fragment: bool = False
     """Whether only that part of the query is wanted which works next to the data: another place does the rest."""
-    prepares: bool = False
+    warm_up: bool = False
     """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
     idempotency_key: str | None = None
 
@@ -67,16 +67,16 @@ class Plan(NamedTuple):
     program: Program
     warnings: list[tuple[Number, str]]
     """What was to be said of the text."""
-    follows_from: tuple[int, ...] | None
+    depends_on: tuple[int, ...] | None
     """The ids of the collections that its rows follow from, and nothing else; None if they may differ next time."""
-    is_brief: bool
+    can_inline: bool
     """Whether it is done so soon that a node may carry it out itself."""
     lookup: Lookup | None
     """The same as a look-up of one document, if it is no more than that."""
     vector_searches: tuple[VectorSearch, ...]
     """Those that are to be checked here; a part of a query sees too few documents for that."""
 
-    def measured(self, measures: Measures) -> Program:
+    def profiled_program(self, measures: Profiler) -> Program:
         """Return a program that tells what each step does."""
         return compiled(self.block, reads_used_attributes=self.reads_used_attributes, measures=measures)
 
@@ -90,7 +90,7 @@ class _Kept(NamedTuple):
 _kept: Final[OrderedDict[tuple[Any, ...], _Kept]] = OrderedDict()
 
 
-def plan_of(question: Question, run: Run) -> Plan:
+def plan_query(question: Statement, run: Run) -> Plan:
     """Return the plan of a question, and add what there is to be said of its text to the warnings of the run.
 
     Raises:
@@ -101,9 +101,9 @@ def plan_of(question: Question, run: Run) -> Plan:
         question.text,
         question.rules,
         question.full_count,
-        question.is_part,
-        store.places > 1,
-        store.has_all,
+        question.is_fragment,
+        store.fragment_count > 1,
+        store.has_all_data,
         store.namespace,
         *params,
         *map(type, params.values()),
@@ -132,7 +132,7 @@ def _still_serves(kept: _Kept, params: Mapping[str, Any], run: Run) -> bool:
     )
 
 
-def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
+def _planned(question: Statement, run: Run) -> tuple[Plan, set[str]]:
     parameters, store = Parameters(question.params), run.store
     builder = Builder(parameters, run)
     block = builder.block(parse(question.text))
@@ -143,20 +143,22 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
     writes = writes_of(block)
     on = switched_on(question.rules)
     optimiser = Optimiser(on)
-    if LARGEST_FIRST in on and store.places == 1 and not question.is_part:  # all places have to plan the same
+    if (
+        LARGEST_FIRST in on and store.fragment_count == 1 and not question.is_fragment
+    ):  # all places have to plan the same
         ordered = largest_first(block, store.count)
         if ordered is not block:
             optimiser.applied.append(LARGEST_FIRST)
             block = ordered
     block = optimiser.improved(block)
-    brief = is_brief(block)  # for the node, which splits nothing
+    brief = can_inline(block)  # for the node, which splits nothing
     # Who writes has to know the versions of all that was read.
-    splits = store.places > 1 and not writes.collections and not (store.has_all and is_ranked(block))
-    if RUN_AT_THE_DATA in on and (question.is_part or splits):
+    splits = store.fragment_count > 1 and not writes.collections and not (store.has_all_data and is_ranked(block))
+    if RUN_AT_THE_DATA in on and (question.is_fragment or splits):
         parted = split(block)
         if parted is not block:
             optimiser.applied.append(RUN_AT_THE_DATA)
-            block = near_part(parted) if question.is_part else parted
+            block = near_part(parted) if question.is_fragment else parted
     reads_used_attributes = READ_USED_ATTRIBUTES in on
     collections = builder.collections
     plan = Plan(
@@ -172,6 +174,6 @@ def _planned(question: Question, run: Run) -> tuple[Plan, set[str]]:
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(whole) else None,
         brief,
         None if run.warnings else lookup_of(block, parameters.fixed),
-        () if question.is_part else vector_searches(whole),
+        () if question.is_fragment else vector_searches(whole),
     )
     return plan, parameters.fixed

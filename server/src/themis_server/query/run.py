@@ -39,7 +39,7 @@ class Run:
         "random",
         "stats",
         "store",
-        "warned",
+        "warning_count",
         "warnings",
         "warnings_max",
     )
@@ -73,7 +73,7 @@ class Run:
         self.warnings_max = warnings_max
         self.stats = Stats()
         self.warnings: list[tuple[Number, str]] = []
-        self.warned = 0
+        self.warning_count = 0
         """How many warnings there were."""
         self._shared: dict[Hashable, Any] = {}
 
@@ -84,7 +84,7 @@ class Run:
         found: T = self._shared[key]
         return found
 
-    def forget(self) -> None:
+    def clear_shared(self) -> None:
         """Forget what operations use together: the data has changed that it was made of."""
         self._shared.clear()
 
@@ -96,7 +96,7 @@ class Run:
         """
         if self.fails_on_warning:
             raise QueryError(number, detail)
-        self.warned += 1
+        self.warning_count += 1
         if len(self.warnings) < self.warnings_max:
             self.warnings.append((number, detail))
         return None

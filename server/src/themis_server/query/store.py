@@ -42,7 +42,7 @@ class Graph(msgspec.Struct, frozen=True):
     vertices: tuple[str, ...]
 
 
-class Change(msgspec.Struct, frozen=True, array_like=True):
+class Mutation(msgspec.Struct, frozen=True, array_like=True):
     """One entity to write; a `document` of None deletes it.
 
     `versions`: it must have one of these now (0: it must not exist); None: whatever it has.
@@ -54,7 +54,7 @@ class Change(msgspec.Struct, frozen=True, array_like=True):
     versions: tuple[int, ...] | None = None
 
 
-class End(IntEnum):
+class WriteStatus(IntEnum):
     """How a change ended."""
 
     WRITTEN = 0
@@ -67,38 +67,38 @@ class End(IntEnum):
     """It could have been made, but another one of the same shard could not."""
 
 
-class Ended(msgspec.Struct, frozen=True, array_like=True):
+class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
     """The end of a change, and the entity's version after it."""
 
-    end: End
+    status: WriteStatus
     version: int
     document: bytes = b""
     """What was written, if more than was given: collections may fill in what is missing."""
 
 
-class Measured(msgspec.Struct, frozen=True):
+class StepProfile(msgspec.Struct, frozen=True):
     """How many rows a step gave, and in how many seconds; None: that is not known."""
 
     rows: int | None = None
     time_s: float | None = None
 
 
-class Gathering(msgspec.Struct, frozen=True, array_like=True):
+class FragmentRows(msgspec.Struct, frozen=True, array_like=True):
     """Rows from one place: a JSON array of them. With the last ones comes what that place has to say."""
 
     rows: bytes
     warnings: tuple[tuple[int, str], ...] = ()
     documents_scanned: int = 0
-    place: str = ""
-    steps: tuple[Measured, ...] = ()
+    source: str = ""
+    steps: tuple[StepProfile, ...] = ()
     """What each step has done in that place so far, if it measures them."""
 
 
 ReadStored: TypeAlias = Callable[[Iterable[bytes]], Iterable[tuple[Any, ...]]]
-Test: TypeAlias = Callable[[Any], Any]
+Predicate: TypeAlias = Callable[[Any], Any]
 
 
-class Columned(NamedTuple):
+class ColumnBatch(NamedTuple):
     """Attributes of some entities: for each name the values, in the order of the entities."""
 
     scanned: int
@@ -106,21 +106,21 @@ class Columned(NamedTuple):
     columns: Sequence[Sequence[Any]]
 
 
-class Coded(NamedTuple):
+class DictionaryColumn(NamedTuple):
     """An attribute of entities: the number that the value of each has, and the values by their numbers."""
 
     numbers: npt.NDArray[np.integer[Any]]
     values: npt.NDArray[np.object_]
 
 
-class Ends(NamedTuple):
+class EndpointColumn(NamedTuple):
     """`_from` or `_to` of edges: the number that the value of each has, and the values as references."""
 
     numbers: npt.NDArray[np.integer[Any]]
     references: PackedReferences
 
 
-class Since(NamedTuple):
+class ColumnDelta(NamedTuple):
     """What was written since columns were made, with their entities in the order of a scan."""
 
     replaced: npt.NDArray[np.int64]
@@ -139,11 +139,11 @@ class Columns(Protocol):
         """Return what is made of `coded` and `ends` alone: once, for all queries that have the same columns."""
         ...
 
-    def coded(self, name: str) -> Coded:
+    def dictionary_column(self, name: str) -> DictionaryColumn:
         """Return an attribute of the entities as they were when the columns were made."""
         ...
 
-    def ends(self, name: str) -> Ends:
+    def endpoint_column(self, name: str) -> EndpointColumn:
         """Return `_from` or `_to` likewise, without an object for each value."""
         ...
 
@@ -151,11 +151,11 @@ class Columns(Protocol):
         """Return the uuids of some of these entities."""
         ...
 
-    def since(self, read: ReadStored) -> Since:
+    def delta(self, read: ReadStored) -> ColumnDelta:
         """Return what was written since then; `read` reads the attributes from stored forms."""
         ...
 
-    def pieces(self, read: ReadStored, tests: Sequence[tuple[int, Test]]) -> Iterator[Columned]:
+    def batches(self, read: ReadStored, tests: Sequence[tuple[int, Predicate]]) -> Iterator[ColumnBatch]:
         """Yield the attributes of all entities, many at a time and as a scan would.
 
         Args:
@@ -165,71 +165,71 @@ class Columns(Protocol):
         ...
 
 
-class WordCounts(Protocol):
+class TermStatistics(Protocol):
     """Which words the texts in an attribute of a collection have, as an analyzer compares them."""
 
-    texts: int
+    document_count: int
     """How many documents have any."""
-    words: int
+    token_count: int
     """How many words they have together."""
 
-    def having(self, word: str) -> int:
+    def document_frequency(self, word: str) -> int:
         """Return how many documents have a word."""
         ...
 
 
-class Has(NamedTuple):
+class TermMatch(NamedTuple):
     """A text has at least so many of some words."""
 
     attribute: str
     analyzer: str
-    words: Sequence[str]
-    least: int
+    terms: Sequence[str]
+    min_matches: int
 
 
-class Every(NamedTuple):
+class AllOf(NamedTuple):
     """Several conditions are met."""
 
-    of: Sequence[Wanted]
+    of: Sequence[TextQuery]
 
 
-class Some(NamedTuple):
+class AnyOf(NamedTuple):
     """One of several conditions is met."""
 
-    of: Sequence[Wanted]
+    of: Sequence[TextQuery]
 
 
-Wanted: TypeAlias = Has | Every | Some
+TextQuery: TypeAlias = TermMatch | AllOf | AnyOf
 """What texts must have."""
 
 
-class Worth(NamedTuple):
+class TermWeight(NamedTuple):
     """What a word adds to the score of a text that has it."""
 
     attribute: str
     analyzer: str
-    word: str
+    term: str
     boost: float
 
 
-class Near(NamedTuple):
+class VectorQuery(NamedTuple):
     """Which entities are wanted by a vector."""
 
     attribute: str
     """Has their vectors."""
-    to: Sequence[float]
+    target: Sequence[float]
     """The vector to compare with."""
     metric: str
     """cosine, product or distance."""
-    first: int
+    limit: int
     """How many of the nearest are wanted."""
     recall: float = 1.0
     """Which part of them has to be found: below 1 some may be missed."""
-    tests: Sequence[tuple[str, Test]] = ()
+    predicates: Sequence[tuple[str, Predicate]] = ()
     """Attributes, each with a function of its value: whoever fails one may be left out."""
 
 
-class PointsWanted(msgspec.Struct, frozen=True, array_like=True):
+class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
     """Which points of time series are asked for; times are in nanoseconds. With aggregates, what they come to."""
 
     tags: dict[str, tuple[str, ...]]
@@ -260,12 +260,12 @@ class Store(Protocol):
 
     namespace: str
     """The namespace in which names of collections are looked for."""
-    places: int
+    fragment_count: int
     """In how many places the part of a query that works next to the data would run: with 1, nothing is split."""
-    has_all: bool
+    has_all_data: bool
     """Whether all data is also here."""
 
-    def gather(self) -> Iterator[Gathering]:
+    def gather(self) -> Iterator[FragmentRows]:
         """Have every place run its part of the very question that this store serves, and yield rows as they come."""
         ...
 
@@ -293,7 +293,7 @@ class Store(Protocol):
         """Return attributes of a collection that are known already; None if it has to be scanned."""
         ...
 
-    def found(
+    def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities that have entries in some spans of an index.
@@ -304,7 +304,7 @@ class Store(Protocol):
         """
         ...
 
-    def with_entry(
+    def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities that have one and the same entry in an index, however many: a few at a time, as taken.
@@ -313,7 +313,7 @@ class Store(Protocol):
         """
         ...
 
-    def in_order(
+    def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span of an index in the order of their entries.
@@ -323,7 +323,9 @@ class Store(Protocol):
         """
         ...
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
+    def vector_search(
+        self, collection: Collection, near: VectorQuery
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one, the nearest first.
 
         Pieces end where the order is certain. Entities without such a vector come last.
@@ -331,12 +333,12 @@ class Store(Protocol):
         """
         ...
 
-    def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return which words an attribute has; None if that is not known without reading the collection."""
         ...
 
-    def worded(
-        self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+    def fulltext_search(
+        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words. There may be others among them.
 
@@ -357,7 +359,7 @@ class Store(Protocol):
         """Count the entities of a collection."""
         ...
 
-    def points(self, collection: Collection, wanted: PointsWanted) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
         ...
 
@@ -367,8 +369,8 @@ class WritingStore(Store, Protocol):
     """A store that can be written."""
 
     def write(
-        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
-    ) -> Sequence[Ended]:
+        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+    ) -> Sequence[WriteOutcome]:
         """Make changes, in order; with `atomic` all of those in one shard or none of them.
 
         Under an idempotency `key` they are made at most once, and have the same ends each time.

@@ -7,9 +7,9 @@ from itertools import islice
 from typing import Any
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.documents import Fields
-from themis_server.query.plan.steps import Parameter
-from themis_server.query.plan.vector_searches import VectorSearch
+from themis_server.query.execution.documents import FieldReader
+from themis_server.query.planner.steps import Parameter
+from themis_server.query.planner.vector_searches import VectorSearch
 from themis_server.query.run import Run
 from themis_server.query.tree import Array, Literal, Node, Unary
 from themis_server.query.values.arrays import NUMBERS
@@ -21,7 +21,7 @@ def checked_rows(
     """Yield the rows of a query. Only if it has none or warns, which such a search must, are documents looked at."""
     rows = program()
     first = list(islice(rows, 1))
-    if run.warned or not first:
+    if run.warning_count or not first:
         check_searches(run, searches, params)
     yield from first
     yield from rows
@@ -35,7 +35,7 @@ def check_searches(run: Run, searches: Sequence[VectorSearch], params: Mapping[s
 
 
 def _problem(run: Run, search: VectorSearch, wanted: int | None) -> str | None:
-    read, other, has_documents = Fields(search.path[:1]), 0, False
+    read, other, has_documents = FieldReader(search.path[:1]), 0, False
     for page in run.store.scan(search.collection):
         for (value,) in read(page):
             has_documents = True

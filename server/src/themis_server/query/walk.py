@@ -33,7 +33,7 @@ def nodes(node: Node) -> Iterator[Node]:
         stack.extend(reversed(list(children(found))))
 
 
-def rebuilt(node: NodeT, change: Callable[[Node], Node]) -> NodeT:
+def map_children(node: NodeT, change: Callable[[Node], Node]) -> NodeT:
     """Return a node with each node right inside it changed; the same object if none was."""
     changes: dict[str, object] = {}
     for name in node.__struct_fields__:

@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from typing import Final
 
 from themis_server._generated import models
-from themis_server.query.answer import Answer, Explanation
-from themis_server.query.explaining import Explained
+from themis_server.query.engine import Explanation, QueryExecution
+from themis_server.query.explain import ExplainedStep
 
 _DECIMALS: Final = 6
 
 
-def query_extra(answer: Answer, worked_s: float, memory_bytes_max: int) -> models.QueryExtra:
+def query_extra(answer: QueryExecution, worked_s: float, memory_bytes_max: int) -> models.QueryExtra:
     """Return what is to be said of a query so far."""
     stats = answer.stats
     return models.QueryExtra(
@@ -44,7 +44,7 @@ def query_plan(explanation: Explanation) -> models.QueryPlan:
     )
 
 
-def _step(step: Explained) -> models.QueryStep:
+def _step(step: ExplainedStep) -> models.QueryStep:
     return models.QueryStep(
         id=step.id,
         depth=step.depth,

@@ -26,7 +26,7 @@ from themis_server.indexes.columnar.column_file import (
     IntArray,
 )
 from themis_server.indexes.vector.vector_file import VectorFile
-from themis_server.query.store import Coded, Columned, Ends, ReadStored, Since, Test
+from themis_server.query.store import ColumnBatch, ColumnDelta, DictionaryColumn, EndpointColumn, Predicate, ReadStored
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, KeyReader
 from themis_server.worker.channel import Channel
@@ -109,7 +109,7 @@ class ColumnProvider:
         return MergedColumns(columns, wanted, changed, collection, view, self._limit)
 
     def prefilter(
-        self, collection: int, tests: Sequence[tuple[str, Test]], view: Snapshot, entities: VectorFile
+        self, collection: int, tests: Sequence[tuple[str, Predicate]], view: Snapshot, entities: VectorFile
     ) -> PreFilterSpec | None:
         """Return what knows which entities of a collection may pass tests of attributes; None if nobody does yet."""
         names = tuple(dict.fromkeys([name for name, _ in tests]))
@@ -182,7 +182,7 @@ class MergedColumns:
         self._collection = collection
         self._view = view
 
-    def pieces(self, read: ReadStored, tests: Sequence[tuple[int, Test]]) -> Iterator[Columned]:
+    def batches(self, read: ReadStored, tests: Sequence[tuple[int, Predicate]]) -> Iterator[ColumnBatch]:
         """Yield the attributes of all entities, many at a time and in the order of a scan."""
         columns = self._columns
         numbers = [columns.codes(name) for name in self._names]
@@ -209,9 +209,9 @@ class MergedColumns:
                     anew = zip(*fresh.read[now], strict=True)
                     both = [old + list(new) for old, new in zip(found, anew, strict=True)]
                     found = [[column[at] for at in order] for column in both]
-                yield Columned(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
+                yield ColumnBatch(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
 
-    def prefilter(self, tests: Sequence[tuple[str, Test]], entities: VectorFile) -> PreFilterSpec:
+    def prefilter(self, tests: Sequence[tuple[str, Predicate]], entities: VectorFile) -> PreFilterSpec:
         """Return what knows which of some entities may pass tests of attributes."""
         passed = []
         for name, test in tests:
@@ -249,13 +249,13 @@ class MergedColumns:
         found: T = kept[key]
         return found
 
-    def coded(self, name: str) -> Coded:
+    def dictionary_column(self, name: str) -> DictionaryColumn:
         """Return an attribute as it is in the file."""
-        return Coded(self._columns.codes(name), self._values(name))
+        return DictionaryColumn(self._columns.codes(name), self._values(name))
 
-    def ends(self, name: str) -> Ends:
+    def endpoint_column(self, name: str) -> EndpointColumn:
         """Return `_from` or `_to` as it is in the file."""
-        return Ends(self._columns.codes(name), self._columns.references(name))
+        return EndpointColumn(self._columns.codes(name), self._columns.references(name))
 
     def _values(self, name: str) -> npt.NDArray[np.object_]:
         return self.derived(("values", name), lambda: self._columns.values(name))
@@ -264,11 +264,11 @@ class MergedColumns:
         """Return the uuids of some rows of the file."""
         return [bytes(uuid).ljust(UUID_BYTES, b"\0") for uuid in self._columns.uuids[list(numbers)]]
 
-    def since(self, read: ReadStored) -> Since:
+    def delta(self, read: ReadStored) -> ColumnDelta:
         """Return what was written since the file was made."""
         found = [self._delta(shard, first, end, read) for shard, (first, end) in self._columns.shards.items()]
         nothing = np.empty(0, np.int64)
-        return Since(
+        return ColumnDelta(
             np.concatenate([nothing, *[one.replaced for one in found]]),
             np.concatenate([nothing, *[one.orders for one in found]]),
             [bytes(uuid).ljust(UUID_BYTES, b"\0") for one in found for uuid in one.uuids],

@@ -24,7 +24,7 @@ from themis_server.indexes.fulltext.inverted_index import (
     write,
 )
 from themis_server.indexes.vector.ranking import Ranking, pages
-from themis_server.query.store import Every, Has, Some, Wanted, Worth
+from themis_server.query.store import AllOf, AnyOf, TermMatch, TermWeight, TextQuery
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import keys
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
@@ -101,7 +101,7 @@ class MergedTextIndex:
         return FieldStatistics(self.parts, field)
 
     def pages(
-        self, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+        self, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
         """Yield entities as `query.store.Store.worded` does."""
         found = [np.flatnonzero(_matching_rows(segment, wanted) & holds) for segment, holds in self.parts]
@@ -111,14 +111,17 @@ class MergedTextIndex:
             return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
         return self._ranked(found, formula, worths)
 
-    def _ranked(self, found: Sequence[Any], formula: Formula, worths: Sequence[Worth]) -> Iterator[Iterable[Pair]]:
+    def _ranked(self, found: Sequence[Any], formula: Formula, worths: Sequence[TermWeight]) -> Iterator[Iterable[Pair]]:
         scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
         for attribute, analyzer, word, boost in worths:
             field = Field(attribute, analyzer)
             counts = self.counts(field)
-            if not counts.texts:
+            if not counts.document_count:
                 continue
-            weight, average = boost * formula.weight(counts.texts, counts.having(word)), counts.words / counts.texts
+            weight, average = (
+                boost * formula.weight(counts.document_count, counts.document_frequency(word)),
+                counts.token_count / counts.document_count,
+            )
             for (segment, _), added in zip(self.parts, scores, strict=True):
                 words = segment.fields[field]
                 having = words.find(word)
@@ -145,37 +148,37 @@ class MergedTextIndex:
 
 
 class FieldStatistics:
-    """A `query.store.WordCounts`."""
+    """A `query.store.TermStatistics`."""
 
     def __init__(self, parts: Sequence[tuple[Segment, RowMask]], field: Field) -> None:
         self._parts = [(segment.fields[field], holds) for segment, holds in parts]
         lengths = [words.lengths[holds] for words, holds in self._parts]
-        self.texts = sum([int(np.count_nonzero(some)) for some in lengths])
-        self.words = sum([int(some.sum(dtype=np.int64)) for some in lengths])
+        self.document_count = sum([int(np.count_nonzero(some)) for some in lengths])
+        self.token_count = sum([int(some.sum(dtype=np.int64)) for some in lengths])
 
-    def having(self, word: str) -> int:
+    def document_frequency(self, word: str) -> int:
         """Return how many documents have a word."""
         return sum([int(np.count_nonzero(holds[words.find(word).rows])) for words, holds in self._parts])
 
 
-def _matching_rows(segment: Segment, wanted: Wanted) -> RowMask:
+def _matching_rows(segment: Segment, wanted: TextQuery) -> RowMask:
     """Return which rows may meet a condition."""
     match wanted:
-        case Has(attribute, analyzer, some, least):
+        case TermMatch(attribute, analyzer, some, least):
             words = segment.fields[Field(attribute, analyzer)]
             found = np.zeros(len(segment.uuids), np.uint32)
             for word in some:
                 found[words.find(word).rows] += 1
             return found >= least
-        case Every(parts) | Some(parts):
-            joined = np.logical_and if isinstance(wanted, Every) else np.logical_or
+        case AllOf(parts) | AnyOf(parts):
+            joined = np.logical_and if isinstance(wanted, AllOf) else np.logical_or
             met: RowMask = joined.reduce([_matching_rows(segment, part) for part in parts])
             return met
 
 
-def fields_of(wanted: Wanted) -> Iterator[Field]:
+def fields_of(wanted: TextQuery) -> Iterator[Field]:
     """Yield the fields that a condition is about."""
-    if isinstance(wanted, Has):
+    if isinstance(wanted, TermMatch):
         yield Field(wanted.attribute, wanted.analyzer)
     else:
         for part in wanted.of:

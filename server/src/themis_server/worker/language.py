@@ -8,8 +8,8 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.query.functions.registry import FUNCTIONS, Example, Function
-from themis_server.query.manual import OPERATIONS, Operation
 from themis_server.query.parser.words import RESERVED_WORDS
+from themis_server.query.reference import OPERATIONS, Operation
 
 _encode: Final = msgspec.json.Encoder().encode
 

@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.run import WARNINGS_MAX
-from themis_server.query.store import Change, Collection, PointsWanted
+from themis_server.query.store import Collection, Mutation, SeriesQuery
 
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30
@@ -380,15 +380,15 @@ class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
 
     number: int
     collection: Collection
-    wanted: PointsWanted
+    wanted: SeriesQuery
 
 
 class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
-    """Make changes: `list[query.store.Ended]`."""
+    """Make changes: `list[query.store.WriteOutcome]`."""
 
     number: int
     collection: Collection
-    changes: tuple[Change, ...]
+    changes: tuple[Mutation, ...]
     atomic: bool
     key: str | None = None
 

@@ -10,7 +10,7 @@ from typing import Final
 from themis_server.indexes.vector.ivf import lists_to_probe
 from themis_server.indexes.vector.ranking import Matrix, Measure, Page, Ranking, Sieve, nulls, pages
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import KeyReader, Pair, entities_at, values_at
 from themis_server.worker.columns import PreFilterSpec
 
@@ -62,35 +62,35 @@ class NeighborSearch:
         self._delta_keys = [key for key, _ in there]
         self._delta = Matrix(*vectors.delta.read(there, reader)) if there else None
 
-    def pages(self, near: Near, *, with_nulls: bool = True) -> Iterator[Iterator[Pair]]:
+    def pages(self, near: VectorQuery, *, with_nulls: bool = True) -> Iterator[Iterator[Pair]]:
         """Yield entities in the order of `ranked`, read as they are taken."""
         return map(self._entities, self.ranked(near, with_nulls=with_nulls))
 
-    def ranked(self, near: Near, *, with_nulls: bool = True) -> Iterator[Page]:
+    def ranked(self, near: VectorQuery, *, with_nulls: bool = True) -> Iterator[Page]:
         """Yield places in the matrix, the nearest first: those in groups that are near, and then all others.
 
         Fresh vectors have places behind the last.
         Those that cannot be compared come last; without `with_nulls` they may be left out.
         """
-        measure, ranking, count = Measure(near.metric, list(near.to)), Ranking(near.first), len(self._vectors.uuids)
+        measure, ranking, count = Measure(near.metric, list(near.target)), Ranking(near.limit), len(self._vectors.uuids)
         if self._delta is not None:
             self._delta.rank(ranking, measure, first=count)
         spans = self._lists_to_probe(near, measure)
         if spans:
-            self._rank(ranking, measure, spans, len(near.to))
+            self._rank(ranking, measure, spans, len(near.target))
             yield from pages(ranking)
-        self._rank(ranking, measure, _complement(spans, count), len(near.to))
+        self._rank(ranking, measure, _complement(spans, count), len(near.target))
         yield from pages(ranking)
         if with_nulls:
             yield from nulls(ranking)
 
-    def _lists_to_probe(self, near: Near, measure: Measure) -> Spans:
+    def _lists_to_probe(self, near: VectorQuery, measure: Measure) -> Spans:
         """Return where the groups are that are likely to have what is wanted; none if all are to be looked at."""
         groups, starts = self._vectors.lists, self._vectors.starts
         if near.recall == 1 or not len(groups.centroids):
             return []
         part = self._prefilter.part(_SELECTIVITY_SAMPLE)
-        looks = lists_to_probe(groups.probe_counts[near.metric], near.first / part, near.recall) if part else None
+        looks = lists_to_probe(groups.probe_counts[near.metric], near.limit / part, near.recall) if part else None
         if looks is None or looks > len(groups.centroids) * min(part, _PROBED_FRACTION_MAX):
             return []
         nearest, found = Ranking(looks), list[int]()

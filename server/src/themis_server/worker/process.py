@@ -12,8 +12,8 @@ from typing import Any, Final, NoReturn, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode
-from themis_server.query.answer import Answer, Explanation, Question
-from themis_server.query.errors import Number, QueryError, Repeated, Unsupported, place_of
+from themis_server.query.engine import Explanation, QueryExecution, Statement
+from themis_server.query.errors import Number, QueryError, ReplayedError, UnsupportedError, text_position
 from themis_server.query.store import Store
 from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
@@ -48,13 +48,13 @@ _encode = msgspec.json.Encoder().encode
 
 
 class Engine(Protocol):
-    """What knows the language (see `query.answer`)."""
+    """What knows the language (see `query.engine`)."""
 
-    def answer(self, question: Question, store: Store, *, now_ms: int, random: Random) -> Answer:
+    def answer(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
         """Plan a query and begin it; raises `QueryError`."""
         ...
 
-    def explain(self, question: Question, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
         """Plan a query, and say how it is carried out; raises `QueryError`."""
         ...
 
@@ -176,7 +176,7 @@ class _Execution:
                     count,
                     private_bytes,
                     answer.reads,
-                    answer.is_brief,
+                    answer.can_inline,
                     answer.run.is_replay,
                 )
             )
@@ -192,24 +192,26 @@ class _Execution:
                 return
             rows_max = order.rows_max
 
-    def _encode_extra(self, answer: Answer) -> bytes:
+    def _encode_extra(self, answer: QueryExecution) -> bytes:
         """Return what is to be said of the query so far."""
         worked_s = self._executed_s + time.perf_counter() - self._since_s
         return _encode(query_extra(answer, worked_s, self._memory.peak_bytes()))
 
     def _outcome_of(self, error: Exception) -> FromWorker:
         if isinstance(error, QueryError):
-            place = (0, 0) if error.at is None else place_of(self._command.text, error.at)
-            written = error.written if isinstance(error, Repeated) else 0
-            began = self._is_planned or isinstance(error, Repeated)
-            return QueryFailure(int(error.number), error.detail, *place, began, isinstance(error, Unsupported), written)
+            place = (0, 0) if error.at is None else text_position(self._command.text, error.at)
+            written = error.written if isinstance(error, ReplayedError) else 0
+            began = self._is_planned or isinstance(error, ReplayedError)
+            return QueryFailure(
+                int(error.number), error.detail, *place, began, isinstance(error, UnsupportedError), written
+            )
         if isinstance(error, RecursionError):
             return QueryFailure(int(Number.TOO_MUCH_NESTING), "the query nests too deeply", at_runtime=self._is_planned)
         return _failure_of(error)
 
 
-def _question(begin: RunQuery) -> Question:
-    return Question(
+def _question(begin: RunQuery) -> Statement:
+    return Statement(
         begin.text,
         _params.decode(begin.params),
         full_count=begin.full_count,
@@ -217,7 +219,7 @@ def _question(begin: RunQuery) -> Question:
         fail_on_warning=begin.fail_on_warning,
         max_warning_count=begin.max_warning_count,
         rules=begin.rules,
-        is_part=begin.is_fragment,
-        prepares=begin.is_index_build,
+        is_fragment=begin.is_fragment,
+        warm_up=begin.is_index_build,
         idempotency_key=begin.idempotency_key,
     )

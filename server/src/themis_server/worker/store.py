@@ -18,19 +18,19 @@ import msgspec
 from themis_server.indexes.fulltext.inverted_index import Field
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.store import (
-    Change,
     Collection,
     Columns,
-    End,
-    Ended,
-    Gathering,
+    FragmentRows,
     Graph,
-    Near,
-    PointsWanted,
+    Mutation,
     SeriesPoints,
-    Wanted,
-    WordCounts,
-    Worth,
+    SeriesQuery,
+    TermStatistics,
+    TermWeight,
+    TextQuery,
+    VectorQuery,
+    WriteOutcome,
+    WriteStatus,
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.worker.backoff import Backoff
@@ -74,11 +74,11 @@ _collections = msgspec.msgpack.Decoder(list[Collection])
 _graph = msgspec.msgpack.Decoder(Graph | None)
 _page = msgspec.msgpack.Decoder(Page)
 _fetched = msgspec.msgpack.Decoder(list[bytes | None])
-_gathering = msgspec.msgpack.Decoder(Gathering | None)
+_gathering = msgspec.msgpack.Decoder(FragmentRows | None)
 _entries = msgspec.msgpack.Decoder(bytes | None)
 _number = msgspec.msgpack.Decoder(int)
 _json = msgspec.msgpack.Decoder(bytes)
-_ends = msgspec.msgpack.Decoder(list[Ended])
+_ends = msgspec.msgpack.Decoder(list[WriteOutcome])
 
 
 class _Points(msgspec.Struct):
@@ -154,8 +154,8 @@ class NodeStore:
         """
         self._backoff = Backoff(runtime_s)
         self.namespace = namespace
-        self.places = places
-        self.has_all = has_all
+        self.fragment_count = places
+        self.has_all_data = has_all
         self._channel = channel
         self._shards = shards
         self._open_snapshot = look
@@ -168,7 +168,7 @@ class NodeStore:
         self._has_snapshot = False
         self._collections: dict[tuple[str, str], Collection | None] = {}
 
-    def gather(self) -> Iterator[Gathering]:
+    def gather(self) -> Iterator[FragmentRows]:
         """Yield the rows of the parts that run next to the data, as they come."""
         while (found := _gathering.decode(self._call(Gather(self._channel.next_number())))) is not None:
             yield found
@@ -260,7 +260,7 @@ class NodeStore:
             self._scanned_attributes[collection.id] = names
         return found
 
-    def found(
+    def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries of an index in some spans; None if they have to be looked for."""
@@ -270,7 +270,7 @@ class NodeStore:
         if view is not None and not elsewhere:
             read = view.indexes.lookup_covered if covered else view.indexes.lookup
             return read(collection.id, index, spans, part_max)
-        if self.has_all:  # it soon has them again
+        if self.has_all_data:  # it soon has them again
             return None
         near = [] if view is None else view.indexes.lookup_keys(collection.id, index, spans, part_max)
         if near is None:
@@ -298,14 +298,14 @@ class NodeStore:
                     found.update(pairs)
             yield [(uuid, found[uuid]) for uuid in some if uuid in found]
 
-    def with_entry(
+    def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with one entry of an index, as they are taken; None if that cannot be said."""
         view = self._complete_snapshot(collection)
         return None if view is None else view.indexes.scan_equal(collection.id, index, entry)
 
-    def in_order(
+    def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in the order of their entries; None if that cannot be said."""
@@ -314,7 +314,9 @@ class NodeStore:
             return None
         return view.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
+    def vector_search(
+        self, collection: Collection, near: VectorQuery
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in the order of how near their vectors are to one; None if that cannot be said."""
         if self._vectors is None:
             return None
@@ -323,14 +325,14 @@ class NodeStore:
         view = self._complete_snapshot(collection)
         return None if view is None else self._vectors.pages(collection.id, near, view, self._columns)
 
-    def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return which words an attribute has; None if that is not known without reading the collection."""
         field = Field(attribute, analyzer)
         found = self._fulltext_index(collection, [field])
         return None if found is None else found.counts(field)
 
-    def worded(
-        self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+    def fulltext_search(
+        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words; None if it is cheaper to read the collection."""
         fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]
@@ -371,21 +373,21 @@ class NodeStore:
         """Count the entities of a collection."""
         return _number.decode(self._call(CountEntities(self._channel.next_number(), collection)))
 
-    def points(self, collection: Collection, wanted: PointsWanted) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
         answer = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, wanted)))
         return _points.decode(answer).series
 
     def write(
-        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
-    ) -> Sequence[Ended]:
+        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+    ) -> Sequence[WriteOutcome]:
         """Make changes, in order."""
         self._has_snapshot = False  # what is read from here on includes what is written
         if not collection.id:
             self._collections.clear()  # it is there from now on
         number = self._channel.next_number()
         ends = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
-        if any(ended.end is End.WRITTEN for ended in ends):
+        if any(ended.status is WriteStatus.WRITTEN for ended in ends):
             self._backoff.reset()
         return ends
 

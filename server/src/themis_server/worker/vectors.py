@@ -10,7 +10,7 @@ from typing import Final
 import msgspec
 
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import Pair
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
@@ -55,23 +55,23 @@ class VectorProvider:
         self._channel = channel
         self._limit = limit
 
-    def watch(self, collection: int, near: Near) -> None:
+    def watch(self, collection: int, near: VectorQuery) -> None:
         """Have writes to a collection watched, before the query looks at the data: then a matrix can be made of it."""
         channel = self._channel
         channel.notify(WatchDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near)))
 
     def pages(
-        self, collection: int, near: Near, view: Snapshot, columns: ColumnProvider | None
+        self, collection: int, near: VectorQuery, view: Snapshot, columns: ColumnProvider | None
     ) -> Iterator[Iterator[Pair]] | None:
         """Yield entities as `query.store.Store.nearest` does; None: there is no matrix."""
-        channel, reader = self._channel, VectorReader(near.attribute, len(near.to))
+        channel, reader = self._channel, VectorReader(near.attribute, len(near.target))
         wanted = FindDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near))
         found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
         if found is None:
             return None
         try:
             with self._limit.lifted():  # it stays for later queries
-                if found.build_attributes and not self._build(found, collection, view, reader, len(near.to)):
+                if found.build_attributes and not self._build(found, collection, view, reader, len(near.target)):
                     return None
                 vectors = self._files.opened(found.path)
         except OSError as error:
@@ -80,8 +80,8 @@ class VectorProvider:
             return None
         changed = [] if found.build_attributes else found.changed
         passing = None
-        if near.tests and columns is not None:
-            passing = columns.prefilter(collection, near.tests, view, vectors)
+        if near.predicates and columns is not None:
+            passing = columns.prefilter(collection, near.predicates, view, vectors)
         return NeighborSearch(vectors, changed, collection, view, reader, passing=passing).pages(near)
 
     def _build(
@@ -102,6 +102,6 @@ class VectorProvider:
         return size > 0
 
 
-def vector_file_names(near: Near) -> tuple[str, ...]:
+def vector_file_names(near: VectorQuery) -> tuple[str, ...]:
     """Return the name under which the vectors of an attribute are known."""
-    return (f"{len(near.to)}:{near.attribute}",)
+    return (f"{len(near.target)}:{near.attribute}",)

@@ -25,7 +25,7 @@ from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.snapshot import Here
 from themis_server.metadata.catalog import NOTHING
-from themis_server.query.store import Change, Collection, End, Ended
+from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
 from themis_server.storage.memory import MemoryEngine
@@ -115,8 +115,8 @@ class _Worker:
         assert isinstance(found, Collection)
         return found
 
-    async def write(self, *changes: Change, into: Collection = USERS, atomic: bool = False) -> list[Ended]:
-        ends: list[Ended] = await self.ask(WriteChanges(1, into, changes, atomic), list[Ended])
+    async def write(self, *changes: Mutation, into: Collection = USERS, atomic: bool = False) -> list[WriteOutcome]:
+        ends: list[WriteOutcome] = await self.ask(WriteChanges(1, into, changes, atomic), list[WriteOutcome])
         return ends
 
     async def scan(self, collection: Collection) -> list[bytes]:
@@ -127,8 +127,8 @@ class _Worker:
         return found
 
 
-def put(number: int, document: bytes = b"{}", versions: tuple[int, ...] | None = None) -> Change:
-    return Change(uuid_to_bytes(uuid(number)), "", document, versions)
+def put(number: int, document: bytes = b"{}", versions: tuple[int, ...] | None = None) -> Mutation:
+    return Mutation(uuid_to_bytes(uuid(number)), "", document, versions)
 
 
 async def refused(call: Any, code: ErrorCode) -> None:
@@ -140,7 +140,7 @@ async def refused(call: Any, code: ErrorCode) -> None:
 async def test_the_first_write_makes_a_collection(node: InProcess) -> None:
     worker = _Worker(node)
     assert await worker.ask(FindCollection(1, "app", "users"), Collection | None) is None
-    assert [ended.end for ended in await worker.write(*[put(n) for n in range(1, 41)])] == [End.WRITTEN] * 40
+    assert [ended.status for ended in await worker.write(*[put(n) for n in range(1, 41)])] == [WriteStatus.WRITTEN] * 40
     assert worker.data.written == 40
     found = await worker.find()
     assert await worker.ask(ListCollections(1, "app"), list[Collection]) == [found]
@@ -152,9 +152,14 @@ async def test_every_change_has_its_end(node: InProcess) -> None:
     worker = _Worker(node)
     (first,) = await worker.write(put(1))
     users = await worker.find()
-    gone = Change(uuid_to_bytes(uuid(9)), "", None)
+    gone = Mutation(uuid_to_bytes(uuid(9)), "", None)
     ends = await worker.write(put(1, versions=(0,)), put(2, b'{"a":"%s"}' % (b"x" * 1000)), gone, put(3), into=users)
-    assert [ended.end for ended in ends] == [End.CONFLICT, End.TOO_LARGE, End.MISSING, End.WRITTEN]
+    assert [ended.status for ended in ends] == [
+        WriteStatus.CONFLICT,
+        WriteStatus.TOO_LARGE,
+        WriteStatus.MISSING,
+        WriteStatus.WRITTEN,
+    ]
     assert ends[0].version == first.version
     await refused(worker.write(put(4, b"[]"), into=users), ErrorCode.DOCUMENT_NOT_OBJECT)
 
@@ -166,7 +171,7 @@ async def test_atomic_changes_of_a_shard_are_made_together_or_not_at_all(node: I
     shard = node.router.shard_of(uuid(1))
     other = next(n for n in range(2, 100) if node.router.shard_of(uuid(n)) == shard)
     ends = await worker.write(put(other), put(1, versions=(0,)), into=users, atomic=True)
-    assert [ended.end for ended in ends] == [End.UNDONE, End.CONFLICT]
+    assert [ended.status for ended in ends] == [WriteStatus.UNDONE, WriteStatus.CONFLICT]
     assert len(await worker.scan(users)) == 1
 
 

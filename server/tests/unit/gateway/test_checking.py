@@ -17,7 +17,7 @@ from themis_server.gateway.read_session import as_known
 from themis_server.metadata.catalog import NOTHING, schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
-from themis_server.query.store import Change
+from themis_server.query.store import Mutation
 from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
 
 Write = Callable[[InProcess, bytes], Coroutine[object, object, None]]
@@ -60,7 +60,7 @@ async def _query(node: InProcess, document: bytes) -> None:
         atomic_bytes_max=1 << 20,
     )
     collection = as_known(node.catalog.by_prefix[prefix().text])
-    change = Change(bytes.fromhex(uuid(4).replace("-", "")), "", document)
+    change = Mutation(bytes.fromhex(uuid(4).replace("-", "")), "", document)
     made = await changes.make(collection, [change], Provenance(node.me.node_id), atomic=True)
     if made.error is not None:
         raise made.error

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 import msgspec
 
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.answer import Answer, Question, answer
-from themis_server.query.store import Gathering, Measured
+from themis_server.query.engine import QueryExecution, Statement, execute_query
+from themis_server.query.store import FragmentRows, StepProfile
 
 sys.setrecursionlimit(10_000)  # as in the processes that run queries
 
@@ -32,7 +32,7 @@ class Told(NamedTuple):
 
     rows: list[Any]
     warnings: list[int]
-    answer: Answer
+    answer: QueryExecution
 
 
 class SpreadStore(MemoryStore):
@@ -40,23 +40,25 @@ class SpreadStore(MemoryStore):
 
     def __init__(self, places: int) -> None:
         super().__init__()
-        self.places = places
-        self.question = Question("")
+        self.fragment_count = places
+        self.question = Statement("")
 
-    def gather(self) -> Iterator[Gathering]:
+    def gather(self) -> Iterator[FragmentRows]:
         """Ask each place in turn; rows go as JSON, as they would over a network."""
-        question = msgspec.structs.replace(self.question, is_part=True)
-        for place in range(self.places):
+        question = msgspec.structs.replace(self.question, is_fragment=True)
+        for place in range(self.fragment_count):
             store = MemoryStore(self.namespace)
             store.models, store.indexes, store.graphs = self.models, self.indexes, self.graphs
             for name, stored in self.stored.items():
-                store.stored[name] = {uuid: one for uuid, one in stored.items() if uuid[0] % self.places == place}
-            answered = answer(question, store, now_ms=NOW_MS, random=Random(7))
+                store.stored[name] = {
+                    uuid: one for uuid, one in stored.items() if uuid[0] % self.fragment_count == place
+                }
+            answered = execute_query(question, store, now_ms=NOW_MS, random=Random(7))
             rows = msgspec.json.encode(list(answered.rows))
             warnings = tuple([(int(number), detail) for number, detail in answered.run.warnings])
             steps = [] if answered.explain is None else answered.explain().steps
-            done = tuple([Measured(step.rows, step.time_s) for step in steps])
-            yield Gathering(rows, warnings, answered.stats.documents_scanned, str(place), done)
+            done = tuple([StepProfile(step.rows, step.time_s) for step in steps])
+            yield FragmentRows(rows, warnings, answered.stats.documents_scanned, str(place), done)
 
 
 def people(places: int = 1, *, has_columns: bool = False, has_indexes: bool = False) -> MemoryStore:
@@ -83,11 +85,11 @@ def ask(
     **options: Any,
 ) -> Told:
     """Ask, and take all rows."""
-    question = Question(text, params or {}, rules=tuple(rules), **options)
+    question = Statement(text, params or {}, rules=tuple(rules), **options)
     store = store or people()
     if isinstance(store, SpreadStore):
         store.question = question
-    answered = answer(question, store, now_ms=NOW_MS, random=Random(seed))
+    answered = execute_query(question, store, now_ms=NOW_MS, random=Random(seed))
     rows = [msgspec.json.decode(msgspec.json.encode(row)) for row in answered.rows]
     return Told(rows, [int(number) for number, _ in answered.run.warnings], answered)
 

@@ -20,19 +20,19 @@ from themis_server.indexes.vector.ranking import Matrix, Measure, Ranking, nulls
 from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.execution.documents import decoder
 from themis_server.query.store import (
-    Change,
     Collection,
     Columns,
-    End,
-    Ended,
-    Gathering,
+    FragmentRows,
     Graph,
-    Near,
-    PointsWanted,
+    Mutation,
     SeriesPoints,
-    Wanted,
-    WordCounts,
-    Worth,
+    SeriesQuery,
+    TermStatistics,
+    TermWeight,
+    TextQuery,
+    VectorQuery,
+    WriteOutcome,
+    WriteStatus,
 )
 from themis_server.query.values.relevance import Formula
 from themis_server.storage import values
@@ -59,8 +59,8 @@ class MemoryStore:
 
     def __init__(self, namespace: str = "default") -> None:
         self.namespace = namespace
-        self.places = 1
-        self.has_all = False
+        self.fragment_count = 1
+        self.has_all_data = False
         self.stored: dict[str, dict[bytes, bytes]] = {}
         self.models: dict[str, str] = {}
         self.indexes: dict[str, tuple[Index, ...]] = {}
@@ -79,7 +79,7 @@ class MemoryStore:
         self.before_write: Callable[[], object] = lambda: None
         """Called before each shard is written: here a test has others come between."""
         self.records: dict[str, bytes] = {}
-        self.outcomes: dict[tuple[str | None, int], Sequence[Ended]] = {}
+        self.outcomes: dict[tuple[str | None, int], Sequence[WriteOutcome]] = {}
         self.asked: list[str] = []
         """What was asked of it, for tests of how little that is."""
 
@@ -98,7 +98,7 @@ class MemoryStore:
         known = self.indexes.get(name, ())
         self.indexes[name] = (*known, Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo))
 
-    def gather(self) -> Iterator[Gathering]:
+    def gather(self) -> Iterator[FragmentRows]:
         """There is but one place."""
         raise AssertionError("nobody splits a query for one place")
 
@@ -161,14 +161,14 @@ class MemoryStore:
             file = ColumnFile(Path(folder) / "columns")
         return MergedColumns(file, names, changed, collection.id, _Stored(stored))
 
-    def found(
+    def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with entries in some spans, as a scan would."""
         found = self._in_spans(collection, index, spans)
         return iter([found]) if len(found) <= max(part_max * len(self.stored[collection.name]), self.few) else None
 
-    def with_entry(
+    def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Read the entities with an entry, two at a time."""
@@ -185,7 +185,7 @@ class MemoryStore:
                 found.append((uuid, stored))
         return found
 
-    def in_order(
+    def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Sequence[tuple[bytes, bytes]] | None] | None:
         """Read the entities of a span in its order, a few at a time."""
@@ -199,27 +199,29 @@ class MemoryStore:
         pages: list[Sequence[tuple[bytes, bytes]] | None] = [found[entry] for entry in sorted(found, reverse=descends)]
         return iter(pages if self.few else [*pages[:2], None])
 
-    def nearest(self, collection: Collection, near: Near) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
+    def vector_search(
+        self, collection: Collection, near: VectorQuery
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Compare rounded vectors, and give the nearest first, three at a time."""
         self.asked.append(f"nearest of {collection.name}")
-        read = decoder([name for name, _ in near.tests])
+        read = decoder([name for name, _ in near.predicates])
         pairs = [
             (uuid, stored)
             for uuid, stored in sorted(self.stored[collection.name].items())
-            if all(test(value) for (_, test), value in zip(near.tests, read(stored), strict=True))
+            if all(test(value) for (_, test), value in zip(near.predicates, read(stored), strict=True))
         ]
-        vectors, lengths = VectorReader(near.attribute, len(near.to)).read([stored for _, stored in pairs])
+        vectors, lengths = VectorReader(near.attribute, len(near.target)).read([stored for _, stored in pairs])
         ranking = Ranking(3)
-        Matrix(vectors, lengths).rank(ranking, Measure(near.metric, list(near.to)))
+        Matrix(vectors, lengths).rank(ranking, Measure(near.metric, list(near.target)))
         order = [*pages(ranking), *nulls(ranking)]
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
-    def words(self, collection: Collection, attribute: str, analyzer: str) -> WordCounts | None:
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Count words, where the test says that they are known."""
         return self._words(collection).counts(Field(attribute, analyzer)) if self.has_words else None
 
-    def worded(
-        self, collection: Collection, wanted: Wanted, formula: Formula | None, worths: Sequence[Worth]
+    def fulltext_search(
+        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read what has some words."""
         if not self.has_words:
@@ -247,7 +249,7 @@ class MemoryStore:
         """Count."""
         return len(self.stored[collection.name])
 
-    def points(self, collection: Collection, wanted: PointsWanted) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
         """Return what the test has said, and note what is asked."""
         self.asked.append(f"{wanted.tags} of {collection.name} from {wanted.start} to {wanted.end}")
         return self.series
@@ -272,12 +274,12 @@ class MemoryStore:
         self.asked.append("unlock")
 
     def write(
-        self, collection: Collection, changes: Sequence[Change], *, atomic: bool, key: str | None = None
-    ) -> Sequence[Ended]:
+        self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
+    ) -> Sequence[WriteOutcome]:
         """Make changes, shard by shard."""
         if not collection.id:
             self.create(collection.name)
-        ends: dict[bytes, Ended] = {}
+        ends: dict[bytes, WriteOutcome] = {}
         for shard in sorted({change.uuid[0] % self.shards for change in changes}):
             self.before_write()
             some = [change for change in changes if change.uuid[0] % self.shards == shard]
@@ -287,16 +289,18 @@ class MemoryStore:
             ends.update(zip([change.uuid for change in some], done, strict=True))
         return [ends[change.uuid] for change in changes]
 
-    def _write(self, collection: Collection, changes: Sequence[Change], *, atomic: bool) -> Sequence[Ended]:
+    def _write(self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool) -> Sequence[WriteOutcome]:
         stored = self.stored[collection.name]
         ends = [self._end(stored, change) for change in changes]
-        if atomic and any(ended.end is not End.WRITTEN for ended in ends):
-            return [Ended(End.UNDONE, 0) if ended.end is End.WRITTEN else ended for ended in ends]
+        if atomic and any(ended.status is not WriteStatus.WRITTEN for ended in ends):
+            return [
+                WriteOutcome(WriteStatus.UNDONE, 0) if ended.status is WriteStatus.WRITTEN else ended for ended in ends
+            ]
         done = []
         for change, ended in zip(changes, ends, strict=True):
-            if ended.end is End.WRITTEN:
+            if ended.status is WriteStatus.WRITTEN:
                 self.version += 1
-                ended = Ended(End.WRITTEN, self.version)
+                ended = WriteOutcome(WriteStatus.WRITTEN, self.version)
                 if change.document is None:
                     del stored[change.uuid]
                 else:
@@ -307,11 +311,11 @@ class MemoryStore:
         return done
 
     @staticmethod
-    def _end(stored: Mapping[bytes, bytes], change: Change) -> Ended:
+    def _end(stored: Mapping[bytes, bytes], change: Mutation) -> WriteOutcome:
         before = stored.get(change.uuid)
         version = 0 if before is None else values.version_of(before)
         if change.versions is not None and version not in change.versions:
-            return Ended(End.CONFLICT, version)
+            return WriteOutcome(WriteStatus.CONFLICT, version)
         if change.document is None and before is None:
-            return Ended(End.MISSING, 0)
-        return Ended(End.WRITTEN, version)
+            return WriteOutcome(WriteStatus.MISSING, 0)
+        return WriteOutcome(WriteStatus.WRITTEN, version)

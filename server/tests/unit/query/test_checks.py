@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from themis_server.query.checks import InvalidCheck, attributes_of, check_of
+from themis_server.query.check_constraints import InvalidCheck, compile_check, referenced_attributes
 
 
 @pytest.mark.parametrize(
@@ -23,7 +23,7 @@ from themis_server.query.checks import InvalidCheck, attributes_of, check_of
     ],
 )
 def test_a_check_is_a_condition_in_aql(text: str, document: dict[str, Any], holds: bool) -> None:
-    check = check_of(text)
+    check = compile_check(text)
     assert check(document) is holds
     assert check(document) is holds
 
@@ -48,8 +48,8 @@ def test_a_check_is_a_condition_in_aql(text: str, document: dict[str, Any], hold
 )
 def test_what_is_more_than_a_condition_on_one_document_is_refused(text: str) -> None:
     with pytest.raises(InvalidCheck):
-        check_of(text)
+        compile_check(text)
 
 
 def test_the_first_attribute_that_is_named_is_to_blame() -> None:
-    assert attributes_of("1 < NEW.b && NEW.a.c") == ["b", "a"]
+    assert referenced_attributes("1 < NEW.b && NEW.a.c") == ["b", "a"]

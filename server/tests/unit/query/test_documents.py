@@ -10,11 +10,11 @@ import pytest
 from server.tests.unit.query.asking import people, rows
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.execution.documents import Documents, Fields, decoder
+from themis_server.query.execution.documents import DocumentReader, FieldReader, decoder
 from themis_server.query.store import Collection
 from themis_server.storage import attributes, values
 
-_PEOPLE = Documents(Collection(1, "people", "default", "document"))
+_PEOPLE = DocumentReader(Collection(1, "people", "default", "document"))
 _UUID = "3f2a7b0e-9f5b-4a53-8a1f-0d9b6a1c2e47"
 
 
@@ -63,7 +63,7 @@ def test_attributes_that_a_query_names_are_read_one_by_one_or_for_many(name: str
     stored = [values.pack(1, msgspec.json.encode(document), name) for document in documents]
 
     one_by_one = [decoder(["a", "b"])(value) for value in stored]
-    for_many = list(Fields(["a", "b"])([(b"", value) for value in stored]))
+    for_many = list(FieldReader(["a", "b"])([(b"", value) for value in stored]))
 
     assert one_by_one == [(1, None), (None, {"a": 1}), (None, None)]
     assert for_many == [(1, None), (None, {"a": 1}), (None, None)]

@@ -8,8 +8,8 @@ from server.tests.unit.query.asking import people, rows
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Example
 from themis_server.query.geometry import figure
-from themis_server.query.manual import OPERATIONS, Operation
 from themis_server.query.parser import words
+from themis_server.query.reference import OPERATIONS, Operation
 
 EXAMPLES = [
     pytest.param(example, id=example.call) for function in {id(f): f for f in FUNCTIONS.values()}.values()

@@ -9,8 +9,8 @@ import pytest
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.models import QueryPlan
-from themis_server.query.execution.measuring import Measures
-from themis_server.query.store import Measured
+from themis_server.query.execution.profiling import Profiler
+from themis_server.query.store import StepProfile
 from themis_server.worker.api_models import query_plan
 
 
@@ -70,9 +70,9 @@ def test_every_kind_of_limit_is_counted(limit: str, full_count: bool, rows: list
 
 
 def test_a_step_that_some_place_has_not_measured_has_no_rows() -> None:
-    measures = Measures({})
-    assert measures.of(1) == Measured(None, None)
-    measures.parts = {"a": [Measured(2, 0.5)], "b": [Measured(3, 0.25)]}
-    assert measures.of(1) == Measured(5, 0.5)
+    measures = Profiler({})
+    assert measures.of(1) == StepProfile(None, None)
+    measures.parts = {"a": [StepProfile(2, 0.5)], "b": [StepProfile(3, 0.25)]}
+    assert measures.of(1) == StepProfile(5, 0.5)
     measures.parts["older"] = []
-    assert measures.of(1) == Measured(None, None)
+    assert measures.of(1) == StepProfile(None, None)

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from server.tests.unit.query.asking import ask, people
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
-from themis_server.query.answer import Question, explain
+from themis_server.query.engine import Statement, explain
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
 _DOCUMENTS = st.lists(
@@ -131,7 +131,7 @@ def test_the_index_that_fits_is_asked(text: str, index: int | None) -> None:
 
 def test_a_plan_that_reads_everything_says_what_the_indexes_need() -> None:
     def plan(condition: str) -> str:
-        question = Question(f"FOR p IN people FILTER {condition} RETURN p", {})
+        question = Statement(f"FOR p IN people FILTER {condition} RETURN p", {})
         return explain(question, people(has_indexes=True), now_ms=0, random=Random(0)).text
 
     assert "needs a value or a range for city;" in plan("p.age > 30")
@@ -149,7 +149,7 @@ def test_what_is_much_is_scanned() -> None:
 @pytest.mark.parametrize(("has_all", "asked"), [(True, 64), (False, 4)])
 def test_a_join_of_many_rows_reads_all_once(has_all: bool, asked: int) -> None:
     store = people(has_indexes=True)
-    store.has_all = has_all
+    store.has_all_data = has_all
     text = "FOR n IN 1..200 FOR c IN cities FILTER c.rank == n RETURN c.rank"
     assert ask(text, store).rows == [1, 2, 3]
     assert store.asked == ["index 1 of cities"] * asked + ["scan cities"]

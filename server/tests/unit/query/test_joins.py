@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import NOW_MS, SpreadStore, ask, rows
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.answer import Question, explain
-from themis_server.query.plan.ordering import LARGEST_FIRST
+from themis_server.query.engine import Statement, explain
+from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
 
 _FIELDS: Final = ("a", "b", "c")
 _VALUES: Final = (None, 0, 1, 2, True, "1", [1], {"x": 1})
@@ -88,7 +88,7 @@ def test_each_rule_can_be_switched_off(rule: str, text: str) -> None:
 
 
 def explained(text: str, store: MemoryStore) -> tuple[str, list[str]]:
-    told = explain(Question(text), store, now_ms=NOW_MS, random=Random(7))
+    told = explain(Statement(text), store, now_ms=NOW_MS, random=Random(7))
     return told.text, told.rules
 
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from server.tests.unit.query.asking import ask, people, rows
-from themis_server.query.answer import Question, explain
+from themis_server.query.engine import Statement, explain
 from themis_server.query.errors import Number, QueryError
 
 
@@ -37,7 +37,7 @@ def test_the_result_is_exact(text: str, expected: list[Any]) -> None:
 
 
 def test_a_plan_over_countless_rows_is_explained() -> None:
-    question = Question("FOR a IN 1..1e308 FOR b IN 1..1e308 RETURN a")
+    question = Statement("FOR a IN 1..1e308 FOR b IN 1..1e308 RETURN a")
     steps = explain(question, people(), now_ms=0, random=Random(0)).steps
     assert [step.rows_estimated for step in steps] == [2**53] * 3
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import SpreadStore, ask
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.answer import Question
+from themis_server.query.engine import Statement
 from themis_server.query.errors import Number, QueryError
 
 _NUMBERS = st.sampled_from([0, 1, -1, 0.5, 0.1, 3, 1e-9, 1 + 1e-9, 1e-77, 1e-300, -1e30, 1e300]) | st.floats(-5, 5)
@@ -112,7 +112,7 @@ def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
     text = "FOR d IN things SORT APPROX_NEAR_L2(d.v, [11, 11]) LIMIT 2 RETURN d._key"
     spread = SpreadStore(3)
     spread.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate([*_SONGS, *[{}] * 20])])
-    spread.question = Question(text)
+    spread.question = Statement(text)
     assert ask(text, spread).rows == [_NEAR, _FAR]
 
 
@@ -131,7 +131,7 @@ def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
 def test_a_search_that_no_document_fits_is_an_error(steps: str, problem: str, places: int) -> None:
     store = SpreadStore(places)
     store.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate(_SONGS)])
-    store.question = Question(f"FOR d IN things {steps} RETURN 1")
+    store.question = Statement(f"FOR d IN things {steps} RETURN 1")
 
     with pytest.raises(QueryError, match=problem) as raised:
         ask(store.question.text, store)

@@ -9,27 +9,27 @@ from server.tests.unit.query.parser.reading import operations, placeless, value
 from server.tests.unit.query.trees import operators, queries
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX
-from themis_server.query.printing import printed
+from themis_server.query.printer import to_aql
 from themis_server.query.tree import Name, Node, Query, Update
 
 
 @settings(max_examples=150)
 @given(queries)
 def test_what_is_printed_reads_as_the_same_tree(query: Query) -> None:
-    assert placeless(parse(printed(query))) == query
-    assert placeless(parse(printed(query, indented=True))) == query
+    assert placeless(parse(to_aql(query))) == query
+    assert placeless(parse(to_aql(query, indented=True))) == query
 
 
 @given(operators)
 def test_operators_get_the_parentheses_that_they_need(expression: Node) -> None:
-    assert value(printed(expression)) == expression
+    assert value(to_aql(expression)) == expression
 
 
 @given(operators, operators)
 def test_in_within_a_change_is_not_taken_for_the_one_before_its_collection(key: Any, document: Any) -> None:
     change = Update(key=key, document=document, collection=Name(name="users"))
 
-    assert operations(printed(change)) == (change,)
+    assert operations(to_aql(change)) == (change,)
 
 
 @pytest.mark.parametrize(
@@ -57,7 +57,7 @@ def test_in_within_a_change_is_not_taken_for_the_one_before_its_collection(key: 
     ],
 )
 def test_there_are_no_more_parentheses_than_needed(text: str) -> None:
-    assert printed(value(text)) == text
+    assert to_aql(value(text)) == text
 
 
 @pytest.mark.parametrize(
@@ -75,13 +75,13 @@ def test_there_are_no_more_parentheses_than_needed(text: str) -> None:
     ],
 )
 def test_a_query_is_printed_as_people_write_it(text: str) -> None:
-    assert printed(parse(text)) == text
+    assert to_aql(parse(text)) == text
 
 
 def test_a_query_may_have_a_line_for_each_operation() -> None:
     tree = parse("WITH w FOR a IN b FILTER a LET c = (FOR d IN e RETURN d) FOR f IN c RETURN FIRST(RETURN f)")
 
-    assert printed(tree, indented=True).splitlines() == [
+    assert to_aql(tree, indented=True).splitlines() == [
         "WITH w",
         "FOR a IN b",
         "  FILTER a",
@@ -97,11 +97,11 @@ def test_a_query_may_have_a_line_for_each_operation() -> None:
 
 
 def test_a_hidden_variable_is_shown_as_it_is_called() -> None:
-    assert printed(Name(name="#1")) == "#1"
+    assert to_aql(Name(name="#1")) == "#1"
 
 
 @pytest.mark.parametrize("link", [" + a", ".a", "[*]", " ? a : a"])
 def test_the_deepest_tree_can_be_printed(link: str) -> None:
     text = "RETURN a" + link * (DEPTH_MAX - 10)
 
-    assert printed(parse(text)) == text
+    assert to_aql(parse(text)) == text

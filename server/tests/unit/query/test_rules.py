@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask, people
 from themis_server.query.errors import QueryError
-from themis_server.query.plan.rules import RULES
+from themis_server.query.optimizer import RULES
 
 _VALUES = st.sampled_from(["null", "1", "2", "'Bonn'", "'Köln'", "30", "true", "'alice'", "[1]", "['Bonn', 'Ulm']"])
 _FIELDS = st.sampled_from(["_key", "age", "city", "rank", "name", "likes", "nothing", "_id"])

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import NOW_MS, SpreadStore
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.answer import Question, answer
+from themis_server.query.engine import Statement, execute_query
 from themis_server.query.errors import Number, QueryError
 
 TEXTS: dict[str, dict[str, Any]] = {
@@ -32,8 +32,8 @@ def store(documents: dict[str, Any] = TEXTS, *, has_words: bool = False) -> Memo
 
 
 def ask(text: str, of: MemoryStore | None = None, rules: tuple[str, ...] = (), **params: Any) -> list[Any]:
-    question = Question(text, params, rules=rules)
-    return list(answer(question, of or store(), now_ms=NOW_MS, random=Random(7)).rows)
+    question = Statement(text, params, rules=rules)
+    return list(execute_query(question, of or store(), now_ms=NOW_MS, random=Random(7)).rows)
 
 
 @pytest.mark.parametrize(
@@ -128,7 +128,7 @@ def test_the_best_are_read_first() -> None:
 def test_who_has_all_data_ranks_texts_alone() -> None:
     spread = SpreadStore(3)
     spread.create("texts", [{"_key": str(at), "body": "fox " * (at % 7) + "dog"} for at in range(300)])
-    spread.has_words = spread.has_all = True  # and no question, which other places would need
+    spread.has_words = spread.has_all_data = True  # and no question, which other places would need
     text = 'FOR d IN texts SEARCH ANALYZER(d.body == "fox", "text_en") SORT BM25(d) DESC LIMIT 3 RETURN d.body'
     assert ask(text, spread) == ["fox " * 6 + "dog"] * 3
     assert "scan texts" not in spread.asked
@@ -138,7 +138,7 @@ def test_scores_are_the_same_over_several_places() -> None:
     spread = SpreadStore(3)
     spread.create("texts", [{"_key": key, **document} for key, document in TEXTS.items()])
     text = 'FOR d IN texts SEARCH ANALYZER(d.body == "dog", "text_en") SORT BM25(d) DESC RETURN [d._key, BM25(d)]'
-    spread.question = Question(text)
+    spread.question = Statement(text)
     assert ask(text, spread) == ask(text)
 
 

@@ -11,8 +11,8 @@ import msgspec
 import pytest
 
 from themis_server.indexes.columnar.column_file import CardinalityExceeded, ColumnFile, ColumnFileBuilder
-from themis_server.query.execution.documents import Fields
-from themis_server.query.store import Test
+from themis_server.query.execution.documents import FieldReader
+from themis_server.query.store import Predicate
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance
@@ -71,11 +71,13 @@ def _built(view: Snapshot, path: Path, names: Sequence[str]) -> ColumnFile:
 
 
 def _scanned(view: Snapshot, names: Sequence[str]) -> list[tuple[Any, ...]]:
-    return [row for shard in SHARDS for page in view.scan_values(7, shard) for row in Fields(names).of(page)]
+    return [row for shard in SHARDS for page in view.scan_values(7, shard) for row in FieldReader(names).of(page)]
 
 
-def _read(columns: MergedColumns, names: Sequence[str], *tests: tuple[int, Test]) -> tuple[int, list[tuple[Any, ...]]]:
-    pieces = list(columns.pieces(Fields(names).of, tests))
+def _read(
+    columns: MergedColumns, names: Sequence[str], *tests: tuple[int, Predicate]
+) -> tuple[int, list[tuple[Any, ...]]]:
+    pieces = list(columns.batches(FieldReader(names).of, tests))
     rows = [row for piece in pieces for row in zip(*piece.columns, strict=True)]
     return sum([piece.scanned for piece in pieces]), rows
 

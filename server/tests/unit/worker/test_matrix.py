@@ -13,7 +13,7 @@ import pytest
 from themis_server.indexes.columnar.column_file import ColumnFile, ColumnFileBuilder
 from themis_server.indexes.vector import ivf, vector_file
 from themis_server.indexes.vector.vector_file import VectorFile, VectorReader, write
-from themis_server.query.store import Near
+from themis_server.query.store import VectorQuery
 from themis_server.storage import keys, values
 from themis_server.worker.columns import MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
@@ -68,12 +68,12 @@ class Data:
         else:
             self.documents[key] = document
 
-    def found(self, near: Near, *, numbers_max: int = 1 << 40) -> list[bytes]:
+    def found(self, near: VectorQuery, *, numbers_max: int = 1 << 40) -> list[bytes]:
         """Return whom a search finds until enough pass all tests, as a query would."""
         passing = None
-        if near.tests:
+        if near.predicates:
             current = MergedColumns(self.columns, ["n"], list(self.changed), COLLECTION, self)
-            passing = current.prefilter(near.tests, self.vectors)
+            passing = current.prefilter(near.predicates, self.vectors)
         changed = list(self.changed)
         search = NeighborSearch(
             self.vectors, changed, COLLECTION, self, READER, passing=passing, numbers_max=numbers_max
@@ -81,24 +81,24 @@ class Data:
         kept: list[bytes] = []
         for page in search.pages(near):
             documents = [(uuid, msgspec.json.decode(values.document_of(stored))) for uuid, stored in page]
-            kept += [uuid for uuid, one in documents if all(test(one.get(name)) for name, test in near.tests)]
-            if len(kept) >= near.first:
+            kept += [uuid for uuid, one in documents if all(test(one.get(name)) for name, test in near.predicates)]
+            if len(kept) >= near.limit:
                 break
         return kept
 
-    def nearest(self, near: Near) -> list[bytes]:
+    def nearest(self, near: VectorQuery) -> list[bytes]:
         """Return whom a comparison with all of them finds."""
         passing = [
             (key[-16:], document["v"])
             for key, document in self.documents.items()
-            if all(test(document.get(name)) for name, test in near.tests)
+            if all(test(document.get(name)) for name, test in near.predicates)
         ]
-        to, vectors = np.array(near.to), np.array([found for _, found in passing])
+        to, vectors = np.array(near.target), np.array([found for _, found in passing])
         if near.metric == "distance":
             scores = -np.linalg.norm(vectors - to, axis=1)
         else:
             scores = vectors @ to / (np.linalg.norm(vectors, axis=1) if near.metric == "cosine" else 1)
-        return [passing[at][0] for at in np.argsort(-scores)[: near.first]]
+        return [passing[at][0] for at in np.argsort(-scores)[: near.limit]]
 
 
 @pytest.fixture
@@ -109,13 +109,13 @@ def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Data:
     return made
 
 
-def recall(data: Data, asked: Sequence[Near]) -> float:
-    return float(np.mean([len(set(data.found(near)) & set(data.nearest(near))) / near.first for near in asked]))
+def recall(data: Data, asked: Sequence[VectorQuery]) -> float:
+    return float(np.mean([len(set(data.found(near)) & set(data.nearest(near))) / near.limit for near in asked]))
 
 
 @pytest.mark.parametrize("metric", ["cosine", "product", "distance"])
 def test_as_many_are_found_as_were_asked_for(data: Data, metric: str) -> None:
-    about = [Near("v", vector(), metric, 10, 0.9) for _ in range(40)]
+    about = [VectorQuery("v", vector(), metric, 10, 0.9) for _ in range(40)]
     assert recall(data, about) > 0.85
     assert recall(data, [near._replace(recall=1.0) for near in about]) == 1
 
@@ -123,29 +123,29 @@ def test_as_many_are_found_as_were_asked_for(data: Data, metric: str) -> None:
 @pytest.mark.parametrize("part", [0.4, 0.02])
 def test_a_filter_leaves_as_many_as_there_are(data: Data, part: float) -> None:
     tests = [("n", lambda value: value is not None and value < 50 * part)]
-    about = [Near("v", vector(), "cosine", 10, 0.9, tests) for _ in range(40)]
+    about = [VectorQuery("v", vector(), "cosine", 10, 0.9, tests) for _ in range(40)]
     assert recall(data, about) > 0.85
-    everything = about[0]._replace(first=COUNT)
+    everything = about[0]._replace(limit=COUNT)
     assert len(data.found(everything)) == len(data.nearest(everything)) == COUNT * part
 
 
 def test_what_was_written_since_is_found_and_what_was_deleted_is_not(data: Data) -> None:
-    near = Near("v", vector(), "cosine", 10, 0.9, [("n", lambda value: value == 3)])
+    near = VectorQuery("v", vector(), "cosine", 10, 0.9, [("n", lambda value: value == 3)])
     first, second, *_ = data.nearest(near)
     places = {key[-16:]: key for key in data.documents}
     data.change(places[first], None)
-    data.change(places[second], {"v": near.to, "n": 4})
+    data.change(places[second], {"v": near.target, "n": 4})
     new = keys.entity_prefix(2, COLLECTION) + b"\xff" * 16
-    data.change(new, {"v": near.to, "n": 3})
+    data.change(new, {"v": near.target, "n": 3})
     turned = next(key for key, document in data.documents.items() if document["n"] == 5)
-    data.change(turned, {"v": near.to, "n": 3})
+    data.change(turned, {"v": near.target, "n": 3})
     found = data.found(near)
     assert set(data.nearest(near)[:2]) == {new[-16:], turned[-16:]} <= set(found)
     assert not {first, second} & set(found)
 
 
 def test_who_wants_none_gets_an_answer(data: Data) -> None:
-    near = Near("v", vector(), "cosine", 0, 0.9)
+    near = VectorQuery("v", vector(), "cosine", 0, 0.9)
     for recall_wanted in (0.9, 1.0):
         search = NeighborSearch(data.vectors, [], COLLECTION, data, READER)
         assert list(next(search.pages(near._replace(recall=recall_wanted))))
@@ -156,8 +156,8 @@ def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, mo
     some = list(data.documents)[:30]
     for turn in range(200):
         key = some[turn % len(some)]
-        near = Near("v", vector(), "cosine", 1, 0.9)
-        data.change(key, {"v": near.to, "n": 0})
+        near = VectorQuery("v", vector(), "cosine", 1, 0.9)
+        data.change(key, {"v": near.target, "n": 0})
         assert key[-16:] in data.found(near)[:2]
         if turn == 100:
             data.change(key, None)
@@ -165,7 +165,7 @@ def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, mo
 
 
 def test_who_has_little_time_does_not_compare_them_all(data: Data) -> None:
-    near = Near("v", vector(), "cosine", 10, 0.9)
+    near = VectorQuery("v", vector(), "cosine", 10, 0.9)
     assert data.found(near, numbers_max=COUNT * DIMENSION // 2)
     with pytest.raises(BudgetExceeded):
         data.found(near._replace(recall=1.0), numbers_max=COUNT * DIMENSION // 2)

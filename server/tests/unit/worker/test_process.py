@@ -14,10 +14,10 @@ from typing import Any
 import msgspec
 import pytest
 
-from themis_server.query.answer import Answer, Explanation, Question
+from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Near, Store
+from themis_server.query.store import Collection, Store, VectorQuery
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
@@ -56,7 +56,7 @@ from themis_server.worker.process import run_worker
 # Python warns of a fork while there are threads, which tests before these may have left.
 pytestmark = pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
 
-Make = Callable[[Question, Store], Iterator[Any]]
+Make = Callable[[Statement, Store], Iterator[Any]]
 ITEMS = Collection(7, "items", "default", "document")
 
 
@@ -64,11 +64,11 @@ class _Engine:
     def __init__(self, make: Make) -> None:
         self._make = make
 
-    def answer(self, question: Question, store: Store, *, now_ms: int, random: Random) -> Answer:
+    def answer(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
         run = Run(store, now_ms=now_ms, random=random)
-        return Answer(self._make(question, store), run, run.stats, changes_data=False)
+        return QueryExecution(self._make(question, store), run, run.stats, changes_data=False)
 
-    def explain(self, question: Question, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
         return Explanation("a plan", [], [], [], [], [])
 
 
@@ -174,7 +174,7 @@ def test_a_failure_tells_the_log_no_values() -> None:
 
 
 def test_a_worker_goes_on_after_a_query_that_took_all_its_memory() -> None:
-    def make(question: Question, _: Store) -> Iterator[Any]:
+    def make(question: Statement, _: Store) -> Iterator[Any]:
         return iter([len(bytearray(int(question.text)))])
 
     with worker(make) as node:
@@ -194,7 +194,7 @@ def test_deep_recursion_is_an_error_of_the_query() -> None:
 
 
 def test_pages_are_asked_for_before_they_are_needed_and_of_two_shards_at_a_time() -> None:
-    def make(_: Question, store: Store) -> Iterator[Any]:
+    def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
     with worker(make) as node:
@@ -226,7 +226,7 @@ def _stored(engine: RocksEngine, shard: int, *names: bytes) -> None:
 
 
 def test_a_shard_whose_state_was_replaced_meanwhile_is_read_from_the_node(tmp_path: Path) -> None:
-    def make(_: Question, store: Store) -> Iterator[Any]:
+    def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
     with worker(make, tmp_path) as node:
@@ -265,7 +265,7 @@ def test_a_shard_whose_state_was_replaced_meanwhile_is_read_from_the_node(tmp_pa
 def test_what_a_search_shows_is_read_from_the_files_that_have_it(
     tmp_path: Path, ring: Ring, is_dropped: bool, expected: list[str | None]
 ) -> None:
-    def make(_: Question, store: Store) -> Iterator[Any]:
+    def make(_: Statement, store: Store) -> Iterator[Any]:
         store.columns(ITEMS, ["_from"])
         return (stored and stored.decode() for stored in store.fetch_as_scanned(ITEMS, [b"c" * 16, b"a" * 16]))
 
@@ -293,10 +293,10 @@ def test_what_a_search_shows_is_read_from_the_files_that_have_it(
 
 @pytest.mark.parametrize("marked", [1, 2])
 def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Path, marked: int) -> None:
-    def make(_: Question, store: Store) -> Iterator[Any]:
+    def make(_: Statement, store: Store) -> Iterator[Any]:
         yield store.columns(ITEMS, ["a"])
-        yield store.words(ITEMS, "text", "text_en")
-        yield store.nearest(ITEMS, Near("vector", [1.0], "cosine", 1, 1.0))
+        yield store.term_statistics(ITEMS, "text", "text_en")
+        yield store.vector_search(ITEMS, VectorQuery("vector", [1.0], "cosine", 1, 1.0))
 
     with worker(make, tmp_path) as node:
         engine = RocksEngine(tmp_path / "data", Role.STATE)
@@ -311,7 +311,7 @@ def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Pa
 
 
 def test_files_that_cannot_be_read_are_complained_of_and_done_without(tmp_path: Path) -> None:
-    def make(_: Question, store: Store) -> Iterator[Any]:
+    def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
     with worker(make, tmp_path) as node:

@@ -12,16 +12,16 @@ from typing import Any, Final
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.query.store import Collection, Test
+from themis_server.query.store import Collection, Predicate
 from themis_server.storage import attributes, values
 from themis_server.storage.pages import Pair
 
-SYSTEM: Final = ("_key", "_id", "_rev")
+SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 """Not orjson's, which ends the process where memory is refused to it."""
 
 
-class Documents:
+class DocumentReader:
     """Reads the stored entities of one collection."""
 
     __slots__ = ("_before_key", "_writer")
@@ -64,7 +64,7 @@ def decoder(names: Sequence[str]) -> Callable[[bytes], tuple[Any, ...]]:
     return attributes.reader(names).row
 
 
-class Fields:
+class FieldReader:
     """Reads such attributes of entities of which nothing else is needed."""
 
     __slots__ = ("_reader", "names")
@@ -82,7 +82,7 @@ class Fields:
         return zip(*self.scan()(stored), strict=True)
 
     def scan(
-        self, tests: Sequence[tuple[int, Test]] = (), among: Sequence[tuple[int, Container[Any]]] = ()
+        self, tests: Sequence[tuple[int, Predicate]] = (), among: Sequence[tuple[int, Container[Any]]] = ()
     ) -> Callable[[Iterable[bytes]], Sequence[list[Any]]]:
         """Return what reads them of many stored forms, page by page: a column for each attribute.
 

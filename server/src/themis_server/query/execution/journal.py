@@ -17,7 +17,7 @@ from typing import Final
 import msgspec
 
 from themis_server.query.run import Stats
-from themis_server.query.store import Change, Collection, WritingStore
+from themis_server.query.store import Collection, Mutation, WritingStore
 
 RECORD_BYTES_MAX: Final = 1 << 20
 _BATCHES_MAX: Final = 64
@@ -29,7 +29,7 @@ class Batch(msgspec.Struct, frozen=True, array_like=True):
 
     number: int
     collection: Collection
-    changes: Sequence[Change]
+    changes: Sequence[Mutation]
     before: Sequence[bytes | None]
     atomic: bool
 

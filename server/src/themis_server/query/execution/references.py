@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn, uuid_to_bytes
-from themis_server.query.execution.reading import uuid_of
+from themis_server.query.execution.scan import uuid_of
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 
 
-def place_of(run: Run, address: Any) -> tuple[Collection, bytes] | None:
+def resolve_reference(run: Run, address: Any) -> tuple[Collection, bytes] | None:
     """Return the collection and the uuid that an `_id`, a URN or a document leads to; None if it is none of them."""
     if address.__class__ is dict:
         address = address.get("_id")

@@ -8,7 +8,7 @@ from types import NoneType
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.numeric_texts import check_sorting
+from themis_server.query.execution.numeric_strings import check_sorting
 from themis_server.query.run import Run
 from themis_server.query.values.order import sort_key
 

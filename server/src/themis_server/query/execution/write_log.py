@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Batch, Journal
-from themis_server.query.store import Change, Collection, End, Ended, WritingStore
+from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus, WritingStore
 
 BATCH_MAX: Final = 1000
 """So many documents are written at once."""
@@ -27,9 +27,9 @@ class CommittedWrite(NamedTuple):
     """A write that was made, and the stored form that it replaced."""
 
     collection: str
-    change: Change
+    change: Mutation
     before: bytes | None
-    ended: Ended
+    ended: WriteOutcome
 
 
 class WriteLog:
@@ -102,12 +102,12 @@ class WriteLog:
                 raise _diverged(collection)
 
     def write(
-        self, collection: Collection, changes: Sequence[Change], before: Sequence[bytes | None], *, atomic: bool
-    ) -> list[Ended]:
+        self, collection: Collection, changes: Sequence[Mutation], before: Sequence[bytes | None], *, atomic: bool
+    ) -> list[WriteOutcome]:
         """Make changes of different documents, except those that are committed; return the ends of all."""
         replayed = [self._replay(collection.name, change) for change in changes]
         new = [at for at, ended in enumerate(replayed) if ended is None]
-        ends: Sequence[Ended] = ()
+        ends: Sequence[WriteOutcome] = ()
         if new:
             if self.ahead(collection.name) and len(changes) < BATCH_MAX:  # what was left out will not come any more
                 raise _diverged(collection.name)
@@ -119,7 +119,7 @@ class WriteLog:
         sent = iter(ends)
         return [ended or next(sent) for ended in replayed]
 
-    def _replay(self, collection: str, change: Change) -> Ended | None:
+    def _replay(self, collection: str, change: Mutation) -> WriteOutcome | None:
         ahead = self._ahead.get(collection)
         if not ahead or change.uuid not in ahead:
             return None
@@ -130,15 +130,17 @@ class WriteLog:
             return first.ended
         if collection != self._independent:
             raise _diverged(collection)
-        return Ended(End.WRITTEN, first.ended.version, first.ended.document or first.change.document or b"")
+        return WriteOutcome(
+            WriteStatus.WRITTEN, first.ended.version, first.ended.document or first.change.document or b""
+        )
 
-    def _send(self, batch: Batch) -> Sequence[Ended]:
+    def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
         journal, written = self._journal, self.written
         key = None if journal is None else journal.key_of(batch)
         ends = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key)
         self.batches = batch.number + 1
         for change, before, ended in zip(batch.changes, batch.before, ends, strict=True):
-            if ended.end is End.WRITTEN:
+            if ended.status is WriteStatus.WRITTEN:
                 self.written += 1
                 self._room -= _ENTRY_BYTES + len(change.document or b"") + len(before or b"") + len(ended.document)
                 if before == NOT_KEPT:

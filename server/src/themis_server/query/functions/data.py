@@ -7,9 +7,9 @@ from typing import Any
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.errors import Number
-from themis_server.query.execution.documents import Documents
-from themis_server.query.execution.reading import Keyed, as_stored, uuid_of
-from themis_server.query.execution.references import place_of
+from themis_server.query.execution.documents import DocumentReader
+from themis_server.query.execution.references import resolve_reference
+from themis_server.query.execution.scan import Keyed, as_stored, uuid_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -27,7 +27,7 @@ def document(run: Run, id_or_collection: Any, key: Any = None) -> Any:
     """
     wanted = id_or_collection if key is None else key
     many = wanted if wanted.__class__ is list else [wanted]
-    places = [place_of(run, one) if key is None else _place_in(run, id_or_collection, one) for one in many]
+    places = [resolve_reference(run, one) if key is None else _place_in(run, id_or_collection, one) for one in many]
     found = _found(run, places)
     if wanted.__class__ is list:
         return found
@@ -38,7 +38,7 @@ def _place_in(run: Run, name: Any, key: Any) -> _Place | None:
     """Return where a key, an `_id`, a URN or a document leads to within one collection."""
     if name.__class__ is not str:
         return None
-    place = place_of(run, key)
+    place = resolve_reference(run, key)
     if place is not None and (place[0].namespace, place[0].name) == (run.store.namespace, name):
         return place
     # The URN of another collection may be a name in this one; an `_id` cannot, as names have no slash.
@@ -56,7 +56,7 @@ def _found(run: Run, places: list[_Place | None]) -> list[Any]:
     documents: dict[tuple[Collection, bytes], Any] = {}
     for collection, uuids in by_collection.items():
         reader, stored_of = (
-            Documents(collection),
+            DocumentReader(collection),
             run.shared(("documents", collection), partial(_keyed, run, collection)),
         )
         for uuid, stored in stored_of.pairs(uuids):
@@ -92,7 +92,7 @@ def current_database(run: Run) -> str:
 @function("URN", pure=False)
 def urn(run: Run, document: Any) -> Any:
     """Returns the URN of a document, of an `_id` or of a URN; null if it names no collection."""
-    place = place_of(run, document)
+    place = resolve_reference(run, document)
     if place is None:
         return run.warn(Number.DOCUMENT_ID_BAD, "URN needs a document, its _id or a URN")
     collection, uuid = place

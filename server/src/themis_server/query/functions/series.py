@@ -12,7 +12,7 @@ from themis_server.query.errors import Number
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.store import PointsWanted, SeriesPoints
+from themis_server.query.store import SeriesPoints, SeriesQuery
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
 
@@ -54,7 +54,7 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
         ]
     except (msgspec.ValidationError, InvalidTime) as error:
         return refuse(run, "POINTS", str(error))
-    asked = PointsWanted(
+    asked = SeriesQuery(
         {name: (value,) if isinstance(value, str) else value for name, value in wanted.items()},
         first,
         behind,

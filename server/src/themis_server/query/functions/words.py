@@ -19,11 +19,11 @@ from themis_server.indexes.fulltext.analyzers import (
     terms_by_position,
 )
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.reading import scanned_pages
+from themis_server.query.execution.scan import scanned_pages
 from themis_server.query.functions.arguments import refuse
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, WordCounts
+from themis_server.query.store import Collection, TermStatistics
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.relevance import Formula
@@ -183,31 +183,33 @@ def _score(run: Run, document: list[list[Any]], formula: Formula) -> Any:
         length = len(sought.found)
         for word in sought.wanted if sought.wanted.__class__ is list else [sought.wanted]:
             if count := sought.found.count(word):
-                weight = to_number(sought.boost) * formula.weight(counts.texts, counts.having(word))
+                weight = to_number(sought.boost) * formula.weight(
+                    counts.document_count, counts.document_frequency(word)
+                )
                 try:
-                    score += float(formula.score(weight, count, length, counts.words / counts.texts))
+                    score += float(formula.score(weight, count, length, counts.token_count / counts.document_count))
                 except ZeroDivisionError:
                     return run.warn(Number.DIVISION_BY_ZERO, f"{formula.name}: these values of k and b divide by zero")
     return finite(run, score, formula.name)
 
 
-def counts_of(run: Run, name: str, path: list[str], analyzer: str) -> WordCounts:
+def counts_of(run: Run, name: str, path: list[str], analyzer: str) -> TermStatistics:
     """Return which words an attribute of a collection has, and how many; they are counted once a query."""
 
-    def count() -> WordCounts:
+    def count() -> TermStatistics:
         collection = run.store.collection(name)
         assert collection is not None
-        kept = run.store.words(collection, path[0], analyzer) if len(path) == 1 else None
+        kept = run.store.term_statistics(collection, path[0], analyzer) if len(path) == 1 else None
         return _Counted(run, collection, path, analyzer) if kept is None else kept
 
     return run.shared(("words", name, *path, analyzer), count)
 
 
 class _Counted:
-    """A `WordCounts` made of all documents."""
+    """A `TermStatistics` made of all documents."""
 
     def __init__(self, run: Run, collection: Collection, path: list[str], analyzer: str) -> None:
-        self.texts = self.words = 0
+        self.document_count = self.token_count = 0
         self._having: Counter[str] = Counter()
         read = attributes.reader(path[:1])
         for page in scanned_pages(run, collection):
@@ -216,10 +218,10 @@ class _Counted:
                     value = value.get(name) if value.__class__ is dict else None
                 found = [word for text in strings_in(value) for word in index_terms(text, analyzer)]
                 if found:
-                    self.texts += 1
-                    self.words += len(found)
+                    self.document_count += 1
+                    self.token_count += len(found)
                     self._having.update(set(found))
 
-    def having(self, word: str) -> int:
+    def document_frequency(self, word: str) -> int:
         """Return how many texts have a word."""
         return self._having[word]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, Literal, TypeAlias
 
-from themis_server.query.execution.documents import Documents
+from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 
@@ -48,7 +48,7 @@ class WholeDocuments:
     def __init__(self, run: Run, collection: Collection, *, as_text: bool) -> None:
         self._run = run
         self._collection = collection
-        documents = Documents(collection)
+        documents = DocumentReader(collection)
         self._make = documents.text if as_text else documents.whole
         self.uuids = bytearray()
         """Of all edges, as they came."""

@@ -9,13 +9,13 @@ from typing import Any, Final, Protocol
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.query.execution.documents import Fields
+from themis_server.query.execution.documents import FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, Way
 from themis_server.query.graph.edge_documents import UUID_BYTES, Shown, Sized, SomeAttributes, WholeDocuments
 from themis_server.query.graph.levels import Levels
 from themis_server.query.graph.spellings import Spellings
 from themis_server.query.graph.vertices import Numbers
-from themis_server.query.plan.steps import Weighing
+from themis_server.query.planner.steps import EdgeWeight
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -53,7 +53,7 @@ class EdgesInMemory:
     """
 
     def __init__(
-        self, run: Run, collection: Collection, weighing: Weighing | None, *, shown: Shown | None, distinct: bool
+        self, run: Run, collection: Collection, weighing: EdgeWeight | None, *, shown: Shown | None, distinct: bool
     ) -> None:
         """Prepare.
 
@@ -99,7 +99,7 @@ class EdgesInMemory:
         begins, ends = self._read(spellings)
         vertices, numbers = spellings.vertices(self._run.store.namespace)
         order = None
-        if not self._run.store.has_all:  # as an index gives them
+        if not self._run.store.has_all_data:  # as an index gives them
             uuids = self._documents.uuids if isinstance(self._documents, WholeDocuments) else self._uuids
             order = np.argsort(np.frombuffer(uuids, f"S{UUID_BYTES}"), kind="stable")
         return Adjacency(vertices, (numbers[begins], numbers[ends]), order=order)
@@ -109,7 +109,7 @@ class EdgesInMemory:
         weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
         names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *shown.names]))
         begins, ends, weights = [np.empty(0, np.int32)], [np.empty(0, np.int32)], [np.empty(0)]
-        for found in self._columns(Fields(names)):
+        for found in self._columns(FieldReader(names)):
             columns = dict(zip(names, found, strict=True))
             begins.append(spellings.places_of(columns["_from"]))
             ends.append(spellings.places_of(columns["_to"]))
@@ -121,11 +121,11 @@ class EdgesInMemory:
             self._weights = np.concatenate(weights).data
         return np.concatenate(begins), np.concatenate(ends)
 
-    def _columns(self, fields: Fields) -> Iterator[Sequence[Sequence[Any]]]:
+    def _columns(self, fields: FieldReader) -> Iterator[Sequence[Sequence[Any]]]:
         """Yield attributes of all edges, many edges at a time and name by name."""
         if isinstance(self._documents, WholeDocuments):
             pages = self._documents.pages()
-        elif self._run.store.has_all:
+        elif self._run.store.has_all_data:
             pages = self._run.store.scan_values(self._collection)
         else:
             pages = self._with_uuids()

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
-from themis_server.query.execution.documents import Documents, Fields
+from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Directions, Way
 from themis_server.query.graph.edge_documents import Shown, Sized
 from themis_server.query.graph.walking import pieces
-from themis_server.query.plan.steps import Along, Weighing
+from themis_server.query.planner.steps import EdgeSource, EdgeWeight
 from themis_server.query.run import Run
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
@@ -28,18 +28,18 @@ class TooManyEdges(Exception):
 class EdgesByIndex:
     """Looks up the edges of vertices when they are asked for. What was found is kept."""
 
-    def __init__(self, run: Run, along: Along, weighing: Weighing | None, *, shown: Shown | None) -> None:
+    def __init__(self, run: Run, along: EdgeSource, weighing: EdgeWeight | None, *, shown: Shown | None) -> None:
         """Prepare; `shown` is what `documents` will be asked for."""
         self._run = run
         self._collection = along.collection
-        self._indexes = {True: along.by_from, False: along.by_to}
+        self._indexes = {True: along.from_index, False: along.to_index}
         names = [*EDGE_ENDPOINTS]
         self._weight = 1.0 if weighing is None else weighing.default
         self._weighed_by: int | None = None
         if weighing is not None and weighing.attribute not in ("", *EDGE_ENDPOINTS):
             self._weighed_by = len(names)
             names.append(weighing.attribute)
-        self._fields = Fields(names)
+        self._fields = FieldReader(names)
         self._shown = shown
         self._ways: dict[bool, dict[str, list[Way]]] = {True: {}, False: {}}
         self._references: dict[str, str | None] = {}
@@ -53,7 +53,7 @@ class EdgesByIndex:
         known, index = self._ways[outbound], self._indexes[outbound]
         assert index is not None, "the plan names an index for each end that its search needs"
         # With further fields, or from other nodes, the edges of a vertex have to be all there to be put in order.
-        can_wait = len(index.fields) == 1 and self._run.store.has_all
+        can_wait = len(index.fields) == 1 and self._run.store.has_all_data
         for some in pieces(vertices):
             missing = [vertex for vertex in dict.fromkeys(some) if vertex not in known]
             if len(missing) > (1 if can_wait else 0):
@@ -71,16 +71,22 @@ class EdgesByIndex:
         pairs, shown = [self._edges[edge] for edge in edges], self._shown
         sizes = [len(stored) for _, stored in pairs]
         if isinstance(shown, tuple):
-            found = [dict(zip(shown, row, strict=True)) for row in Fields(shown)(pairs)] if shown else [{}] * len(pairs)
+            found = (
+                [dict(zip(shown, row, strict=True)) for row in FieldReader(shown)(pairs)]
+                if shown
+                else [{}] * len(pairs)
+            )
             return zip(found, sizes, strict=True)
-        documents = Documents(self._collection)
+        documents = DocumentReader(self._collection)
         make = documents.text if shown == "text" else documents.whole
         return zip([make(uuid, stored) for uuid, stored in pairs], sizes, strict=True)
 
     def _look_up(self, index: Index, vertices: Sequence[str], outbound: bool) -> bool:
         """Read all edges of some vertices together; False if they are too many for that."""
         places = spans(index, IndexCondition([vertices]))
-        pages = None if places is None else self._run.store.found(self._collection, index.number, places, _PART_MAX)
+        pages = (
+            None if places is None else self._run.store.index_scan(self._collection, index.number, places, _PART_MAX)
+        )
         if pages is None:
             return False
         ways: dict[str, list[Way]] = {vertex: [] for vertex in vertices}
@@ -92,7 +98,7 @@ class EdgesByIndex:
     def _as_taken(self, index: Index, vertex: str, outbound: bool) -> Iterator[Way]:
         """Yield the ways on from one vertex, and read no further than they are taken: it may be a hub."""
         places = equality_spans(index, vertex)
-        pages = None if places is None else self._run.store.with_entry(self._collection, index.number, places[0])
+        pages = None if places is None else self._run.store.index_lookup(self._collection, index.number, places[0])
         if pages is None:
             raise TooManyEdges
         ways: list[Way] = []

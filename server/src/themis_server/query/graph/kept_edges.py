@@ -15,13 +15,13 @@ from typing import Any, Final, NamedTuple
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.query.execution.documents import Documents, Fields
+from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Changed, Directions, Way
 from themis_server.query.graph.edge_documents import Shown, Sized
 from themis_server.query.graph.edges import weighed
 from themis_server.query.graph.levels import Levels
 from themis_server.query.graph.vertices import NOWHERE, Numbers, Vertices, numbered
-from themis_server.query.plan.steps import Weighing
+from themis_server.query.planner.steps import EdgeWeight
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
@@ -45,7 +45,7 @@ class KeptEdges:
         collection: Collection,
         columns: Columns,
         names: Sequence[str],
-        weighing: Weighing | None,
+        weighing: EdgeWeight | None,
         *,
         shown: Shown | None,
         distinct: bool,
@@ -63,7 +63,7 @@ class KeptEdges:
         """How many edges the columns have; those that were written since have the numbers from there on."""
         run.stats.documents_scanned += self._count
         self._weights = None if weighing is None else self._weights_of(weighing).data
-        since = columns.since(Fields(names).of)
+        since = columns.delta(FieldReader(names).of)
         self._fresh = [_Fresh(uuid, row) for uuid, row in zip(since.uuids, since.rows, strict=True)]
         self._changed: dict[bool, dict[str, Changed]] = {
             outbound: defaultdict(lambda: Changed([], [])) for outbound in (True, False)
@@ -71,13 +71,13 @@ class KeptEdges:
         """For each direction the vertices whose edges are not those of the columns."""
         self._take_changes(since.replaced.tolist(), since.orders.tolist())
 
-    def _weights_of(self, weighing: Weighing) -> npt.NDArray[np.float64]:
+    def _weights_of(self, weighing: EdgeWeight) -> npt.NDArray[np.float64]:
         attribute, default = weighing.attribute, weighing.default
         if not attribute:
             return np.full(self._count, default)
 
         def make() -> npt.NDArray[np.float64]:
-            found = self._columns.coded(attribute)
+            found = self._columns.dictionary_column(attribute)
             weights: npt.NDArray[np.float64] = weighed(found.values.tolist(), default)[found.numbers]
             return weights
 
@@ -138,7 +138,7 @@ class KeptEdges:
 
     def _with_attributes(self, edges: Sequence[int], names: tuple[str, ...]) -> Iterator[Sized]:
         places = [self._names.index(name) for name in names]
-        columns = [self._columns.coded(name) for name in names]
+        columns = [self._columns.dictionary_column(name) for name in names]
         size = _VALUE_BYTES * (1 + len(names))
         for edge in edges:
             if edge < self._count:
@@ -150,7 +150,7 @@ class KeptEdges:
     def _whole(self, edges: Sequence[int]) -> Iterator[Sized]:
         filed = iter(self._columns.uuids([edge for edge in edges if edge < self._count]))
         uuids = [next(filed) if edge < self._count else self._fresh[edge - self._count].uuid for edge in edges]
-        documents = Documents(self._collection)
+        documents = DocumentReader(self._collection)
         make = documents.text if self._shown == "text" else documents.whole
         self._run.stats.documents_looked_up += len(uuids)
         for uuid, stored in zip(uuids, self._run.store.fetch_as_scanned(self._collection, uuids), strict=True):
@@ -161,7 +161,7 @@ def _adjacency_of(columns: Columns, namespace: str) -> Adjacency:
     """Return the edges that columns have. What is made of them stays, and is not the memory of one query."""
 
     def make() -> tuple[Vertices, tuple[Numbers, Numbers]]:
-        begins, ends = map(columns.ends, EDGE_ENDPOINTS)
+        begins, ends = map(columns.endpoint_column, EDGE_ENDPOINTS)
         vertices, (of_begins, of_ends) = numbered(namespace, [begins.references, ends.references])
         return vertices, (of_begins[begins.numbers], of_ends[ends.numbers])
 

@@ -20,7 +20,7 @@ from themis_server.query.graph.network import Network, Part
 from themis_server.query.graph.paths import Path
 from themis_server.query.graph.shortest import all_shortest, shortest
 from themis_server.query.graph.walking import Trail, Walk, pieces
-from themis_server.query.plan.steps import Along, PathSearch, Search, Traversal, Weighing
+from themis_server.query.planner.steps import EdgeSource, EdgeWeight, GraphSearch, PathSearch, Traversal
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
@@ -47,7 +47,7 @@ class Wants(NamedTuple):
 _Make: TypeAlias = Callable[..., Callable[..., Iterator[Row]]]
 
 
-def searched(run: Run, step: Search, wants: Wants) -> Callable[..., Iterator[Row]]:
+def searched(run: Run, step: GraphSearch, wants: Wants) -> Callable[..., Iterator[Row]]:
     """Return what carries out a search: by indexes where there are some, until it has met many edges."""
     make: _Make
     if isinstance(step, Traversal):
@@ -55,7 +55,7 @@ def searched(run: Run, step: Search, wants: Wants) -> Callable[..., Iterator[Row
     else:
         assert isinstance(step, PathSearch)
         make = partial(Finding, run, step, wants)
-    return _FewEdgesFirst(make) if any(along.by_from or along.by_to for along in step.along) else make()
+    return _FewEdgesFirst(make) if any(along.from_index or along.to_index for along in step.edge_sources) else make()
 
 
 class _FewEdgesFirst:
@@ -80,18 +80,18 @@ class _FewEdgesFirst:
 class _Searching:
     """What searches share: the network, and the documents of what they find."""
 
-    def __init__(self, run: Run, step: Search, wants: Wants, *, by_index: bool = False) -> None:
+    def __init__(self, run: Run, step: GraphSearch, wants: Wants, *, by_index: bool = False) -> None:
         self._run = run
         self._wants = wants
         self._at = step.at
         self._by_index = by_index
-        self._network = Network([self._part(step, along) for along in step.along])
+        self._network = Network([self._part(step, along) for along in step.edge_sources])
         self._vertices = shown.vertices(run, as_text=wants.vertices_as_text)
         self._edges = shown.Shown(self._network.documents)
 
-    def _part(self, step: Search, along: Along) -> Part:
+    def _part(self, step: GraphSearch, along: EdgeSource) -> Part:
         """Return the edges of a collection; all searches of a query read it once."""
-        collection, weighing, wants, distinct = along.collection, step.weighing, self._wants, _is_any_edge(step)
+        collection, weighing, wants, distinct = along.collection, step.edge_weight, self._wants, _is_any_edge(step)
         used = wants.edges if wants.edge or "edges" in wants.path else None
         kept = self._run.shared(
             (KeptEdges, collection, weighing, used, distinct),
@@ -99,7 +99,7 @@ class _Searching:
         )
         if kept is not None:
             return Part(kept, along.direction)
-        if self._by_index and (along.by_from or along.by_to):
+        if self._by_index and (along.from_index or along.to_index):
             return Part(EdgesByIndex(self._run, along, weighing, shown=used), along.direction)
         key = (EdgesInMemory, collection, weighing, used, distinct)
         make = partial(EdgesInMemory, self._run, collection, weighing, shown=used, distinct=distinct)
@@ -181,7 +181,7 @@ class Traversing(_Searching):
         """What finds vertices by how many edges lead there, where that is all that rows want."""
         options, wants = self._options, self._wants
         if (
-            (options.order, options.unique_vertices, options.within) != ("bfs", "global", ())
+            (options.order, options.unique_vertices, options.vertex_collections) != ("bfs", "global", ())
             or wants.edge
             or wants.path
         ):
@@ -247,7 +247,7 @@ class Finding(_Searching):
     def __init__(self, run: Run, step: PathSearch, wants: Wants, *, by_index: bool = False) -> None:
         super().__init__(run, step, wants, by_index=by_index)
         self._kind = step.kind
-        self._find = shortest if step.weighing is None else lightest
+        self._find = shortest if step.edge_weight is None else lightest
 
     def __call__(self, start: Any, end: Any, low: Any, high: Any) -> Iterator[Row]:
         """Yield (vertex, edge) along the path of SHORTEST_PATH, of other kinds (path,) for each."""
@@ -292,7 +292,7 @@ class Finding(_Searching):
 
 
 def _kept(
-    run: Run, collection: Collection, weighing: Weighing | None, *, shown: EdgesShown | None, distinct: bool
+    run: Run, collection: Collection, weighing: EdgeWeight | None, *, shown: EdgesShown | None, distinct: bool
 ) -> KeptEdges | None:
     """Return the edges of a collection if they are in memory from earlier queries."""
     if not collection.id:
@@ -305,11 +305,11 @@ def _kept(
     return KeptEdges(run, collection, columns, names, weighing, shown=shown, distinct=distinct)
 
 
-def _is_any_edge(step: Search) -> bool:
+def _is_any_edge(step: GraphSearch) -> bool:
     """Whether it is of no interest by which of several edges a vertex was reached from another."""
     if isinstance(step, Traversal):
         return step.options.order == "bfs" and step.options.unique_vertices == "global"
-    return isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH" and step.weighing is None
+    return isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH" and step.edge_weight is None
 
 
 def _is_depth(value: Any) -> bool:

@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.execution.documents import Documents
-from themis_server.query.execution.reading import by_uuid
-from themis_server.query.execution.references import place_of
+from themis_server.query.execution.documents import DocumentReader
+from themis_server.query.execution.references import resolve_reference
+from themis_server.query.execution.scan import by_uuid
 from themis_server.query.graph.edge_documents import Sized
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -82,7 +82,7 @@ class _Vertices:
     def _stored(self, name: str, reference: str) -> _Stored | None:
         """Return the collection of a reference; `name` is what stands before the uuid in it."""
         if name not in self._collections:
-            place = place_of(self._run, reference)
+            place = resolve_reference(self._run, reference)
             self._collections[name] = None if place is None else _Stored(self._run, place[0])
         return self._collections[name]
 
@@ -91,7 +91,7 @@ class _Stored:
     """Entities of one collection by their uuids: the few that are asked for, or all of it once they are many."""
 
     def __init__(self, run: Run, collection: Collection) -> None:
-        self.documents = Documents(collection)
+        self.documents = DocumentReader(collection)
         self._run = run
         self._collection = collection
         self._looked_up = 0

@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple, TypeVar
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph.adjacency import Way
 from themis_server.query.graph.network import Network
-from themis_server.query.plan.steps import WalkOptions
+from themis_server.query.planner.steps import WalkOptions
 from themis_server.query.values.casts import to_bool
 
 T = TypeVar("T")
@@ -52,7 +52,7 @@ class Walk:
         self._options = options
         self._depth_max = depth_max
         self._prune = prune
-        self._within = frozenset(options.within)
+        self._within = frozenset(options.vertex_collections)
         self._seen: set[str] | None = set() if options.unique_vertices == "global" else None
 
     def trails(self, start: str) -> Iterator[tuple[Trail, Any]]:

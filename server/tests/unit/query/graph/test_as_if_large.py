@@ -70,7 +70,7 @@ def _spelled(vertex: int, spelling: int) -> str:
 
 def _graph(found: list[_Edge], no_ends: list[Any]) -> MemoryStore:
     store = MemoryStore()
-    store.has_all = True
+    store.has_all_data = True
     store.create("v", [{"_key": key, "n": at} for at, key in enumerate(_KEYS)])
     ends = [*[(_spelled(*edge[:2]), _spelled(*edge[2:])) for edge in found], *[("v/a", end) for end in no_ends]]
     store.create("e", [{"_key": f"e{at}", "_from": one, "_to": other} for at, (one, other) in enumerate(ends)], "graph")

@@ -10,12 +10,12 @@ from msgspec.structs import replace
 from themis_server.query.errors import QueryError
 from themis_server.query.parser import parse
 from themis_server.query.tree import Node, Operation, Query, Return
-from themis_server.query.walk import rebuilt
+from themis_server.query.walk import map_children
 
 
 def placeless(node: Node) -> Any:
     """Return a tree with all places 0."""
-    return replace(rebuilt(node, placeless), at=0)
+    return replace(map_children(node, placeless), at=0)
 
 
 def operations(text: str) -> tuple[Operation, ...]:

@@ -9,7 +9,7 @@ from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX
 from themis_server.query.parser.reader import NESTING_MAX
-from themis_server.query.printing import printed
+from themis_server.query.printer import to_aql
 
 SIZE = 65_000
 """A little less than the longest text that a server takes."""
@@ -98,4 +98,4 @@ def test_any_text_is_read_or_refused_with_a_place(text: str) -> None:
 def test_any_mixture_of_tokens_is_refused_or_printed_as_what_it_is(pieces: list[str]) -> None:
     tree = tree_or_refusal(" ".join(pieces))
 
-    assert tree is None or placeless(parse(printed(tree))) == placeless(tree)
+    assert tree is None or placeless(parse(to_aql(tree))) == placeless(tree)

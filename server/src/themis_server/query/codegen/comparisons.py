@@ -1,0 +1,160 @@
+"""Operators with two sides. With a constant on one side Python's own comparison does most of the work."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, Final
+
+from themis_server.query.planner.steps import Parameter
+from themis_server.query.tree import Array, Binary, Literal, Node, Quantified
+from themis_server.query.values.arrays import PLAIN
+from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
+
+if TYPE_CHECKING:
+    from themis_server.query.codegen.expressions import Expressions
+
+_FUNCTIONS: Final = {
+    "==": "equal",
+    "!=": "unequal",
+    "<": "less",
+    "<=": "less_equal",
+    ">": "greater",
+    ">=": "greater_equal",
+    "IN": "within",
+    "NOT IN": "not_within",
+    "LIKE": "is_like",
+    "NOT LIKE": "is_not_like",
+    "=~": "is_matched",
+    "!~": "is_not_matched",
+    "+": "add",
+    "-": "subtract",
+    "*": "multiply",
+    "/": "divide",
+    "%": "modulo",
+    "..": "span_array",
+}
+_WITH_RUN: Final = frozenset({"<", "<=", ">", ">=", "+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
+_MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+_KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
+_PLAIN: Final = frozenset({"+", "-", "*"})
+_SHORT: Final = re.compile(r"\d{1,15}(\.\d{1,15})?")
+"""A number that means the same in any place of an expression."""
+_SIMPLE: Final = re.compile(r"[a-z]\w*(\.a\d+)?")
+
+
+def binary(write: Expressions, node: Binary) -> str:
+    """Return the Python expression of an operator with two sides."""
+    operator, left, right = node.operator, node.left, node.right
+    if operator in ("&&", "||"):
+        return _choice(write, operator, left, right)
+    if operator in _MIRRORED and (_constant_kind(left) is None or _constant_kind(right) is None):
+        if _constant_kind(right) is not None:
+            return _with_constant(write, operator, left, right)
+        if _constant_kind(left) is not None:
+            return _with_constant(write, _MIRRORED[operator], right, left)
+    if operator in ("IN", "NOT IN") and isinstance(right, Array):
+        literals = [item.value for item in right.items if isinstance(item, Literal)]
+        if len(literals) == len(right.items):
+            return _among(write, operator, left, literals)
+    if operator in _PLAIN:
+        return _arithmetic(write, operator, left, right)
+    if operator in _MIRRORED:
+        (one, again), (other, too) = _named(write, write.value(left)), _named(write, write.value(right))
+        # Not `and`: both have to get their names.
+        is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
+        return f"({again} {operator} {too} if {is_plain} else {_call(operator, again, too)})"
+    return _call(operator, write.value(left), write.value(right))
+
+
+def _call(operator: str, left: str, right: str) -> str:
+    """Return the call of the function that carries out an operator for values of any type."""
+    return f"{_FUNCTIONS[operator]}({'run, ' if operator in _WITH_RUN else ''}{left}, {right})"
+
+
+def _among(write: Expressions, operator: str, node: Node, literals: list[Any]) -> str:
+    """Look for a value among constants."""
+    if not PLAIN.issuperset(map(type, literals)):
+        members = write.constant(write.constants["Members"](literals))
+        return f"({write.value(node)} {operator.lower()} {members})"
+    value, again = _named(write, write.value(node))
+    members = write.constant(frozenset(literals))
+    if operator == "IN":
+        return f"({value}.__class__ in PLAIN and {again} in {members})"
+    return f"({value}.__class__ not in PLAIN or {again} not in {members})"
+
+
+def quantified(write: Expressions, node: Quantified) -> str:
+    """Return the Python expression of a comparison with ALL, ANY, NONE or AT LEAST."""
+    count = "None" if node.count is None else write.value(node.count)
+    holds = _FUNCTIONS[node.operator]
+    if node.operator in _WITH_RUN:
+        holds = f"partial({holds}, run)"
+    return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {holds})"
+
+
+def _arithmetic(write: Expressions, operator: str, left: Node, right: Node) -> str:
+    """Calculate with two numbers right here; all that is rare is left to a function."""
+    names, kinds = [], []
+    for node in (left, right):
+        value = write.value(node)
+        if isinstance(node, Literal) and type(node.value) in (int, float) and _SHORT.fullmatch(value):
+            names.append(value)
+            continue
+        value, again = _named(write, value)
+        kinds.append(f"({value}.__class__ in NUMBERS)")
+        names.append(again)
+    one, other = names
+    if not kinds:
+        return f"{_FUNCTIONS[operator]}(run, {one}, {other})"
+    made = write.name("t")
+    # Not `and`: both have to get their names.
+    test = f"{' & '.join(kinds)} and {INTEGER_MIN} <= ({made} := {one} {operator} {other}) <= {INTEGER_MAX}"
+    return f"({made} if {test} else {_FUNCTIONS[operator]}(run, {one}, {other}))"
+
+
+def _choice(write: Expressions, operator: str, left: Node, right: Node) -> str:
+    """`&&` and `||` give one of their sides; the right one is looked at only if it is the one."""
+    name = write.name("t")
+    first = f"to_bool({name} := {write.value(left)})"
+    second = write.value(right)
+    return f"({second} if {first} else {name})" if operator == "&&" else f"({name} if {first} else {second})"
+
+
+def _named(write: Expressions, value: str) -> tuple[str, str]:
+    """Return how to write a value for the first time, and again: it costs nothing, or gets a name."""
+    if _SIMPLE.fullmatch(value):
+        return value, value
+    again = write.name("t")
+    return f"({again} := {value})", again
+
+
+def _constant_kind(node: Node) -> str | None:
+    """Return what kind of scalar a node always is, null and bools included; None if that is not known."""
+    if isinstance(node, Literal):
+        return _KINDS[type(node.value).__name__]
+    return _KINDS.get(node.kind) if isinstance(node, Parameter) else None
+
+
+def _with_constant(write: Expressions, operator: str, node: Node, constant: Node) -> str:
+    kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
+    if operator in ("==", "!="):
+        negation = "not " if operator == "!=" else ""
+        if kind == "null":
+            return f"({value} is {negation}None)"
+        if kind == "str":
+            return f"({value} {operator} {other})"
+        if kind == "bool":
+            return f"({value} is {negation}{other})"
+    if kind == "null" or kind == "bool":
+        return _call(operator, value, other)
+    value, again = _named(write, value)
+    if operator == "==":
+        return f"({value} == {other} and {again}.__class__ is not bool)"
+    if operator == "!=":
+        return f"({value} != {other} or {again}.__class__ is bool)"
+    same, mismatching = ("in NUMBERS", "is str") if kind == "number" else ("is str", "in NUMBERS")
+    others = "BELOW_NUMBERS" if operator[0] == "<" else "ABOVE_TEXTS"
+    return (
+        f"({again} {operator} {other} if {value}.__class__ {same} "
+        f"else {_call(operator, again, other)} if {again}.__class__ {mismatching} else {again}.__class__ in {others})"
+    )

@@ -1,0 +1,243 @@
+"""Expressions of a plan as Python expressions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from math import inf
+from typing import Any, Final
+
+from themis_server.query.codegen.arrays import expansion, matching
+from themis_server.query.codegen.bindings import Binding
+from themis_server.query.codegen.comparisons import binary, quantified
+from themis_server.query.codegen.function import Function
+from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.planner.steps import Block, CollectionName, Parameter, Subplan, Variable
+from themis_server.query.tree import (
+    Array,
+    Attribute,
+    Binary,
+    Call,
+    Current,
+    Element,
+    Expansion,
+    Index,
+    Literal,
+    Match,
+    Member,
+    Node,
+    Object,
+    Quantified,
+    Spread,
+    Ternary,
+    Unary,
+)
+
+_BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
+_DEPTH_MAX: Final = 30
+"""What is nested deeper becomes a function of its own: Python takes so many brackets inside each other and no more."""
+
+
+class Expressions:
+    """Writes expressions into the function at hand."""
+
+    def __init__(
+        self, constants: dict[str, Any], block: Callable[[Block, bool], str], *, reads_used_attributes: bool
+    ) -> None:
+        """Prepare.
+
+        Args:
+            constants: what the program finds under its names.
+            block: writes a subquery, and returns the name of its function.
+            reads_used_attributes: whether of a document only the attributes that the query uses are read.
+        """
+        self.reads_used_attributes = reads_used_attributes
+        self.constants = constants
+        self.bindings: dict[int, Binding] = {}
+        self.program = Function("program", "run, b")
+        """The outermost function: what it does first happens once for each execution."""
+        self.program.repeats = False
+        self.function = self.program
+        self.currents: list[str] = []
+        """What CURRENT stands for, by the expansions around."""
+        self.elements: list[str] = []
+        """What the accessors behind an expansion stand on."""
+        self._block = block
+        self._names = 0
+        self._depth = 0
+
+    def name(self, kind: str) -> str:
+        """Return a Python name that nothing has yet."""
+        self._names += 1
+        return f"{kind}{self._names}"
+
+    def constant(self, value: Any, kind: str = "k") -> str:
+        """Return the name under which the program finds a value."""
+        name = self.name(kind)
+        self.constants[name] = value
+        return name
+
+    def value(self, node: Node) -> str:
+        """Return the Python expression of a value."""
+        self._depth += 1
+        try:
+            if self._depth % _DEPTH_MAX:
+                return self._value(node)
+            return self.apart(lambda: self._value(node))
+        finally:
+            self._depth -= 1
+
+    def apart(self, write: Callable[[], str], parameters: str = "") -> str:
+        """Write an expression as a function of its own; return a call of it, or its name if it has parameters."""
+        outer, function = self.function, Function(self.name("e"), parameters)
+        self.function = function
+        function.line(f"return {write()}")
+        self.function = outer
+        outer.functions.append(function)
+        return function.name if parameters else f"{function.name}()"
+
+    def truth(self, node: Node) -> str:
+        """Return a Python expression that is true for Python if a value is true for AQL."""
+        match node:
+            case Binary("&&" | "||" as operator):
+                word = " and " if operator == "&&" else " or "
+                return f"({word.join([self.truth(operand) for operand in _operands(node, operator)])})"
+            case Unary("!", operand):
+                return f"(not {self.truth(operand)})"
+            case Binary(operator) if operator in _BOOLS:
+                return self.value(node)
+            case Quantified() | Match():
+                return self.value(node)
+        return f"to_bool({self.value(node)})"
+
+    def key(self, value: str) -> str:
+        """Return the Python expression of what is equal, and hashes alike, for values that are equal to AQL."""
+        name = value if value.isidentifier() else self.name("t")
+        again = value if name == value else f"({name} := {value})"
+        return f"({name} if {again}.__class__ in PLAIN else key_of({name}))"
+
+    def answer(self, node: Node) -> str:
+        """Return the Python expression of a value that goes into the answer: documents only as text."""
+        match node:
+            case Variable(id=variable):
+                return self.bindings[variable].text()
+            case Object(members) if not any(isinstance(member, Spread) for member in members):
+                return self._object(node, self.answer)
+            case Array(items) if not any(isinstance(item, Spread) for item in items):
+                return f"[{', '.join([self.answer(item) for item in items])}]"
+            case Subplan():
+                return self._all_rows(node, answers=True)
+        return self.value(node)
+
+    def _all_rows(self, node: Subplan, *, answers: bool = False) -> str:
+        rows = self.rows(node, answers=answers)
+        return rows if node.once else f"[*{rows}]"  # those that are asked for once are an array already
+
+    def rows(self, node: Subplan, *, answers: bool = False) -> str:
+        """Return what gives the rows of a subquery; `answers`: as they go into the answer."""
+        if not node.once:
+            return f"{self._block(node.block, answers)}()"
+        outer, self.function = self.function, self.program
+        name = self.once(f"Once({self._block(node.block, answers)})")
+        self.function = outer
+        return f"{name}()"
+
+    def once(self, making: str) -> str:
+        """Have something made once for each execution, and return its name."""
+        name = self.name("o")
+        self.program.first(f"{name} = {making}")
+        return name
+
+    def _value(self, node: Node) -> str:
+        match node:
+            case Literal(value):
+                # A number that is too large for its type is read as infinite.
+                return "too_large(run)" if value in (inf, -inf) else repr(value)
+            case Parameter(name):
+                return f"b[{name!r}]"
+            case Variable(id=variable):
+                return self.bindings[variable].value()
+            case CollectionName(collection):
+                return repr(collection.name)
+            case Attribute(of, name):
+                return self._attribute(of, name)
+            case Index(of, key):
+                return f"member({self.value(of)}, {self.value(key)})"
+            case Array(items):
+                return self._array(items)
+            case Object():
+                return self._object(node, self.value)
+            case Call(name, arguments):
+                self.constants[f"f_{name}"] = FUNCTIONS[name].call
+                return f"f_{name}({', '.join(['run', *[self.value(argument) for argument in arguments]])})"
+            case Unary("!", operand):
+                return f"(not {self.truth(operand)})"
+            case Unary("-", operand):
+                return f"negative(run, {self.value(operand)})"
+            case Unary(_, operand):
+                return f"positive(run, {self.value(operand)})"
+            case Binary():
+                return binary(self, node)
+            case Quantified():
+                return quantified(self, node)
+            case Ternary(condition, then, otherwise):
+                return self._ternary(condition, then, otherwise)
+            case Current():
+                return self.currents[-1]
+            case Element():
+                return self.elements[-1]
+            case Expansion():
+                return expansion(self, node)
+            case Match():
+                return matching(self, node)
+            case Subplan():
+                return self._all_rows(node)
+        raise AssertionError(f"{type(node).__name__} is no expression")
+
+    def _attribute(self, of: Node, name: str) -> str:
+        if isinstance(of, Variable):
+            known = self.bindings[of.id].attribute(name)
+            if known is not None:
+                return known
+        return f"attribute({self.value(of)}, {name!r})"
+
+    def _array(self, items: tuple[Node, ...]) -> str:
+        if any(isinstance(item, Spread) for item in items):
+            parts = [
+                f"(True, {self.value(item.value)})" if isinstance(item, Spread) else f"(False, {self.value(item)})"
+                for item in items
+            ]
+            return f"joined(run, [{', '.join(parts)}])"
+        return f"[{', '.join([self.value(item) for item in items])}]"
+
+    def _object(self, node: Object, value: Callable[[Node], str]) -> str:
+        """Write an object literal; of two attributes of a name the later one stays, as in Python."""
+        parts: list[str] = []
+        spreads: list[str] = []
+        for member in node.members:
+            if isinstance(member, Spread):
+                spreads += [f"{{{', '.join(parts)}}}", value(member.value)]
+                parts = []
+            else:
+                parts.append(f"{self._key(member)}: {value(member.value)}")
+        own = f"{{{', '.join(parts)}}}"
+        return f"merged(run, [{', '.join([*spreads, own])}])" if spreads else own
+
+    def _key(self, member: Member) -> str:
+        if isinstance(member.key, Literal) and isinstance(member.key.value, str):
+            return repr(member.key.value)
+        return f"to_string({self.value(member.key)})"
+
+    def _ternary(self, condition: Node, then: Node | None, otherwise: Node) -> str:
+        if then is None:
+            name = self.name("t")
+            return f"({name} if to_bool({name} := {self.value(condition)}) else {self.value(otherwise)})"
+        return f"({self.value(then)} if {self.truth(condition)} else {self.value(otherwise)})"
+
+
+def _operands(node: Node, operator: str) -> list[Node]:
+    """Return what a chain such as `a || b || c` joins: it may be longer than Python nests brackets."""
+    found: list[Node] = []
+    while isinstance(node, Binary) and node.operator == operator:
+        found.append(node.right)
+        node = node.left
+    return [node, *reversed(found)]

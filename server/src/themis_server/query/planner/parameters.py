@@ -1,0 +1,78 @@
+"""The values that came with a query: each is used, each that is used is there, and each is of a kind that fits."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.planner.steps import Parameter
+from themis_server.query.tree import Bind, BindCollection, Literal
+
+_SCALARS = (bool, int, float, str, type(None))
+
+
+class Parameters:
+    """Hands out the values of a query's parameters while it is planned, and remembers which the plan depends on."""
+
+    def __init__(self, values: Mapping[str, Any]) -> None:
+        self._values = values
+        self._used: set[str] = set()
+        self.fixed: set[str] = set()
+        """Parameters whose very values are part of the plan: a plan serves only queries that share them."""
+
+    def value(self, bind: Bind) -> Parameter:
+        """Return what stands for a parameter in an expression."""
+        return Parameter(name=bind.name, kind=type(self._take(bind, bind.name)).__name__, at=bind.at)
+
+    def literal(self, bind: Bind, what: str) -> Literal:
+        """Return a parameter's value where the plan has to know it; `what` it is for goes into complaints."""
+        value = self._take(bind, bind.name)
+        if not isinstance(value, _SCALARS):
+            raise QueryError(
+                Number.BIND_PARAMETER_TYPE, f"@{bind.name} cannot be {what}: it is no single value", bind.at
+            )
+        self.fixed.add(bind.name)
+        return Literal(value=value, at=bind.at)
+
+    def path(self, bind: Bind) -> tuple[str, ...]:
+        """Return the attribute names of `document.@name`: a text, or an array of texts."""
+        value = self._take(bind, bind.name)
+        names = [value] if isinstance(value, str) else value
+        if not isinstance(names, list) or not names or not all(isinstance(name, str) and name for name in names):
+            raise QueryError(
+                Number.BIND_PARAMETER_TYPE,
+                f"@{bind.name} has to be an attribute: a text, or an array of texts",
+                bind.at,
+            )
+        self.fixed.add(bind.name)
+        return tuple(names)
+
+    def raw(self, bind: Bind) -> Any:
+        """Return a parameter's value of whatever kind where the plan has to know it."""
+        self.fixed.add(bind.name)
+        return self._take(bind, bind.name)
+
+    def collection(self, bind: BindCollection) -> str:
+        """Return the name of the collection that `@@name` stands for."""
+        key = f"@{bind.name}"
+        value = self._take(bind, key)
+        if not isinstance(value, str) or not value:
+            raise QueryError(Number.BIND_PARAMETER_TYPE, f"@@{bind.name} has to be the name of a collection", bind.at)
+        self.fixed.add(key)
+        return value
+
+    def check_all_used(self) -> None:
+        """Raise an error that names a value which the text does not use."""
+        for name in self._values:
+            if name not in self._used:
+                raise QueryError(
+                    Number.BIND_PARAMETER_UNDECLARED,
+                    f"the query has no parameter @{name}, but a value was given for it",
+                )
+
+    def _take(self, bind: Bind | BindCollection, key: str) -> Any:
+        if key not in self._values:
+            raise QueryError(Number.BIND_PARAMETER_MISSING, f"no value was given for the parameter @{key}", bind.at)
+        self._used.add(key)
+        return self._values[key]

@@ -1,0 +1,88 @@
+"""Which variables are visible where.
+
+A block is a query or subquery: it sees the variables of those around it. Its own are of two kinds: those from before
+its first FOR, which stay, and those of its loops, which end at a COLLECT.
+"""
+
+from __future__ import annotations
+
+from difflib import get_close_matches
+from itertools import count
+
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.planner.steps import Variable
+
+_PSEUDO = ("OLD", "NEW")
+"""Every change of data makes these anew."""
+
+
+class _Frame:
+    def __init__(self) -> None:
+        self.before: dict[str, Variable] = {}
+        self.loops: dict[str, Variable] | None = None
+
+
+class Scopes:
+    """The variables that are visible at one place of the text, from the outermost block to the innermost."""
+
+    def __init__(self) -> None:
+        self._frames: list[_Frame] = []
+        self._ids = count(1)
+
+    def open(self) -> None:
+        """Begin a block."""
+        self._frames.append(_Frame())
+
+    def close(self) -> None:
+        """End a block with its variables."""
+        self._frames.pop()
+
+    def begin_loop(self) -> None:
+        """Note that a FOR has begun in this block."""
+        frame = self._frames[-1]
+        if frame.loops is None:
+            frame.loops = {}
+
+    def new(self, name: str, at: int = 0) -> Variable:
+        """Return a variable that nobody can name yet."""
+        return Variable(id=next(self._ids), name=name, at=at)
+
+    def declare(self, name: str, at: int) -> Variable:
+        """Make a variable, which from here on can be named."""
+        if name not in _PSEUDO and self.find(name) is not None:
+            raise QueryError(
+                Number.VARIABLE_REDECLARED, f"there is a variable {name} already; give this one another name", at
+            )
+        variable = self.new(name, at)
+        frame = self._frames[-1]
+        (frame.before if frame.loops is None else frame.loops)[name] = variable
+        return variable
+
+    def find(self, name: str) -> Variable | None:
+        """Return the variable of a name."""
+        for frame in reversed(self._frames):
+            if frame.loops is not None and name in frame.loops:
+                return frame.loops[name]
+            if name in frame.before:
+                return frame.before[name]
+        return None
+
+    def collected(self) -> list[Variable]:
+        """Return the variables that a COLLECT gathers: those of the loops, or without a loop all of the block."""
+        frame = self._frames[-1]
+        found = frame.before if frame.loops is None else frame.loops
+        return [variable for name, variable in found.items() if not name.startswith("#")]
+
+    def end_loops(self) -> None:
+        """End the variables of the loops: a COLLECT has put their rows together."""
+        frame = self._frames[-1]
+        if frame.loops is not None:
+            frame.loops = {}
+
+    def alike(self, name: str, others: list[str]) -> str:
+        """Return a hint at a name that may have been meant, to stand behind a complaint; empty if there is none."""
+        known = [*others]
+        for frame in self._frames:
+            known += [*frame.before, *(frame.loops or ())]
+        found = get_close_matches(name, [other for other in known if not other.startswith("#")], 1, 0.7)
+        return f"; did you mean {found[0]}?" if found else ""

@@ -1,0 +1,127 @@
+"""What the writes of a plan mean for its reads, and for evaluating it again after a conflict."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+import msgspec
+
+from themis_server.query.planner.steps import (
+    Block,
+    CollectionName,
+    Compute,
+    Filter,
+    GraphSearch,
+    Limit,
+    Modify,
+    Scan,
+    Sort,
+    Unnest,
+    Variable,
+)
+from themis_server.query.tree import Attribute, Call, Literal, Member, Node, Object
+from themis_server.query.walk import map_children, nodes
+
+_ROW_WISE: Final = (Scan, Unnest, Filter, Compute, Sort)
+_READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF", "CALL", "APPLY"})
+"""Functions that may read any collection, unless their first argument names one."""
+_RANDOM: Final = frozenset({"RAND", "RANDOM_TOKEN", "UUID"})
+
+
+class IndependentWrite(NamedTuple):
+    """A plan's first write operation, if each of its writes depends on no written document but its own.
+
+    After a conflict only the documents that are not written yet have to be evaluated again. Later operations begin
+    when this one is complete, and their conflicts cannot change its rows.
+    """
+
+    collection: str
+    limit: int | None
+    """How many rows are written at most."""
+
+
+class Writes(NamedTuple):
+    """The writes of a plan, by the names of collections."""
+
+    collections: frozenset[str]
+    exclusive: tuple[str, ...]
+    independent: IndependentWrite | None
+
+
+def writes_of(block: Block) -> Writes:
+    """Describe the writes of a plan to which no rule was applied yet."""
+    changes = list(_changes(block))
+    return Writes(
+        frozenset({change.collection.name for change in changes}),
+        tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
+        _independent(block, changes) if changes else None,
+    )
+
+
+def with_volatile_scans(block: Block) -> Block:
+    """Mark the scans of collections that a subquery writes: those may change between two rows."""
+    outermost = {id(step) for step in block.steps}
+    names = {change.collection.name for change in _changes(block) if id(change) not in outermost}
+
+    def marked(node: Node) -> Node:
+        if isinstance(node, Scan) and node.collection.name in names:
+            return msgspec.structs.replace(node, is_volatile=True)
+        return map_children(node, marked)
+
+    return map_children(block, marked) if names else block
+
+
+def _changes(block: Block) -> Iterator[Modify]:
+    return (node for node in nodes(block) if isinstance(node, Modify))
+
+
+def _independent(block: Block, changes: Sequence[Modify]) -> IndependentWrite | None:
+    before = list(takewhile(lambda step: not isinstance(step, Modify), block.steps))
+    change = next((step for step in block.steps if isinstance(step, Modify)), None)
+    if change is None or change.kind in ("insert", "upsert"):
+        return None
+    name, written = change.collection.name, [one.collection.name for one in changes]
+    scan = next((step for step in before if isinstance(step, Scan) and step.collection.name == name), None)
+    if scan is None or written.count(name) > 1 or not _names(change.key or change.document, scan.variable):
+        return None
+    others = [node for step in (*before, change) for node in nodes(step) if node is not scan and node is not change]
+    if any(isinstance(node, Modify) or any(_may_read(node, one) for one in written) for node in others):
+        return None
+    # A random value that several documents share would differ for those that are evaluated again.
+    shared = takewhile(lambda step: step is not scan, before)
+    if any(isinstance(node, Call) and node.name in _RANDOM for step in shared for node in nodes(step)):
+        return None
+    limit = None
+    for step in before:
+        if isinstance(step, Limit) and limit is None and step.count is not None:
+            limit = step.count
+        elif not isinstance(step, _ROW_WISE if limit is None else (Compute, Sort)):
+            return None
+    return IndependentWrite(name, limit)
+
+
+def _may_read(node: Node, collection: str) -> bool:
+    match node:
+        case Scan():
+            return node.collection.name == collection
+        case Call(name, (CollectionName(named), *_)) if name in _READERS:
+            return named.name == collection
+        case Call(name):
+            return name in _READERS
+    return isinstance(node, GraphSearch)
+
+
+def _names(key: Node | None, document: Variable) -> bool:
+    """Whether an expression is sure to name the document that a variable has."""
+    match key:
+        case Variable(id=found) | Attribute(Variable(id=found), "_key"):
+            return found == document.id
+        case Object(members):
+            for member in reversed(members):
+                if not isinstance(member, Member) or not isinstance(member.key, Literal):
+                    return False
+                if member.key.value == "_key":
+                    return _names(member.value, document)
+    return False

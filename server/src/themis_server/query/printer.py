@@ -1,0 +1,408 @@
+"""A tree as text again, with no more parentheses than it needs: explain shows it, and `parse` reads the same tree.
+
+Nothing here calls itself: a node is taken apart into pieces, and pieces that are nodes wait on a stack for their turn.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from collections.abc import Callable, Iterable, Sequence
+from enum import Enum
+from typing import Any, Final, NamedTuple
+
+from themis_server.query.parser.names import HIDDEN
+from themis_server.query.parser.operands import CURRENTS
+from themis_server.query.parser.precedence import ACCESS, POWERS, PREFIX, QUANTIFIED
+from themis_server.query.parser.words import RESERVED_WORDS
+from themis_server.query.tree import (
+    Array,
+    Assign,
+    Attribute,
+    Binary,
+    Bind,
+    BindCollection,
+    Call,
+    Collect,
+    Current,
+    Edges,
+    Element,
+    Expansion,
+    Expression,
+    Filter,
+    For,
+    Index,
+    Insert,
+    Let,
+    Limit,
+    Literal,
+    Match,
+    Member,
+    Name,
+    Node,
+    Object,
+    Operation,
+    Paths,
+    Quantified,
+    Query,
+    Remove,
+    Return,
+    Sort,
+    SortKey,
+    Spread,
+    Subquery,
+    Ternary,
+    Traverse,
+    Unary,
+    Update,
+    Upsert,
+    Window,
+)
+
+_PLAIN_NAME: Final = re.compile(r"(?:[A-Za-z]|(?:\$|_+)[A-Za-z])[A-Za-z0-9_]*")
+_INDENT: Final = "  "
+
+
+class _Part(NamedTuple):
+    """A node that is still to be written."""
+
+    node: Node
+    power: int = 0
+    """What binds less tightly than this gets parentheses."""
+    before_in: bool = False
+    """Whether an IN of the operation follows, so that one of the expression needs parentheses."""
+
+
+class _Break(Enum):
+    """A new line if the text is to be indented, else the value."""
+
+    LINE = " "
+    FOLD = ""
+
+
+_Piece = str | _Part | _Break | int
+"""An int makes the lines that follow so much deeper."""
+
+
+def to_aql(tree: Node, *, indented: bool = False) -> str:
+    """Write a query, an operation or an expression as AQL.
+
+    Args:
+        tree: what to write.
+        indented: whether each operation gets a line of its own; else all is one line.
+    """
+    text: list[str] = []
+    depth = 0
+    waiting: list[_Piece] = [_Part(tree)]
+    while waiting:
+        piece = waiting.pop()
+        if isinstance(piece, str):
+            text.append(piece)
+        elif isinstance(piece, _Part):
+            waiting.extend(reversed(_pieces(piece)))
+        elif isinstance(piece, int):
+            depth += piece
+        else:
+            text.append("\n" + _INDENT * depth if indented else piece.value)
+    return "".join(text)
+
+
+def _pieces(part: _Part) -> Sequence[_Piece]:
+    node, power, before_in = part
+    in_parentheses = _power(node) < power or (before_in and isinstance(node, Binary) and node.operator == "IN")
+    pieces = _WRITERS[type(node)](node, before_in and not in_parentheses)
+    return ["(", *pieces, ")"] if in_parentheses else pieces
+
+
+def _power(node: Node) -> int:
+    if isinstance(node, Binary):
+        return POWERS[node.operator]
+    if isinstance(node, Quantified):
+        return QUANTIFIED
+    if isinstance(node, Ternary):
+        return 0
+    # Nothing is reached within a literal, and what follows an expansion would be about its members.
+    return PREFIX if isinstance(node, (Unary, Literal, Expansion)) else ACCESS
+
+
+def _name(name: str) -> str:
+    if name.startswith(HIDDEN) or (
+        _PLAIN_NAME.fullmatch(name) and name.upper() not in RESERVED_WORDS and name not in CURRENTS
+    ):
+        return name
+    return "`" + _text(name)[1:-1].replace("`", "\\`") + "`"
+
+
+def _text(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
+
+
+def _listed(parts: Iterable[_Piece]) -> list[_Piece]:
+    """Put commas between parts."""
+    pieces: list[_Piece] = []
+    for part in parts:
+        pieces += (", ", part) if pieces else (part,)
+    return pieces
+
+
+def _clause(word: str, value: Node | None) -> tuple[_Piece, ...]:
+    return () if value is None else (f" {word} ", _Part(value))
+
+
+# Expressions
+
+
+def _literal(node: Literal, _: bool) -> Sequence[_Piece]:
+    value = node.value
+    if isinstance(value, str):
+        return (_text(value),)
+    if isinstance(value, float) and math.isinf(value):
+        return ("1e999" if value > 0 else "-1e999",)
+    return (str(value) if isinstance(value, float) else json.dumps(value),)
+
+
+def _object(node: Object, _: bool) -> Sequence[_Piece]:
+    return ("{", *_listed(_Part(member) for member in node.members), "}")
+
+
+def _member(node: Member, _: bool) -> Sequence[_Piece]:
+    key, value = node.key, node.value
+    if isinstance(key, Bind):
+        return (f"@{key.name}: ", _Part(value))
+    if not isinstance(key, Literal) or not isinstance(key.value, str):
+        return ("[", _Part(key), "]: ", _Part(value))
+    if _name(key.value) != key.value or key.value.startswith(HIDDEN):
+        return (f"{_text(key.value)}: ", _Part(value))
+    return (key.value,) if isinstance(value, Name) and value.name == key.value else (f"{key.value}: ", _Part(value))
+
+
+def _index(node: Index, _: bool) -> Sequence[_Piece]:
+    if node.is_path and isinstance(node.key, Bind):
+        return (_Part(node.of, ACCESS), f".@{node.key.name}")
+    return (_Part(node.of, ACCESS), "[", _Part(node.key), "]")
+
+
+def _call(node: Call, _: bool) -> Sequence[_Piece]:
+    if len(node.arguments) == 1 and isinstance(node.arguments[0], Subquery):
+        return (node.name, *_subquery(node.arguments[0], False))
+    return (f"{node.name}(", *_listed(_Part(argument) for argument in node.arguments), ")")
+
+
+def _binary(node: Binary, before_in: bool) -> Sequence[_Piece]:
+    power = POWERS[node.operator]
+    operator = node.operator if node.operator == ".." else f" {node.operator} "
+    return (_Part(node.left, power, before_in), operator, _Part(node.right, power + 1, before_in))
+
+
+def _quantified(node: Quantified, before_in: bool) -> Sequence[_Piece]:
+    count = () if node.count is None else ("(", _Part(node.count), ") ")
+    right = _Part(node.right, POWERS[node.operator] + 1, before_in)
+    return (_Part(node.left, QUANTIFIED, before_in), f" {node.quantifier} ", *count, f"{node.operator} ", right)
+
+
+def _ternary(node: Ternary, before_in: bool) -> Sequence[_Piece]:
+    then = (" ?: ",) if node.then is None else (" ? ", _Part(node.then), " : ")
+    return (_Part(node.condition, 1, before_in), *then, _Part(node.otherwise, 0, before_in))
+
+
+def _expansion(node: Expansion, _: bool) -> Sequence[_Piece]:
+    # One star behind an expansion is about its members, more are about the whole.
+    of = _Part(node.of, 0 if node.levels > 1 and isinstance(node.of, Expansion) else ACCESS)
+    limit = () if node.count is None else (" LIMIT ", *_limits(node.offset, node.count))
+    where, returns = _clause("FILTER", node.where), _clause("RETURN", node.returns)
+    each = () if node.each is None else (_Part(node.each),)
+    return (of, "[" + "*" * node.levels, *where, *limit, *returns, "]", *each)
+
+
+def _match(node: Match, _: bool) -> Sequence[_Piece]:
+    of = _Part(node.of, 0 if isinstance(node.of, Expansion) else ACCESS)
+    quantifier: Sequence[_Piece] = (f" {node.quantifier}",)
+    if node.quantifier == "ANY":
+        quantifier = ()
+    elif node.quantifier == "AT LEAST" and node.low is not None:
+        quantifier = (" AT LEAST (", _Part(node.low), ")")
+    elif node.quantifier == "RANGE":
+        quantifier = (" ", *_span(node.low, node.high))
+    return (of, "[?", *quantifier, *_clause("FILTER", node.where), "]")
+
+
+def _subquery(node: Subquery, _: bool) -> Sequence[_Piece]:
+    return ("(", 1, _Break.FOLD, _Part(node.query), -1, _Break.FOLD, ")")
+
+
+# Operations
+
+
+def _query(node: Query, _: bool) -> Sequence[_Piece]:
+    pieces: list[_Piece] = []
+    if node.collections:
+        pieces = ["WITH ", *_listed(_Part(one) for one in node.collections), _Break.LINE]
+    index = loops = 0
+    while index < len(node.operations):
+        operation = node.operations[index]
+        if index:
+            pieces.append(_Break.LINE)
+        if isinstance(operation, (For, Let)):
+            target, index = _target(operation.variable, node.operations, index + 1)
+            pieces += _for(operation, target) if isinstance(operation, For) else _let(operation, target)
+        else:
+            pieces.append(_Part(operation))
+            index += 1
+        if isinstance(operation, (For, Traverse, Paths)):
+            pieces.append(1)
+            loops += 1
+    return (*pieces, -loops)
+
+
+def _target(variable: str, operations: Sequence[Operation], index: int) -> tuple[str, int]:
+    """Write a variable, or the pattern that was made into a hidden one; return where the operations go on after it."""
+    if not variable.startswith(HIDDEN):
+        return _name(variable), index
+    parts: list[str] = []
+    is_array = False
+    while index < len(operations):
+        part = operations[index]
+        value = part.value if isinstance(part, Let) else None
+        if not isinstance(part, Let) or not isinstance(value, (Attribute, Index)):
+            break
+        if not isinstance(value.of, Name) or value.of.name != variable:
+            break
+        target, index = _target(part.variable, operations, index + 1)
+        if isinstance(value, Attribute):
+            key = _name(value.name)
+            parts.append(target if target == key else f"{key}: {target}")
+        elif isinstance(value.key, Literal) and isinstance(value.key.value, int):
+            is_array = True
+            parts += [""] * (value.key.value - len(parts))
+            parts.append(target)
+    return ("[{}]" if is_array else "{{{}}}").format(", ".join(parts)), index
+
+
+def _for(node: For, target: str) -> Sequence[_Piece]:
+    clauses = (*_clause("SEARCH", node.search), *_clause("OPTIONS", node.options))
+    return (f"FOR {target} IN ", _Part(node.source), *clauses)
+
+
+def _let(node: Let, target: str) -> Sequence[_Piece]:
+    return (f"LET {target} = ", _Part(node.value))
+
+
+def _traverse(node: Traverse, _: bool) -> Sequence[_Piece]:
+    prune = _clause("PRUNE" if node.prune_variable is None else f"PRUNE {_name(node.prune_variable)} =", node.prune)
+    return (*_direction(node), _Part(node.start), *_graph(node), *prune, *_clause("OPTIONS", node.options))
+
+
+def _paths(node: Paths, _: bool) -> Sequence[_Piece]:
+    ends = (f"{node.kind} ", _Part(node.start), " TO ", _Part(node.end))
+    return (*_direction(node), *ends, *_graph(node), *_clause("OPTIONS", node.options))
+
+
+def _direction(node: Traverse | Paths) -> Sequence[_Piece]:
+    depth = () if node.low is None else (*_span(node.low, node.high), " ")
+    return (f"FOR {', '.join(map(_name, node.variables))} IN ", *depth, f"{node.direction} ")
+
+
+def _graph(node: Traverse | Paths) -> Sequence[_Piece]:
+    return (" ", *_listed(_Part(one) for one in node.edges)) if node.graph is None else _clause("GRAPH", node.graph)
+
+
+def _edges(node: Edges, _: bool) -> Sequence[_Piece]:
+    return ("" if node.direction is None else f"{node.direction} ", _Part(node.collection))
+
+
+def _span(low: Expression | None, high: Expression | None) -> Sequence[_Piece]:
+    """Write `low..high`, or the one number that both are."""
+    if low is None or high is None:
+        return ()
+    if low is high and not (isinstance(low, Binary) and low.operator == ".."):
+        return (_Part(low),)
+    return _binary(Binary(operator="..", left=low, right=high), False)
+
+
+def _limits(offset: Expression | None, count: Expression) -> Sequence[_Piece]:
+    return (_Part(count),) if offset is None else (_Part(offset), ", ", _Part(count))
+
+
+def _sort_key(node: SortKey, _: bool) -> Sequence[_Piece]:
+    if isinstance(node.descending, Bind):
+        return (_Part(node.value), " ", _Part(node.descending))
+    return (_Part(node.value), " DESC" if node.descending else "")
+
+
+def _collect(node: Collect, _: bool) -> Sequence[_Piece]:
+    pieces: list[_Piece] = ["COLLECT"]
+    if node.groups:
+        pieces += (" ", *_listed(_Part(group) for group in node.groups))
+    if node.aggregates:
+        pieces += (" AGGREGATE ", *_listed(_Part(aggregate) for aggregate in node.aggregates))
+    if node.counted is not None:
+        pieces.append(f" WITH COUNT INTO {_name(node.counted)}")
+    if node.into is not None:
+        pieces += (f" INTO {_name(node.into)}", *_clause("=", node.projection))
+    if node.keep is not None:
+        pieces += (" KEEP ", *_listed(_Part(name) for name in node.keep))
+    return (*pieces, *_clause("OPTIONS", node.options))
+
+
+def _window(node: Window, _: bool) -> Sequence[_Piece]:
+    of = () if node.of is None else (_Part(node.of), " WITH ")
+    aggregates = _listed(_Part(aggregate) for aggregate in node.aggregates)
+    return ("WINDOW ", *of, _Part(node.bounds), " AGGREGATE ", *aggregates)
+
+
+def _into(word: str, node: Insert | Update | Remove | Upsert) -> Sequence[_Piece]:
+    return (f" {word} ", _Part(node.collection), *_clause("OPTIONS", node.options))
+
+
+def _update(node: Update, _: bool) -> Sequence[_Piece]:
+    key = () if node.key is None else (_Part(node.key, 0, True), " WITH ")
+    return ("REPLACE " if node.replaces else "UPDATE ", *key, _Part(node.document, 0, True), *_into("IN", node))
+
+
+def _upsert(node: Upsert, _: bool) -> Sequence[_Piece]:
+    where = _clause("FILTER", node.where) if node.example is None else (" ", _Part(node.example))
+    change = " REPLACE " if node.replaces else " UPDATE "
+    return ("UPSERT", *where, " INSERT ", _Part(node.insert), change, _Part(node.update, 0, True), *_into("IN", node))
+
+
+_WRITERS: Final[dict[type[Node], Callable[[Any, bool], Sequence[_Piece]]]] = {
+    Literal: _literal,
+    Name: lambda node, _: (_name(node.name),),
+    Bind: lambda node, _: (f"@{node.name}",),
+    BindCollection: lambda node, _: (f"@@{node.name}",),
+    Array: lambda node, _: ("[", *_listed(_Part(item) for item in node.items), "]"),
+    Object: _object,
+    Member: _member,
+    Spread: lambda node, _: ("...", _Part(node.value)),
+    Attribute: lambda node, _: (_Part(node.of, ACCESS), f".{_name(node.name)}"),
+    Index: _index,
+    Call: _call,
+    Unary: lambda node, _: (node.operator, _Part(node.operand, PREFIX)),
+    Binary: _binary,
+    Quantified: _quantified,
+    Ternary: _ternary,
+    Current: lambda node, _: ("CURRENT",),
+    Element: lambda node, _: (),
+    Expansion: _expansion,
+    Match: _match,
+    Subquery: _subquery,
+    Query: _query,
+    For: lambda node, _: _for(node, _name(node.variable)),
+    Traverse: _traverse,
+    Paths: _paths,
+    Edges: _edges,
+    Filter: lambda node, _: ("FILTER ", _Part(node.condition)),
+    Let: lambda node, _: _let(node, _name(node.variable)),
+    Sort: lambda node, _: ("SORT ", *_listed(_Part(key) for key in node.keys)),
+    SortKey: _sort_key,
+    Limit: lambda node, _: ("LIMIT ", *_limits(node.offset, node.count)),
+    Assign: lambda node, _: (f"{_name(node.variable)} = ", _Part(node.value)),
+    Collect: _collect,
+    Window: _window,
+    Return: lambda node, _: ("RETURN DISTINCT " if node.distinct else "RETURN ", _Part(node.value)),
+    Insert: lambda node, _: ("INSERT ", _Part(node.document, 0, True), *_into("INTO", node)),
+    Update: _update,
+    Remove: lambda node, _: ("REMOVE ", _Part(node.key, 0, True), *_into("IN", node)),
+    Upsert: _upsert,
+}
