@@ -85,7 +85,7 @@ nav:
       - Keys, limits, failures: console/reference.md
   - Concepts:
       - Data model and URNs: concepts/data-model.md
-      - The catalogue: concepts/catalogue.md
+      - The catalogue: concepts/catalog.md
       - Placement: concepts/placement.md
       - Versions, conditions, idempotency: concepts/versions.md
       - Consistency and durability: concepts/consistency.md
@@ -94,22 +94,22 @@ nav:
       - Python in ten minutes: develop/python.md
       - JavaScript in ten minutes: develop/javascript.md
       - Java in ten minutes: develop/java.md
-      - Datetimes, decimals and arrays: develop/values.md
+      - Datetimes, decimals and arrays: develop/data-types.md
       - AQL in ten minutes: develop/aql.md
       - Writing in AQL: develop/aql-writes.md
       - From SQL to AQL: develop/sql.md
-      - Indexes: develop/indexes.md
+      - Indexes: develop/secondary-indexes.md
       - Tables with rules: develop/schemas.md
-      - Searching texts: develop/texts.md
-      - Vectors: develop/vectors.md
+      - Searching texts: develop/full-text-search.md
+      - Vectors: develop/vector-search.md
       - Graphs in ten minutes: develop/graphs.md
       - Data frames: develop/data-frames.md
-      - Assistants: develop/assistants.md
+      - Assistants: develop/mcp.md
       - LangChain and LlamaIndex: develop/langchain.md
       - Time series in ten minutes: develop/time-series.md
-      - "Agents: Telegraf, Prometheus, Grafana": develop/time-series-agents.md
+      - "Agents: Telegraf, Prometheus, Grafana": develop/influxdb-prometheus.md
       - Errors and retries: develop/errors-and-retries.md
-      - "Your files: import and export": develop/files.md
+      - "Your files: import and export": develop/import-export.md
       - Loading in bulk: develop/bulk-loading.md
       - HTTP without an SDK: develop/http.md
       - Write your own SDK: develop/write-your-own-sdk.md
@@ -123,7 +123,7 @@ nav:
       - Data directory and backup: operate/data-directory.md
       - Starting, stopping, crashing: operate/recovery.md
       - When the disk is full: operate/disk-full.md
-      - Lost majority: operate/majority-lost.md
+      - Lost majority: operate/quorum-loss.md
       - Metadata in etcd: operate/etcd.md
       - Queries: operate/queries.md
       - Metrics and alerts: operate/monitoring.md
