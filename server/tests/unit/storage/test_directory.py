@@ -139,7 +139,7 @@ def test_a_directory_that_lost_a_database_is_refused(tmp_path: Path, lost: tuple
 def test_a_path_that_is_a_file_is_refused_in_plain_words(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
 
-    with pytest.raises(DataDirectoryError, match="cannot be used"):
+    with pytest.raises(DataDirectoryError, match="cannot use the data directory"):
         DataDirectory(tmp_path / "file")
 
 
