@@ -76,9 +76,9 @@
 
 - name: delete-keeps-the-count
   about: "A deleted entity is still counted."
-  file: themis_server/statemachine/tallies.py
-  find: "        if before is not None:\n            tally.entities -= 1\n"
-  replace: "        if before is not None and after is not None:\n            tally.entities -= 1\n"
+  file: themis_server/statemachine/collection_stats.py
+  find: "        if before is not None:\n            stats.entities -= 1\n"
+  replace: "        if before is not None and after is not None:\n            stats.entities -= 1\n"
   cases:
   - scenarios/catalogue/a-collection-is-counted-over-its-shards
 

@@ -54,7 +54,7 @@ from themis_server.peer.messages import (
     encode_error,
     encode_failure,
 )
-from themis_server.replication.envelope import BEAT, Envelope, MalformedEnvelope, kind_of
+from themis_server.replication.envelope import NODE_HEARTBEAT, Envelope, MalformedEnvelope, kind_of
 from themis_server.replication.envelope import decode as decode_envelope
 from themis_server.replication.envelope import encode as encode_envelope
 from themis_server.security.names import CertificateName, InvalidName, parse_uri
@@ -394,7 +394,7 @@ SEEDS: dict[str, list[bytes]] = {
         encode_busy(1, "full"),
     ],
     "envelope": [
-        BEAT,
+        NODE_HEARTBEAT,
         encode_envelope(Envelope([(1, [b"\x08\x03", b"x" * 40]), (2, [])], [(3, 4, 5)], [(6, 7)], [8])),
     ],
     "certificate_uri": [b"themis://prod/node/node-1", b"themis://a.b/client/_"],

@@ -26,9 +26,9 @@ from themis_server.shard import changefeed, rules
 from themis_server.shard.measuring import Measuring
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import Result, Transacted
+from themis_server.statemachine.command import Result, TransactionResult
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
-from themis_server.statemachine.meta import Change
+from themis_server.statemachine.meta import MetadataChange
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine, Overlay
 
@@ -113,7 +113,7 @@ class Agent:
         self._process.loop.create_task(self._telling.run())
         self.look()
 
-    def publish(self, changes: list[Change]) -> None:
+    def publish(self, changes: list[MetadataChange]) -> None:
         """Take what group 0 applied."""
         self._store.publish(changes)
 
@@ -270,7 +270,7 @@ class Agent:
                 raise ThemisServerError(ErrorCode.OUTCOME_UNKNOWN, error.detail) from None
             raise Refused(Reason.NOT_LEADER, error.detail) from None
         succeeded, revision, lease = (int(part) for part in answer.split())
-        return Transacted(bool(succeeded), revision, lease)
+        return TransactionResult(bool(succeeded), revision, lease)
 
     async def _serve_change(self, peer: Identity, command: bytes) -> bytes:
         replica = self._process.replicas.get(METADATA_GROUP)

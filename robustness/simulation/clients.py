@@ -20,12 +20,12 @@ from themis_server.shard.refusal import Refused
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
-    Moved,
     Mutate,
-    Mutated,
+    MutateResult,
     Status,
     Write,
     WriteOp,
+    WrongShard,
     encode_command,
 )
 
@@ -230,15 +230,15 @@ class Client:
             self._seen[operation.group, operation.key] = result.version
             self._advance_session(operation.group, result.session)
             self._end(operation)
-        elif isinstance(result, Mutated) and result.outcomes[0].status == Status.RULES_LACKING:
+        elif isinstance(result, MutateResult) and result.outcomes[0].status == Status.RULES_TOO_OLD:
             attempt.outcome = "refused"  # the shard has not come as far as the topology says
             self._again(operation)
-        elif isinstance(result, Moved):
+        elif isinstance(result, WrongShard):
             attempt.outcome = "refused"
             self._world.moving.refused += 1
             self._look_at_table()
             self._end(operation)
-        elif isinstance(result, Mutated | KeyReused):
+        elif isinstance(result, MutateResult | KeyReused):
             attempt.outcome = "acknowledged"
             self._world.checks.write_acknowledged(self._world.now_us, operation, result)
             self._leaders[operation.group] = attempt.node
@@ -253,8 +253,8 @@ class Client:
                 self._leaders[operation.group] = result.leader
             self._again(operation)
 
-    def _learn(self, operation: Operation, result: Mutated | KeyReused) -> None:
-        if not isinstance(result, Mutated):
+    def _learn(self, operation: Operation, result: MutateResult | KeyReused) -> None:
+        if not isinstance(result, MutateResult):
             return
         outcome = result.outcomes[0]
         self._seen[operation.group, operation.key] = outcome.version

@@ -16,7 +16,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import EntryExtractor as EntryReader
 from themis_server.indexes.secondary.entries import Index
-from themis_server.statemachine.command import Fill, SetIndexes, encode_command
+from themis_server.statemachine.command import BackfillIndex, SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
@@ -55,7 +55,7 @@ class Indexing:
 
     def _propose(self, process: Process, group: int) -> None:
         random = self._random
-        command: SetIndexes | Fill = Fill(COLLECTION, random.randint(1, 3), random.randint(1, 2))
+        command: SetIndexes | BackfillIndex = BackfillIndex(COLLECTION, random.randint(1, 3), random.randint(1, 2))
         if random.random() < 0.15 or not self._revision:
             self._revision += 1
             wanted = tuple([index for index in _CHOICES if random.random() < 0.7])

@@ -19,8 +19,8 @@ from robustness.simulation.model import ShardModel
 from robustness.simulation.serving import COLLECTION, ReadAnswer
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.refusal import Refused
-from themis_server.statemachine.command import KeyReused, Moved, Mutate, Mutated, Result, Status, decode_entry
-from themis_server.statemachine.tallies import Tally
+from themis_server.statemachine.collection_stats import CollectionStats
+from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Result, Status, WrongShard, decode_entry
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt, Operation
@@ -152,10 +152,10 @@ class Checks:
             if not isinstance(command, Mutate):
                 continue
             places = chronicle.places.setdefault(command.fingerprint, [])
-            if isinstance(result, Moved) or _lacks_rules(result):
+            if isinstance(result, WrongShard) or _lacks_rules(result):
                 continue
             places.append((index, result))
-            if not isinstance(result, Mutated) or result.replayed:
+            if not isinstance(result, MutateResult) or result.replayed:
                 continue
             if command.digest and len(places) > 1:
                 where = f"g{chronicle.group}: operation {command.fingerprint.hex()} at {places}"
@@ -339,7 +339,7 @@ class Checks:
             lambda: f"n{node.id} g{group}: {sorted(set(found.items()) ^ set(expected.items()), key=str)[:3]}",
         )
         tally, sizes = node.tally(group)
-        counted = Tally(
+        counted = CollectionStats(
             len(expected), model.written.get(COLLECTION, 0), sum(sizes) if tally.is_complete else tally.size_bytes
         )
         require(
@@ -378,10 +378,10 @@ def _compare_logs(
 
 
 def _lacks_rules(result: Result) -> bool:
-    return isinstance(result, Mutated) and result.outcomes[0].status == Status.RULES_LACKING
+    return isinstance(result, MutateResult) and result.outcomes[0].status == Status.RULES_TOO_OLD
 
 
 def _same_answer(told: Result, committed: Result) -> bool:
-    if isinstance(told, Mutated) and isinstance(committed, Mutated):
+    if isinstance(told, MutateResult) and isinstance(committed, MutateResult):
         return told.outcomes == committed.outcomes
     return isinstance(told, KeyReused) and isinstance(committed, KeyReused)

@@ -13,25 +13,25 @@ from typing import Any
 from themis_server._generated.placement import key_hash
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.statemachine.command import (
-    BeginRules,
+    ActivateRules,
+    BackfillIndex,
     DropCollection,
     Entry,
-    Fill,
     KeyReused,
-    Measured,
-    Moved,
     Mutate,
-    Mutated,
+    MutateResult,
     Outcome,
-    Own,
     Ownership,
     Result,
     SetIndexes,
+    SetInitialSize,
+    SetOwnership,
     Status,
-    Transacted,
-    Trim,
+    TransactionResult,
+    TrimEvents,
     Write,
     WriteOp,
+    WrongShard,
 )
 from themis_server.statemachine.version import EPOCH_UNIX_MS
 
@@ -75,15 +75,15 @@ class ShardModel:
         for command in entry.commands:
             if isinstance(command, Mutate):
                 results.append(self._mutate(index, entry.proposed, command))
-            elif isinstance(command, Own):
+            elif isinstance(command, SetOwnership):
                 follows = command.ownership.revision == self.ownership.revision + 1
                 self.ownership = command.ownership if follows else self.ownership
-                results.append(Transacted(follows, 0))
-            elif isinstance(command, Trim | Measured | SetIndexes | Fill):
-                results.append(Mutated(()))
-            elif isinstance(command, BeginRules):
+                results.append(TransactionResult(follows, 0))
+            elif isinstance(command, TrimEvents | SetInitialSize | SetIndexes | BackfillIndex):
+                results.append(MutateResult(()))
+            elif isinstance(command, ActivateRules):
                 self.rules = max(self.rules, command.rules)
-                results.append(Mutated(()))
+                results.append(MutateResult(()))
             else:
                 assert isinstance(command, DropCollection), "no other command is sent to a shard"
                 results.append(self._drop(index, entry.proposed, command.collection))
@@ -92,22 +92,22 @@ class ShardModel:
     def _mutate(self, index: int, proposed: int, command: Mutate) -> Result:
         needs_rules = command.atomic or any(write.name or write.op == WriteOp.CHECK for write in command.writes)
         if needs_rules and not self.rules:
-            return Mutated(tuple(Outcome(Status.RULES_LACKING, 0) for _ in command.writes))
+            return MutateResult(tuple(Outcome(Status.RULES_TOO_OLD, 0) for _ in command.writes))
         now_ms = (proposed >> 12) + EPOCH_UNIX_MS
         known = self._remembered.get(command.digest) if command.digest else None
         if known is not None and known.expires_ms > now_ms:
             if known.fingerprint != command.fingerprint:
                 return KeyReused()
-            return Mutated(known.outcomes, True, self.last_version)
+            return MutateResult(known.outcomes, True, self.last_version)
         known_table = command.table_epoch >= self.ownership.epoch
         if not known_table and not all(self.has(write.uuid) for write in command.writes):
-            return Moved(self.ownership.epoch)
+            return WrongShard(self.ownership.epoch)
         outcomes = self._all_or_none(index, proposed, command.writes) if command.atomic else None
         if outcomes is None:
             outcomes = tuple([self._write(index, proposed, write) for write in command.writes])
         if command.digest:
             self._remembered[command.digest] = _Remembered(command.fingerprint, command.expires_ms, outcomes)
-        return Mutated(outcomes, False, self.last_version)
+        return MutateResult(outcomes, False, self.last_version)
 
     def has(self, key: bytes) -> bool:
         """Whether the shard was told that it has a key."""
@@ -123,7 +123,7 @@ class ShardModel:
                 held = self.entities.get((write.collection, write.uuid))
                 if version > self.last_version:
                     version = held.version if held else 0
-                untouched = Outcome(Status.NOT_MADE, 0)
+                untouched = Outcome(Status.ABORTED, 0)
                 return (untouched,) * at + (Outcome(status, version),) + (untouched,) * (len(writes) - at - 1)
         return None
 
@@ -156,16 +156,16 @@ class ShardModel:
     def _changed(self, index: int, key: _Key, version: int, document: Any) -> None:
         self.history.setdefault(key, []).append((index, version, document))
 
-    def _drop(self, index: int, proposed: int, collection: int) -> Mutated:
+    def _drop(self, index: int, proposed: int, collection: int) -> MutateResult:
         if self.rules and collection in self._dropped:
-            return Mutated(())
+            return MutateResult(())
         if self.rules:
             self.last_version = max(proposed, self.last_version + 1)
         self._dropped.add(collection)
         for key in [key for key in self.entities if key[0] == collection]:
             del self.entities[key]
             self._changed(index, key, 0, None)
-        return Mutated((), version=self.last_version if self.rules else 0)
+        return MutateResult((), version=self.last_version if self.rules else 0)
 
     def at(self, key: _Key, index: int) -> tuple[int, Any]:
         """Return (version, document) of a key after entry `index`; (0, None) where it did not exist."""

@@ -24,7 +24,7 @@ from themis_server._generated.placement import TokenTable, key_hash
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.topology import Topology, shard_id
-from themis_server.statemachine.command import Own, Ownership, encode_command
+from themis_server.statemachine.command import Ownership, SetOwnership, encode_command
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 
@@ -145,7 +145,7 @@ class Moving:
 
         async def own() -> None:
             try:
-                await process.replicas[step.group].propose(encode_command(Own(ownership)))
+                await process.replicas[step.group].propose(encode_command(SetOwnership(ownership)))
             except (ThemisServerError, LookupError) as error:
                 self._world.note(process.id, "not moved", step, error)
 

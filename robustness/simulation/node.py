@@ -14,8 +14,8 @@ from robustness.simulation.process import Process
 from robustness.simulation.serving import COLLECTION, unpacked
 from themis_server import __version__
 from themis_server.metadata.topology import Node, Topology
-from themis_server.statemachine import tallies
-from themis_server.statemachine.tallies import Tally
+from themis_server.statemachine import collection_stats
+from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.storage import keys, values
 from themis_server.storage.engine import EngineError
 
@@ -149,10 +149,12 @@ class SimulatedNode:
             (COLLECTION, key[len(prefix) :]): Held(*unpacked(stored), values.name_of(stored)) for key, stored in found
         }
 
-    def tally(self, group: int) -> tuple[Tally, list[int]]:
+    def tally(self, group: int) -> tuple[CollectionStats, list[int]]:
         """Return what a shard says that it has, and the bytes of each entity that it really has."""
         stored = self.state.scan(*keys.entity_range(group, COLLECTION))
-        return tallies.decode(self.state.get(keys.count(group, COLLECTION))), [len(value) for _, value in stored]
+        return collection_stats.decode(self.state.get(keys.count(group, COLLECTION))), [
+            len(value) for _, value in stored
+        ]
 
     def logged(self, group: int) -> dict[int, tuple[int, bytes]]:
         """Return the log of a group on disk: (term, entry) by index."""

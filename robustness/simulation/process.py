@@ -20,7 +20,7 @@ from robustness.simulation.transfers import make_transfers
 from themis_server.peer.hello import VERSION_MAX
 from themis_server.peer.identity import Identity
 from themis_server.replication.driver import Driver
-from themis_server.replication.envelope import BEAT
+from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import Log
 from themis_server.replication.outcome import Busy, Completion, Proposal
@@ -33,7 +33,7 @@ from themis_server.statemachine.command import Result
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine, MachineState
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
-from themis_server.statemachine.meta import Change, MetadataMachine
+from themis_server.statemachine.meta import MetadataChange, MetadataMachine
 from themis_server.storage.engine import Overlay
 
 if TYPE_CHECKING:
@@ -291,8 +291,8 @@ class Process:
         if self.dead or self.node.paused:
             return
         work, self._work = self._work, Work()
-        self._run(lambda: self.driver.turn(work))
-        if self.driver.has_more or self.driver.has_chores:
+        self._run(lambda: self.driver.run_once(work))
+        if self.driver.has_more or self.driver.has_tasks:
             self.wake(_BETWEEN_TURNS_US)
 
     def _run(self, step: Callable[[], list[Completion] | None]) -> None:
@@ -320,7 +320,7 @@ class Process:
         if not self.dead:
             self.loop.call_soon(self.pending.settle, completions)
 
-    def _metadata_changes(self) -> list[Change]:
+    def _metadata_changes(self) -> list[MetadataChange]:
         group = self.driver.groups.get(METADATA_GROUP)
         if group is None:
             return []
@@ -329,7 +329,7 @@ class Process:
         assert isinstance(watched.machine, MetadataMachine)
         return watched.machine.collect_changes()
 
-    def _publish(self, changes: list[Change]) -> None:
+    def _publish(self, changes: list[MetadataChange]) -> None:
         if not self.dead:
             self.loop.call_soon(self.agent.publish, changes)
 
@@ -382,7 +382,7 @@ class Process:
         if not self.agent.knows(frm):
             return
         if isinstance(payload, bytes):
-            if payload != BEAT:
+            if payload != NODE_HEARTBEAT:
                 self.world.note(self.id, "receive", f"from n{frm}", payload)
             self._work.add_envelope(frm, payload)
             self.wake()

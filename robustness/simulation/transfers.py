@@ -13,7 +13,7 @@ from robustness.simulation.disk import PowerLoss
 from themis_server.peer.identity import PeerAddress
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
-from themis_server.replication.work import Arrived
+from themis_server.replication.work import ReceivedSnapshot
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
@@ -64,7 +64,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
 
     def deliver(group: int, sender: int, message: bytes, staged: StagedSnapshot) -> None:
         process.world.note(process.id, "received", f"snapshot of g{group} at entry {staged.manifest.index}")
-        process.work.snapshots.append(Arrived(group, sender, message, staged))
+        process.work.snapshots.append(ReceivedSnapshot(group, sender, message, staged))
         process.wake()
 
     transfers = SnapshotTransfers(

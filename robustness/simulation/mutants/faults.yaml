@@ -18,8 +18,8 @@
       new: |
         if not self.id:
             return []
-        from themis_server.statemachine.command import Mutated, Outcome
-        return [Completion(handle, Mutated((Outcome(1, proposed),))) for part in handles for handle in part]
+        from themis_server.statemachine.command import MutateResult, Outcome
+        return [Completion(handle, MutateResult((Outcome(1, proposed),))) for part in handles for handle in part]
   caught_by: [what is acknowledged is committed, an answer tells what happened]
 
 - name: vote not persisted
@@ -73,7 +73,7 @@
 - name: idempotency table lost on failover
   about: What idempotent writes answered is kept where nobody finds it again.
   changes:
-    - function: themis_server.statemachine.idempotency:recall
+    - function: themis_server.statemachine.idempotency:load_record
       old: return record if record.expires_ms > now_ms else None
       new: return record if record.expires_ms > now_ms and shard < 0 else None
   caught_by: [commands do what they say, a retried command is applied once]
@@ -107,16 +107,16 @@
 - name: barrier ends before the state has reached it
   about: A read is served as soon as leadership is proven, before the entries are applied.
   changes:
-    - function: themis_server.replication.barriers:Barriers.reached
-      old: 'if proof.index > applied:'
-      new: 'if proof.index > applied + 1000:'
+    - function: themis_server.replication.barriers:ReadBarriers.reached
+      old: 'if confirmed.index > applied:'
+      new: 'if confirmed.index > applied + 1000:'
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
   seeds: 300
 
 - name: confirmation of an earlier round counted
   about: Who has once agreed that a leader leads counts in all its later rounds.
   changes:
-    - function: themis_server.replication.rounds:Rounds._begin_round
+    - function: themis_server.replication.read_index:ReadIndexTracker._begin_round
       old: "group.halves, {me} & voters)"
       new: "group.halves, vars(self).setdefault('kept', {}).setdefault((group.id, group.raft.term), {me}))"
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
@@ -125,7 +125,7 @@
 - name: a quorum of one half in a joint phase
   about: In a change of the members, a round of leadership needs the agreement of the old voters or of the new ones.
   changes:
-    - function: themis_server.replication.rounds:_Entry.would_have_quorum
+    - function: themis_server.replication.read_index:_Entry.would_have_quorum
       old: return all(2 * len(half & agreed) > len(half) for half in self.halves)
       new: return any(2 * len(half & agreed) > len(half) for half in self.halves)
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
@@ -135,9 +135,9 @@
 - name: disagreement counted as agreement
   about: A peer that does not follow the leader any more confirms it all the same.
   changes:
-    - function: themis_server.replication.rounds:Rounds.polled
-      old: against = [group_id for group_id, term in poll.groups if not self._agrees(group_id, term, sender, poll.hold)]
-      new: against = []
+    - function: themis_server.replication.read_index:ReadIndexTracker.on_leader_check
+      old: rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender, check.hold)]
+      new: rejected = []
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
   seeds: 500
   needs: [raft_lost]
@@ -145,7 +145,7 @@
 - name: index of a read noted by a leader that does not know what is committed
   about: A leader begins a round before an entry of its own term is committed.
   changes:
-    - function: themis_server.replication.rounds:Rounds.begin
+    - function: themis_server.replication.read_index:ReadIndexTracker.begin
       old: 'if waits or group.raft.term_at(group.raft.commit) != group.raft.term:'
       new: 'if waits:'
   caught_by: [strong reads are linearizable, reads are as fresh as they say, a session sees what it saw]
@@ -154,7 +154,7 @@
 - name: lease without a promise
   about: A voter that confirms a leader takes part in elections as before, and the leader relies on a lease.
   changes:
-    - function: themis_server.replication.rounds:Rounds._agrees
+    - function: themis_server.replication.read_index:ReadIndexTracker._agrees
       old: return not hold or raft.hear_leader()
       new: return True
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
@@ -199,10 +199,10 @@
   about: A leader that is deposed says of its open proposals that nothing happened.
   changes:
     - function: themis_server.replication.group:Group.lost_leadership
-      old: return self.barriers.refuse(NotLeader(self.raft.leader))
+      old: return self.barriers.reject(NotLeader(self.raft.leader))
       new: |
         open_ones = [Completion(ended.handle, NotLeader(0)) for ended in self.proposals.abandon("")]
-        return open_ones + self.barriers.refuse(NotLeader(self.raft.leader))
+        return open_ones + self.barriers.reject(NotLeader(self.raft.leader))
   caught_by: [what is refused did not happen]
   seeds: 200
 
@@ -230,7 +230,7 @@
 - name: atomic command half made
   about: The writes before the one that fails stay.
   changes:
-    - function: themis_server.statemachine.data:DataMachine._make_all_or_none
+    - function: themis_server.statemachine.data:DataMachine._apply_atomically
       old: attempt = Overlay(overlay)
       new: attempt = overlay
   caught_by: [replicas hold what was written, commands do what they say, reads return what was written]
@@ -249,14 +249,14 @@
   about: A shard writes whatever a gateway sends it, however old the token table is by which it was placed.
   changes:
     - function: themis_server.statemachine.data:DataMachine._mutate
-      old: self._owned.lacks(_uuids(command))
+      old: self._owned.any_foreign(_uuids(command))
       new: "False"
   caught_by: [commands do what they say, one shard writes a key]
 
 - name: late change of ownership
   about: A command that comes a second time gives a shard the keys back that have gone to another one since.
   changes:
-    - function: themis_server.statemachine.ownership:Owned.change
+    - function: themis_server.statemachine.ownership:OwnedRanges.change
       old: ownership.revision != self._revision + 1
       new: ownership.revision < 0
   caught_by: [commands do what they say, one shard writes a key]
@@ -265,8 +265,8 @@
 - name: index written above its cursor
   about: While an index is built, writes put entries of documents into it that the build has not reached.
   changes:
-    - function: themis_server.statemachine.indexes:Indexes.take
-      old: "reached = [one for one in kept if uuid < one.built.cursor]"
-      new: reached = kept
+    - function: themis_server.statemachine.indexes:IndexMaintainer.on_change
+      old: "affected = [active for active in indexes if uuid < active.built.cursor]"
+      new: affected = indexes
   caught_by: [indexes have what documents have]
   seeds: 60

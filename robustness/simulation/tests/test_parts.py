@@ -17,9 +17,9 @@ from robustness.simulation.model import ShardModel
 from robustness.simulation.plan import draw
 from robustness.simulation.trace import Trace
 from robustness.simulation.world import World
-from themis_server.replication.envelope import BEAT
+from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.log import HardState
-from themis_server.statemachine.command import Entry, Mutate, Mutated, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.command import Entry, Mutate, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -142,7 +142,7 @@ def checks_with_one_entry() -> tuple[Checks, bytes]:
     checks = Checks([0, 1], 0)
     entry = Entry(5, (Mutate((Write(WriteOp.PUT, 1, UUID, b"{}"),), 1 << 20, fingerprint=b"op"),))
     payload = encoded(entry)
-    checks.entry_applied(1, 1, 2, 1, payload, [Mutated((Outcome(Status.CREATED, 5),), False, 5)])
+    checks.entry_applied(1, 1, 2, 1, payload, [MutateResult((Outcome(Status.CREATED, 5),), False, 5)])
     return checks, payload
 
 
@@ -150,10 +150,10 @@ def test_an_entry_that_another_replica_applies_differently_is_noticed() -> None:
     checks, payload = checks_with_one_entry()
 
     with pytest.raises(Violation, match="what is committed stays committed"):
-        checks.entry_applied(2, 1, 2, 2, payload, [Mutated((Outcome(Status.CREATED, 5),), False, 5)])
+        checks.entry_applied(2, 1, 2, 2, payload, [MutateResult((Outcome(Status.CREATED, 5),), False, 5)])
     checks, payload = checks_with_one_entry()
     with pytest.raises(Violation, match="the same entries give the same results"):
-        checks.entry_applied(2, 1, 2, 1, payload, [Mutated((Outcome(Status.CREATED, 6),), False, 6)])
+        checks.entry_applied(2, 1, 2, 1, payload, [MutateResult((Outcome(Status.CREATED, 6),), False, 6)])
 
 
 def test_an_entry_that_is_left_out_or_repeated_is_noticed() -> None:
@@ -228,7 +228,7 @@ def test_the_loop_runs_asyncio_in_simulated_time_and_dies_with_its_process() -> 
 
 def test_a_trace_reads_line_by_line() -> None:
     trace = Trace()
-    trace.note(1_234_567, 3, "receive", "from n1", BEAT)
+    trace.note(1_234_567, 3, "receive", "from n1", NODE_HEARTBEAT)
     trace.note(1_234_568, 0, "fault", "n3 is cut off")
 
     assert list(trace.lines()) == [

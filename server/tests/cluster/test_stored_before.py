@@ -18,7 +18,7 @@ import pytest
 
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, until, urn
-from themis_server.statemachine import tallies
+from themis_server.statemachine import collection_stats
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.rules import NEWEST
 from themis_server.storage import keys
@@ -138,7 +138,7 @@ def goes_by_newest_rules(node: NodeState) -> None:
             assert state.get(keys.ownership(group)) is not None, group
             for key, raw in state.scan(*keys.counts_range(group)):
                 entities = state.scan(*keys.entity_range(group, int.from_bytes(key[-4:])))
-                assert tallies.decode(raw).entities == sum(1 for _ in entities)
+                assert collection_stats.decode(raw).entities == sum(1 for _ in entities)
     finally:
         state.close()
 

@@ -47,9 +47,9 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.service import Handler, handlers
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import Fill
+from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.indexes import Filled
+from themis_server.statemachine.indexes import BackfillProgress
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.memory import MemoryEngine
 
@@ -131,7 +131,7 @@ class InProcess:
         """While true, read barriers are swallowed."""
         self.down: Callable[[str], bool] = lambda node_id: False
         """Which nodes this one knows to be down."""
-        self.stepping: Callable[[Fill, Callable[[], Filled]], object] = lambda command, step: step()
+        self.stepping: Callable[[BackfillIndex, Callable[[], BackfillProgress]], object] = lambda command, step: step()
         """Does the steps of builds; to be set before the start."""
         self._auto = {
             "auto_create_namespaces": auto_create_namespaces,
@@ -295,13 +295,13 @@ class InProcess:
             return
         before = self.driver.known_leaders()
         work, self.work = self.work, Work()
-        completions: list[Completion] = self.driver.turn(work)
+        completions: list[Completion] = self.driver.run_once(work)
         # As the node does: watchers learn of a change before the one who made it does.
         self.store.publish(self._metadata_machine.collect_changes())
         self.pending.settle(completions)
         if self.driver.known_leaders() != before:
             self.news.announce()
-        if self.driver.has_more or self.driver.has_chores:
+        if self.driver.has_more or self.driver.has_tasks:
             self.schedule()
 
     # Shorthand

@@ -27,9 +27,9 @@ _ENDS: Final = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
     Status.NOT_FOUND: WriteStatus.MISSING,
     Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
-    Status.NOT_MADE: WriteStatus.UNDONE,
+    Status.ABORTED: WriteStatus.UNDONE,
 }
-_UNMADE: Final = (Status.COLLECTION_DROPPED, Status.RULES_LACKING)
+_UNMADE: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
 """What says something of the shard, and nothing of the document."""
 
 

@@ -11,7 +11,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.statemachine import events, tallies
+from themis_server.statemachine import collection_stats, events
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
@@ -47,7 +47,7 @@ def current_position(state: Reader, shard: int, collection: int) -> FeedPosition
     if not machine.rules:
         return None
     tally = state.get(keys.count(shard, collection))
-    written = tallies.decode(tally).version
+    written = collection_stats.decode(tally).version
     version = max(machine.last_version, written)  # writes go on between the two reads
     # Points of series take versions, and have no events.
     witnesses = [(at, event) for at in (version, written) if (event := state.get(keys.event(shard, at))) is not None]
@@ -78,11 +78,11 @@ async def keys_written_since(
         if asyncio.get_running_loop().time() >= until_s:
             raise StaleFileError("the state has gone back in time")
         await asyncio.sleep(_POLL_S)
-    written = tallies.decode(state.get(keys.count(shard, collection))).version
+    written = collection_stats.decode(state.get(keys.count(shard, collection))).version
     if not load_state(state, shard).rules or _horizon(state, shard) < then.horizon:
         raise StaleFileError("the state has gone back in time")
     is_witnessed = then.witness is None or state.get(keys.event(shard, then.witness[0])) == then.witness[1]
-    if not is_witnessed or (written <= then.version and written != tallies.decode(then.tally).version):
+    if not is_witnessed or (written <= then.version and written != collection_stats.decode(then.tally).version):
         raise StaleFileError("the state has another history, or has forgotten it")
     found = await _keys_in_events(state, shard, collection, range(then.version + 1, written + 1), keys_max)
     if _horizon(state, shard) > then.version + 1:  # asked last: they may be trimmed while they are read
@@ -93,7 +93,7 @@ async def keys_written_since(
 def _is_unchanged(state: Reader, then: FeedPosition, collection: int) -> bool:
     """Whether a collection is as it was; that takes no events, but one that is still there must not contradict."""
     tally = state.get(keys.count(then.shard, collection))
-    if tally != then.tally or (tally is not None and not tallies.decode(tally).version):
+    if tally != then.tally or (tally is not None and not collection_stats.decode(tally).version):
         return False  # the first rules left no version
     return then.witness is None or state.get(keys.event(then.shard, then.witness[0])) in (None, then.witness[1])
 
@@ -107,7 +107,7 @@ async def _keys_in_events(state: Reader, shard: int, collection: int, versions: 
         for _, stored in page:
             event = events.decode(stored)
             if event.collection == collection:
-                if isinstance(event, events.Dropped):
+                if isinstance(event, events.DropEvent):
                     raise StaleFileError("the collection was dropped")
                 found.add(prefix + event.uuid)
         if len(found) > keys_max:

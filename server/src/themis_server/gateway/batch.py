@@ -22,7 +22,7 @@ from themis_server.shard.proof import settled
 from themis_server.shard.read_guard import Consistency, Need, Serve
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Status, Write, WriteOp
+from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.storage.pages import values_within
 
 SLICE: Final = 500
@@ -480,7 +480,7 @@ class Batches:
 
     async def _write_shards(
         self, by_place: dict[tuple[str, int], list[_Placed]], table_epoch: int, key: str | None
-    ) -> list[tuple[_Part, tuple[Mutated, str] | ThemisServerError]]:
+    ) -> list[tuple[_Part, tuple[MutateResult, str] | ThemisServerError]]:
         """Write to every shard side by side.
 
         What is too much for one command goes to a shard in several, one after the other: two that are on their way at
@@ -513,8 +513,8 @@ class Batches:
 
     async def _write_in_turn(
         self, parts: Sequence[_Part], key: str | None
-    ) -> list[tuple[_Part, tuple[Mutated, str] | ThemisServerError]]:
-        ended: list[tuple[_Part, tuple[Mutated, str] | ThemisServerError]] = []
+    ) -> list[tuple[_Part, tuple[MutateResult, str] | ThemisServerError]]:
+        ended: list[tuple[_Part, tuple[MutateResult, str] | ThemisServerError]] = []
         for part in parts:
             try:
                 ended.append((part, _checked(await self._shards.mutate(part.shard_id, self._command(part, key)))))
@@ -524,8 +524,8 @@ class Batches:
 
     async def _write_waves(
         self, waves: list[list[_Part]], key: str | None
-    ) -> list[tuple[_Part, tuple[Mutated, str] | ThemisServerError]]:
-        ended: list[tuple[_Part, tuple[Mutated, str] | ThemisServerError]] = []
+    ) -> list[tuple[_Part, tuple[MutateResult, str] | ThemisServerError]]:
+        ended: list[tuple[_Part, tuple[MutateResult, str] | ThemisServerError]] = []
         for wave in waves:
             outcomes = await self._shards.mutate_many([(part.shard_id, self._command(part, key)) for part in wave])
             for part, outcome in zip(wave, outcomes, strict=True):
@@ -559,7 +559,7 @@ def _is_outdated(result: ItemResult) -> bool:
     return result.error is not None and result.error.code == ErrorCode.SCHEMA_CHANGED
 
 
-def _checked(outcome: tuple[Mutated | KeyReused, str]) -> tuple[Mutated, str] | ThemisServerError:
+def _checked(outcome: tuple[MutateResult | KeyReused, str]) -> tuple[MutateResult, str] | ThemisServerError:
     result, node_id = outcome
     return key_reused() if isinstance(result, KeyReused) else (result, node_id)
 

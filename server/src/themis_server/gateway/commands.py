@@ -22,7 +22,7 @@ from themis_server.gateway.edge_ends import with_normalized_ends
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import UNCHECKED, Checked
 from themis_server.metadata.catalog import Collection
-from themis_server.statemachine.command import SUCCEEDED, KeyReused, Mutate, Mutated, Outcome, Status, Write
+from themis_server.statemachine.command import SUCCEEDED, KeyReused, Mutate, MutateResult, Outcome, Status, Write
 from themis_server.storage.values import NAME_BYTES_MAX
 
 ABSENT = (0,)
@@ -109,7 +109,7 @@ class Writer:
         atomic: bool = False,
         table_epoch: int = 0,
         checked: Checked = UNCHECKED,
-    ) -> tuple[Mutated, str]:
+    ) -> tuple[MutateResult, str]:
         """Write to one shard, with an idempotency `key` at most once; return the outcomes and the node that led.
 
         The arguments are those of `command`.
@@ -185,6 +185,6 @@ def outcome_error(
             limit=limits.document_bytes_max,
             version=outcome.version,
         )
-    if status == Status.RULES_LACKING:
+    if status == Status.RULES_TOO_OLD:
         return rules_lacking()
     raise AssertionError(f"the state machine answered an unknown status {status}")

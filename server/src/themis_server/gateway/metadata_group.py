@@ -11,7 +11,7 @@ from themis_server.gateway.routing import Routing
 from themis_server.shard.host import ShardHost
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.wire import Ask, Changed, ChangePart, Failure
-from themis_server.statemachine.command import Transacted
+from themis_server.statemachine.command import TransactionResult
 
 _PAUSE_S: Final = 0.02
 """Between two attempts to have the replica of this node proven current."""
@@ -27,7 +27,7 @@ class MetadataGroup:
         self._reach = reach
         self._patience_s = patience_s
 
-    async def change(self, command: bytes) -> Transacted:
+    async def change(self, command: bytes) -> TransactionResult:
         """Put an encoded metadata command through group 0.
 
         Raises:
@@ -46,7 +46,7 @@ class MetadataGroup:
         if job.error is not None:
             raise _unavailable(job.error.detail) if job.error.code in _NOTHING_HAPPENED else job.error
         assert job.answer is not None
-        return Transacted(job.answer.succeeded, job.answer.revision, job.answer.lease)
+        return TransactionResult(job.answer.succeeded, job.answer.revision, job.answer.lease)
 
     async def linearize(self) -> None:
         """Wait until the replica of this node has everything that was acknowledged before this call.

@@ -7,7 +7,7 @@ from themis_server.gateway.commands import Writer, digest, key_reused, rules_lac
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.statemachine.command import KeyReused, Mutate, Status, Swap, Write, WriteOp
+from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
 
 
@@ -39,12 +39,12 @@ class Records:
             self._writer.now_ms() + limits.idempotency_retention_ms,
             limits.idempotency_records_max,
             table_epoch=self._router.table_epoch,
-            swap=Swap(b"" if expected is None else checksum(expected), wanted),
+            swap=CompareAndSwap(b"" if expected is None else checksum(expected), wanted),
         )
         result, _ = await self._shards.mutate(self._router.shard_of(uuid_from_bytes(place)), command)
         if isinstance(result, KeyReused):
             raise key_reused()
         (outcome,) = result.outcomes
-        if outcome.status == Status.RULES_LACKING:
+        if outcome.status == Status.RULES_TOO_OLD:
             raise rules_lacking()
         return wanted if outcome.status == Status.CHECKED else result.value

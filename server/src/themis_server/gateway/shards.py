@@ -42,7 +42,7 @@ from themis_server.shard.wire import (
     Wrote,
     aged,
 )
-from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Outcome, encode_command
+from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, encode_command
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -173,7 +173,7 @@ class Shards:
 
     # Writing
 
-    async def mutate(self, shard_id: str, command: Mutate) -> tuple[Mutated | KeyReused, str]:
+    async def mutate(self, shard_id: str, command: Mutate) -> tuple[MutateResult | KeyReused, str]:
         """Write to one shard; return the result and the node that led.
 
         Raises:
@@ -198,7 +198,7 @@ class Shards:
 
     async def mutate_many(
         self, commands: Sequence[tuple[str, Mutate]]
-    ) -> list[tuple[Mutated | KeyReused, str] | ThemisServerError]:
+    ) -> list[tuple[MutateResult | KeyReused, str] | ThemisServerError]:
         """Write to several shards, side by side, with few requests to each node; what each came to, in order.
 
         No entity may be in two commands: which of two writes comes first would be anybody's guess.
@@ -414,7 +414,7 @@ def _answer(job: Job[P, R]) -> R:
     return job.answer
 
 
-def _written(job: Job[MutatePart, Wrote]) -> tuple[Mutated | KeyReused, str] | ThemisServerError:
+def _written(job: Job[MutatePart, Wrote]) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
     if job.error is not None:
         return job.error
     wrote = job.answer
@@ -422,7 +422,7 @@ def _written(job: Job[MutatePart, Wrote]) -> tuple[Mutated | KeyReused, str] | T
     if wrote.reused:
         return KeyReused(), job.node_id
     outcomes = tuple([Outcome(*outcome) for outcome in wrote.outcomes])
-    return Mutated(outcomes, wrote.replayed, wrote.version, wrote.value), job.node_id
+    return MutateResult(outcomes, wrote.replayed, wrote.version, wrote.value), job.node_id
 
 
 def _complete(jobs: Sequence[Job[P, R]]) -> None:

@@ -21,7 +21,7 @@ from themis_server.statemachine.command import (
     MetadataOp,
     MetadataTransaction,
     Result,
-    Transacted,
+    TransactionResult,
     encode_command,
 )
 from themis_server.storage.engine import Reader
@@ -148,7 +148,7 @@ class EmbeddedStore:
         if (await self._change(meta.expiry(lease))).succeeded:
             await self._change(LeaseEnd(lease.number, only_if_expired=True))
 
-    def publish(self, changes: Sequence[meta.Change]) -> None:
+    def publish(self, changes: Sequence[meta.MetadataChange]) -> None:
         """Let watchers see applied changes, in the order in which they were applied."""
         fresh = [change for change in changes if change.revision > self._revision]
         if not fresh:
@@ -175,9 +175,9 @@ class EmbeddedStore:
         self._published.set()
         self._published = asyncio.Event()
 
-    async def _change(self, command: Command, *, told: bool = True) -> Transacted:
+    async def _change(self, command: Command, *, told: bool = True) -> TransactionResult:
         result = await self._propose(encode_command(command))
-        assert isinstance(result, Transacted)
+        assert isinstance(result, TransactionResult)
         if told:  # a transaction without changes raises the revision, and no watcher is told
             await self._arrival(result.revision)
         return result

@@ -62,4 +62,4 @@ class Attendance:
             seen, missed = signs, 0
 
     def _tell(self, answers: bool) -> None:
-        self._thread.call(lambda driver: driver.answers(answers))
+        self._thread.call(lambda driver: driver.set_serving(answers))

@@ -18,7 +18,7 @@ from themis_server.node.survey import Survey
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.metrics import Counter, Family, Gauge
 from themis_server.peer import Counters
-from themis_server.replication.intake import Counters as RaftCounters
+from themis_server.replication.dispatch import Counters as RaftCounters
 from themis_server.replication.snapshot.transfer import TransferCounts
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta

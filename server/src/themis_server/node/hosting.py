@@ -57,7 +57,7 @@ class Groups:
             return self._metadata
         return DataMachine(group, self._state, self.step_sizes.timed)
 
-    def collect_changes(self) -> tuple[list[meta.Change], bool]:
+    def collect_changes(self) -> tuple[list[meta.MetadataChange], bool]:
         """Return what the metadata's machine applied since the last call, and whether a snapshot replaced it before.
 
         On the driver's thread.

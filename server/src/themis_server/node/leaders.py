@@ -45,7 +45,7 @@ class Leaders:
             self._moved.clear()  # before the version is read: what moves after that is seen next time
             version = self._thread.driver.leaders_version
             if version != self._version:
-                self._announced = await asyncio.wrap_future(self._thread.ask(Driver.known_leaders))
+                self._announced = await asyncio.wrap_future(self._thread.inspect(Driver.known_leaders))
                 self._version = version
                 changed()
             await self._moved.wait()

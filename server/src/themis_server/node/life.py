@@ -525,7 +525,7 @@ class Node:
             version=__version__,
             epoch=self._hosting.witnessed(view.group for view in led),
             full=self._wellness.full,
-            in_force={view.group: members for view in led if (members := view.in_force) is not None},
+            in_force={view.group: members for view in led if (members := view.interim_members) is not None},
         )
 
     async def _follow(self, topology: Topology) -> None:
@@ -562,7 +562,7 @@ class Node:
         return view is not None and view.is_leader
 
     async def _group_statuses(self) -> Sequence[GroupStatus]:
-        return await asyncio.wrap_future(self._replicating.thread.ask(Driver.status))
+        return await asyncio.wrap_future(self._replicating.thread.inspect(Driver.status))
 
     async def _transfer_here(self, group: int, to: int) -> None:
         await asyncio.wrap_future(self._replicating.thread.call(lambda driver: driver.transfer_leader(group, to)))

@@ -29,7 +29,7 @@ from themis_server.metadata.topology import KEY, Topology
 from themis_server.node.stores import LocalNotes
 from themis_server.replication import offline
 from themis_server.replication.log import Log
-from themis_server.replication.offline import Ending
+from themis_server.replication.offline import LogClosure
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.recover import recover
 from themis_server.statemachine import meta, version
@@ -191,7 +191,7 @@ def _apply(opened: _Opened, plan: Plan, mine: list[GroupPlan]) -> None:
     here = frozenset(Log(log).groups())
     ended = Overlay(log)
     for group in mine:
-        ending = Ending(group.group, group.term, group.last_index)
+        ending = LogClosure(group.group, group.term, group.last_index)
         if group.node == opened.identity.node_id and group.action == "rebuilt":
             closing = partial(_closing, group=group.group, topology=plan.topology)
             offline.end_state(log, state, ending, me, closing)

@@ -37,7 +37,7 @@ _log = get_logger(__name__)
 class Watched(Protocol):
     """Tells watchers of the metadata what this node's replica of it has applied: `EmbeddedStore`."""
 
-    def publish(self, changes: list[meta.Change]) -> None:
+    def publish(self, changes: list[meta.MetadataChange]) -> None:
         """Tell of changes, in order."""
         ...
 
@@ -157,7 +157,7 @@ class Replicating:
             return  # a follower's turn: nothing in it is worth waking the event loop
         self._loop.call_soon_threadsafe(self._settle, changes, replaced, completions)
 
-    def _settle(self, changes: list[meta.Change], replaced: bool, completions: list[Completion]) -> None:
+    def _settle(self, changes: list[meta.MetadataChange], replaced: bool, completions: list[Completion]) -> None:
         self._observer.take()
         if self._metadata is not None:
             if replaced:

@@ -50,7 +50,7 @@ class Surveyor:
     async def watch(self, thread: DriverThread) -> None:
         """Take one survey after the other, without end."""
         while True:
-            self.last = await asyncio.wrap_future(thread.ask(partial(survey, last=self.last)))
+            self.last = await asyncio.wrap_future(thread.inspect(partial(survey, last=self.last)))
             await asyncio.sleep(_EVERY_S)
 
 

@@ -47,7 +47,7 @@ class Wellness:
         sync_s = self._observer.sync_s()
         if sync_s > SLOW_SYNC_S:
             found.append(f"its disk is slow: a sync of the log takes {sync_s:.2f} s")
-        forgotten = sum(view.has_forgotten and not view.is_leader for view in list(self._thread.views.values()))
+        forgotten = sum(view.has_lost_entries and not view.is_leader for view in list(self._thread.views.values()))
         if forgotten:
             found.append(
                 f"it lacks entries that it had acknowledged, in {forgotten} of its groups, as if its directory was "

@@ -1,25 +1,27 @@
-"""Agreement: what is committed, in which order, and that it stays so.
+"""Multi-Raft replication: makes proposals durable, replicates them, and applies committed entries in order.
 
-Its one job: take payloads, put them through the Raft groups of this node, make them durable, agree on them with other
-nodes, and hand committed entries to the machines. Invariant: nothing is acknowledged before its log entry is synced on
-a majority; nothing is applied before it is committed. Must not know: what a payload means, or futures, or HTTP. Only
-this package knows the Raft core in themis_native.
+Invariants: nothing is acknowledged before its log entry is synced on a majority, and nothing is applied before it is
+committed. Payloads are opaque, and the package knows nothing about HTTP. Only this package uses the Raft core in
+themis_native.
 
-    thread      the thread that turns the driver: wakes it, ticks it, carries its streams
-      driver    one turn over all groups: propose, log, sync, send, commit, apply (no threads, no clock: simulated too)
-        intake        what other nodes say, taken to the groups it is for
-        quiescence    idle groups sleep, and when they wake
-        peers         who is heard, who leads what, the beat by which nodes hear each other
-        steward       members as they shall be, leadership handed over, replicas that were forgotten
-        chores        what takes more than a turn: snapshots in, replicas out
-        compaction    forgetting the log; retention: how much of it is kept
-        disk          the two databases, and patience with a full one
-        group         one group: the Raft core, its machine, who waits for what
-          proposals   who waits for which entry      barriers    who waits for which proof
-          elections   how long a voter waits         views       what the rest of the node sees
-    log         the raft/ database: entries, hard states, where each log begins
-    membership  whom a group consists of, and the next step to whom it shall
-    envelope    what one node says to another in one go
-    ports       what the driver needs of the world; work: what arrives; outcome: what becomes of it
-    snapshot/   a group's state, sent and installed
+    thread      the Raft thread: runs the driver, generates ticks, hosts the peer streams
+      driver    one iteration over all groups: propose, log, sync, send, commit, apply (also runs in the simulator)
+        dispatch       routes incoming messages to their groups
+        read_index     ReadIndex for all groups at once
+        quiescence     suspends ticks and heartbeats of idle groups
+        peers          node liveness, node heartbeats, known leaders
+        reconciler     membership changes and leadership transfer
+        replica_tasks  incremental snapshot installation and replica removal
+        commits        delayed commit notifications to followers
+        compaction     log compaction; retention: how much log to retain
+        disk           writes to the two databases, with retries on a full disk
+        group          one replica: the Raft core, its state machine, pending requests
+          proposals    pending proposals       barriers    pending read barriers
+          elections    election timeouts       views       group state for other threads
+    log         the raft/ database: entries, hard states, log starts
+    membership  plans the next step from the current members to the desired ones
+    envelope    the wire format of batched node-to-node messages
+    ports       the driver's interfaces; work: its input; outcome: its results and errors
+    offline     inspects logs and forces a new membership on a stopped node
+    snapshot/   snapshot transfer and installation
 """

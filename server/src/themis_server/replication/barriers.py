@@ -1,13 +1,13 @@
-"""The read barriers of a group: proof that a state includes everything acknowledged before the barrier was asked for.
+"""A group's pending read barriers. A barrier completes once the replica has applied all earlier acknowledged writes.
 
-ReadIndex (Raft thesis, 6.4): the leader notes its commit index, has a quorum confirm that it still leads, and whoever
-has applied up to that index may read. A follower has the leader do it. How the confirmation is had is the business of
-`rounds`, which asks for all groups of a node at once; here is who waits for it:
+ReadIndex (Raft thesis, 6.4): the leader records its commit index and has a quorum confirm its leadership; any replica
+that has applied up to that index may then serve the read. A follower asks the leader for the index. `read_index`
+obtains the confirmation for all groups of a node at once; this module tracks the waiters:
 
-    add -> waiting -> begin: a batch, whose index is noted no earlier than this -> confirmed(index) -> applied(index)
+    add -> waiting -> begin: a batch, whose index is recorded no earlier than this -> confirmed(index) -> applied(index)
 
-All barriers that wait go into one batch, and those that arrive while it is under way into the next. Messages get lost,
-so a batch may be asked for several times; any answer to it will do, and an answer to an earlier one never.
+All waiting barriers form one batch; those that arrive while it is in flight form the next. Messages can be lost, so a
+batch may be requested several times. Any response for it is valid; a response for an earlier batch never is.
 """
 
 from __future__ import annotations
@@ -19,29 +19,29 @@ from typing import Final, NamedTuple
 from themis_server.replication.outcome import Completion
 
 
-class Asker(NamedTuple):
-    """A node that wants the index for a replica of its own, and what it calls its request."""
+class RemoteReader(NamedTuple):
+    """A follower that requested the read index, and the identity of its request."""
 
     node: int
     incarnation: int
     token: int
 
 
-class Batch:
-    """Barriers that are proven together."""
+class BarrierBatch:
+    """Barriers that are confirmed together."""
 
-    __slots__ = ("again", "asked_tick", "askers", "began_tick", "handles", "leader")
+    __slots__ = ("began_tick", "handles", "leader", "needs_request", "remote_readers", "requested_tick")
 
-    def __init__(self, handles: list[object], askers: list[Asker], tick: int) -> None:
+    def __init__(self, handles: list[object], remote_readers: list[RemoteReader], tick: int) -> None:
         self.handles: Final = handles
-        self.askers: Final = askers
+        self.remote_readers: Final = remote_readers
         self.began_tick: Final = tick
-        self.asked_tick = tick
-        """When somebody was last asked to confirm it."""
-        self.again = True
-        """Whether somebody is to be asked, for the first time or anew."""
+        self.requested_tick = tick
+        """When confirmation was last requested."""
+        self.needs_request = True
+        """Whether a request is due, for the first time or as a retry."""
         self.leader = 0
-        """Who had been asked, or has asked: the leader as of then."""
+        """The leader at the time of the last request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,69 +52,69 @@ class _Confirmed:
     led_term: int
 
 
-class Barriers:
-    """Who waits for which proof. Belongs to its group."""
+class ReadBarriers:
+    """The pending read barriers of one group."""
 
-    __slots__ = ("_askers", "_confirmed", "_since_tick", "_waiting", "batch", "fresh_at_s", "led")
+    __slots__ = ("_confirmed", "_remote_readers", "_since_tick", "_waiting", "batch", "fresh_at_s", "led")
 
     def __init__(self) -> None:
         self._waiting: list[object] = []
-        self._askers: list[Asker] = []
+        self._remote_readers: list[RemoteReader] = []
         self._since_tick = 0
         self._confirmed: list[_Confirmed] = []
-        self.batch: Batch | None = None
-        """What is under way."""
+        self.batch: BarrierBatch | None = None
+        """The batch in flight."""
         self.fresh_at_s = -inf
-        """The greatest beginning of a round whose proof the state has reached."""
+        """The start time of the latest round whose read index has been applied."""
         self.led = (0, -inf)
-        """The same of the rounds in which this replica led, after the term in which it did."""
+        """(term, start time) of the latest such round in which this replica was the leader."""
 
     def __bool__(self) -> bool:
-        return bool(self._waiting or self._askers or self.batch or self._confirmed)
+        return bool(self._waiting or self._remote_readers or self.batch or self._confirmed)
 
     @property
     def due(self) -> bool:
-        """Whether somebody is to be asked."""
-        return self.waiting if self.batch is None else self.batch.again
+        """Whether a confirmation request is due."""
+        return self.waiting if self.batch is None else self.batch.needs_request
 
     @property
     def waiting(self) -> bool:
         """Whether any barrier waits for a batch to begin."""
-        return bool(self._waiting or self._askers)
+        return bool(self._waiting or self._remote_readers)
 
     def waited_ticks(self, tick: int) -> int:
-        """Return for how long the oldest that has no proof yet has waited."""
+        """Return how many ticks the oldest unconfirmed barrier has waited."""
         if self.batch is not None:
             return tick - self.batch.began_tick
         return tick - self._since_tick if self.waiting else 0
 
     def add(self, handle: object, tick: int) -> None:
-        """Let `handle` wait for the next batch (a None waits for nobody, it only has one take place)."""
+        """Add `handle` to the next batch. None triggers a batch without a waiter."""
         if not self.waiting:
             self._since_tick = tick
         self._waiting.append(handle)
 
-    def add_asker(self, asker: Asker, tick: int) -> None:
-        """Let another node wait for the next batch."""
+    def add_remote_reader(self, reader: RemoteReader, tick: int) -> None:
+        """Add a follower's request to the next batch."""
         if not self.waiting:
             self._since_tick = tick
-        self._askers.append(asker)
+        self._remote_readers.append(reader)
 
-    def begin(self) -> Batch:
-        """Put all that wait into a batch. None may be under way."""
-        assert self.batch is None, "what waits now cannot be proven by what began before"
-        self.batch = Batch(self._waiting, self._askers, self._since_tick)
-        self._waiting, self._askers = [], []
+    def begin(self) -> BarrierBatch:
+        """Move all waiting barriers into a batch. No batch may be in flight."""
+        assert self.batch is None, "an earlier batch is still in flight and cannot confirm newer barriers"
+        self.batch = BarrierBatch(self._waiting, self._remote_readers, self._since_tick)
+        self._waiting, self._remote_readers = [], []
         return self.batch
 
-    def confirm(self, batch: Batch, index: int, began_s: float, led_term: int) -> bool:
-        """Take a proof; return whether it was waited for.
+    def confirm(self, batch: BarrierBatch, index: int, began_s: float, led_term: int) -> bool:
+        """Record the read index of a batch; return False if that batch is no longer in flight.
 
         Args:
-            batch: what it proves.
-            index: the state has everything once it is applied up to here.
-            began_s: a reading of the monotonic clock from before the index was noted.
-            led_term: the term in which this replica leads, 0 if it does not.
+            batch: the confirmed batch.
+            index: the read index.
+            began_s: a monotonic clock reading from before the index was recorded.
+            led_term: the term in which this replica leads; 0 on a follower.
         """
         if batch is not self.batch:
             return False
@@ -123,35 +123,35 @@ class Barriers:
         return True
 
     def reached(self, applied: int) -> list[Completion]:
-        """Return the barriers whose proof the state, applied up to `applied`, has reached."""
+        """Complete and return the barriers whose read index is at most `applied`."""
         if not self._confirmed:
             return []
         completions: list[Completion] = []
         later = []
-        for proof in self._confirmed:
-            if proof.index > applied:
-                later.append(proof)
+        for confirmed in self._confirmed:
+            if confirmed.index > applied:
+                later.append(confirmed)
                 continue
-            completions += [Completion(handle, None) for handle in proof.handles if handle is not None]
-            self.fresh_at_s = max(self.fresh_at_s, proof.began_s)
-            if proof.led_term:
-                self.led = max(self.led, (proof.led_term, proof.began_s))
+            completions += [Completion(handle, None) for handle in confirmed.handles if handle is not None]
+            self.fresh_at_s = max(self.fresh_at_s, confirmed.began_s)
+            if confirmed.led_term:
+                self.led = max(self.led, (confirmed.led_term, confirmed.began_s))
         self._confirmed = later
         return completions
 
-    def refuse(self, why: Exception) -> list[Completion]:
-        """End all that wait for a proof. Those that have theirs and wait for the state stay.
+    def reject(self, error: Exception) -> list[Completion]:
+        """Fail all unconfirmed barriers. Confirmed ones keep waiting for their index to be applied.
 
-        Other nodes are told nothing: they ask again, and by then perhaps somebody else.
+        Followers get no response: they retry, possibly with a new leader.
         """
         handles = self._waiting if self.batch is None else self.batch.handles + self._waiting
-        self._waiting, self._askers, self.batch = [], [], None
-        return [Completion(handle, why) for handle in handles if handle is not None]
+        self._waiting, self._remote_readers, self.batch = [], [], None
+        return [Completion(handle, error) for handle in handles if handle is not None]
 
-    def abandon(self, why: Exception) -> list[Completion]:
-        """End all."""
-        ended = self.refuse(why)
-        for proof in self._confirmed:
-            ended += [Completion(handle, why) for handle in proof.handles if handle is not None]
+    def abandon(self, error: Exception) -> list[Completion]:
+        """Fail all barriers, including confirmed ones."""
+        ended = self.reject(error)
+        for confirmed in self._confirmed:
+            ended += [Completion(handle, error) for handle in confirmed.handles if handle is not None]
         self._confirmed = []
         return ended

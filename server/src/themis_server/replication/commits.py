@@ -1,8 +1,9 @@
-"""Followers learn how far the log is committed from the next entries, and a little later where none follow.
+"""Delayed commit notifications from a leader to its followers.
 
-A message to each of them for each commit would cost as much as the entries themselves: a further turn and an answer of
-every follower. So a leader notes what it committed, and when `tell` comes round tells those who have not heard of it
-since. Whoever waits for a read barrier is told with its answer, and a successor before it is to stand.
+Followers normally learn the commit index from the next entries. A separate message for each commit would cost as much
+as the entries themselves: another iteration and a response from every follower. So the leader records what it
+committed, and `notify` later informs only the followers that still lag. A follower waiting for a read barrier is
+informed with the response, and a transfer target before it campaigns.
 """
 
 from __future__ import annotations
@@ -12,8 +13,8 @@ from collections.abc import Mapping
 from themis_server.replication.group import Group
 
 
-class CommitNews:
-    """What is committed and may not have been said yet. Belongs to the driver."""
+class CommitNotifier:
+    """Tracks the commit indexes that followers may not have learned yet."""
 
     def __init__(self, groups: Mapping[int, Group]) -> None:
         self._groups = groups
@@ -22,24 +23,24 @@ class CommitNews:
     def __bool__(self) -> bool:
         return bool(self._committed)
 
-    def note(self, group: Group) -> None:
-        """Take note that a group that is led here has committed something."""
+    def record(self, group: Group) -> None:
+        """Record that a group led by this node has committed entries."""
         if group.id not in self._committed:
             self._committed[group.id] = group.raft.commit
 
-    def tell(self) -> list[Group]:
-        """Have it said what was noted, where no other message has said so; return the groups that have messages now.
+    def notify(self) -> list[Group]:
+        """Send the recorded commit indexes to followers that lack them; return the groups that now have messages.
 
-        What was committed after that has time until the next call: entries that follow may say it by then.
+        Later commits wait for the next call, by which time new entries may have carried them.
         """
         due, self._committed = self._committed, {}
-        speaking = []
+        notified = []
         for group_id, index in due.items():
             group = self._groups.get(group_id)
             if group is None or not group.is_leader:
                 continue
             if group.raft.tell_commit(index):
-                speaking.append(group)
+                notified.append(group)
             elif group.raft.commit > index:
-                self.note(group)
-        return speaking
+                self.record(group)
+        return notified

@@ -1,4 +1,4 @@
-"""The two databases as the driver writes them: the log with its sync, the state, and the patience with a full disk."""
+"""The driver's writes to the log and state databases, retried while the disk is full."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from themis_server.storage.engine import DiskFull, Engine, Overlay
 
 
 class Disk:
-    """Belongs to the driver."""
+    """Writes log batches and applied entries, and reports syncs and stalls to the observer."""
 
     def __init__(
         self,
@@ -31,8 +31,8 @@ class Disk:
         self._sync = sync
 
     def log(self, write: Overlay, entries: int, size_bytes: int, *, must_sync: bool) -> None:
-        """Put `write`, which has so many entries of so many bytes, into the log; durable with `must_sync`."""
-        self.until_space(lambda: self._log.commit(write, sync=False), self._log.reopen)
+        """Write a batch of `entries` entries and `size_bytes` bytes to the log; sync it if `must_sync`."""
+        self.retry_while_full(lambda: self._log.commit(write, sync=False), self._log.reopen)
         sync_s = 0.0
         if must_sync and self._sync:
             started_s = self._clock.monotonic_s()
@@ -43,22 +43,22 @@ class Disk:
 
     def apply(self, overlay: Overlay) -> None:
         """Make the effects of committed entries visible."""
-        self.until_space(lambda: self._state.write(overlay), self._state.reopen)
+        self.retry_while_full(lambda: self._state.write(overlay), self._state.reopen)
 
-    def chore(self, slice_of_it: Callable[[], None]) -> None:
-        """Do a piece of work on both databases, which can be begun again."""
+    def run_step(self, step: Callable[[], None]) -> None:
+        """Run one repeatable step of a replica task, which may write to both databases."""
 
         def reopen() -> None:
             self._log.reopen()
             self._state.reopen()
 
-        self.until_space(slice_of_it, reopen)
+        self.retry_while_full(step, reopen)
 
-    def until_space(self, write: Callable[[], None], reopen: Callable[[], None]) -> None:
-        """Write, and where the disk is full try the very same again until it is not.
+    def retry_while_full(self, write: Callable[[], None], reopen: Callable[[], None]) -> None:
+        """Run `write`, and repeat it unchanged for as long as the disk is full.
 
-        The entries are promised to Raft already. What a failed attempt left behind in a write-ahead log is either an
-        incomplete record, which opening it again cuts off, or the very same batch, which may be written twice.
+        Raft already counts on these entries. A failed attempt leaves in the write-ahead log either an incomplete
+        record, which reopening truncates, or the same batch, which is safe to write twice.
         """
         try:
             write()

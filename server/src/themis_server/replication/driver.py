@@ -1,18 +1,18 @@
-"""One turn over all Raft groups of a node. No threads and no clock of its own: the thread and the simulator turn it
-alike.
+"""The Raft driver: advances all groups of a node, one iteration at a time.
 
-               proposals  barriers  envelopes  ticks
-                        |          |        |
-    turn:   1  propose / step / tick          every group that something arrived for
-            2  ready                          what each group wants to persist, send and apply
-            3  flush                          what may go out before the disk has anything, one envelope a peer
-            4  log.commit                     ONE write and ONE sync for all groups
-            5  flush, advance                 what had to wait for the sync
-            6  apply                          committed entries of all groups into ONE write of the state
-            7  completions                    whose proposals and barriers ended, and how; the views of the groups
+It has no threads and no clock of its own, so the Raft thread and the simulator run the same code.
 
-Everything that arrives while a sync is under way waits for the next turn, and shares it: that is the group commit. Only
-groups that something happened to are looked at: those that sleep (see quiescence) cost nothing.
+    input:  proposals, barriers, envelopes, ticks
+    1  propose / step / tick          every group that has input
+    2  ready                          collect what each group must persist, send and apply
+    3  flush                          messages that need not wait for the disk, one envelope per peer
+    4  log.commit                     ONE write and ONE sync for all groups
+    5  flush, advance                 messages that had to wait for the sync
+    6  apply                          committed entries of all groups in ONE state write
+    7  completions                    finished proposals and barriers; updated group views
+
+Everything that arrives during a sync shares the next iteration: this is group commit. Only groups with input are
+visited, so quiesced groups (see `quiescence`) cost nothing.
 """
 
 from __future__ import annotations
@@ -21,21 +21,21 @@ from collections.abc import Callable, Iterable, Sequence
 
 import themis_native
 from themis_server.clock import Clock
-from themis_server.replication.chores import Chores
-from themis_server.replication.commits import CommitNews
+from themis_server.replication.commits import CommitNotifier
 from themis_server.replication.compaction import Compaction
 from themis_server.replication.disk import Disk
+from themis_server.replication.dispatch import Counters, MessageDispatcher
 from themis_server.replication.elections import RaftTiming
 from themis_server.replication.envelope import Kind, kind_of
 from themis_server.replication.group import Busy, Completion, Group, GroupStatus, NotLeader
-from themis_server.replication.intake import Counters, Intake
 from themis_server.replication.log import Log
 from themis_server.replication.membership import Members
 from themis_server.replication.peers import Peers
-from themis_server.replication.ports import Observer, Snapshots, Transport
+from themis_server.replication.ports import Observer, SnapshotManager, Transport
 from themis_server.replication.quiescence import Quiescence
-from themis_server.replication.rounds import Rounds
-from themis_server.replication.steward import Steward
+from themis_server.replication.read_index import ReadIndexTracker
+from themis_server.replication.reconciler import MembershipReconciler
+from themis_server.replication.replica_tasks import ReplicaTasks
 from themis_server.replication.views import GroupView
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.statemachine import version
@@ -61,34 +61,34 @@ class Driver:
         transport: Transport | None = None,
         wait_for_space: Callable[[], None] | None = None,
         *,
-        snapshots: Snapshots | None = None,
+        snapshots: SnapshotManager | None = None,
         machine: Callable[[int], Machine] | None = None,
         on_removed: Callable[[int], None] | None = None,
         incarnation: int | None = None,
         timing: RaftTiming | None = None,
     ) -> None:
-        """Make a driver of `groups`; `start` it next.
+        """Create a driver for `groups`; call `start` next.
 
         Args:
             log: the logs of all groups.
-            state: what committed entries are written to.
+            state: the engine that committed entries are applied to.
             groups: the replicas of this node.
-            clock: for the times in entries, and for leases.
-            observer: is told what happens.
-            limits: sizes.
-            transport: takes what other nodes are to be told; None: there are none.
-            wait_for_space: waits while the disk is full; None: a full disk is an error.
-            snapshots: makes and installs the states of groups; None: nobody lags so far.
-            machine: makes the machine of a group anew, from the state that a snapshot left.
-            on_removed: is told of a group that a committed change took this node out of.
-            incarnation: differs between any two runs of this node; None: taken from the clock.
-            timing: how fast time runs; None: as for the first group.
+            clock: for entry timestamps and leases.
+            observer: receives metrics events.
+            limits: size limits and options.
+            transport: sends envelopes to other nodes; None on a single node.
+            wait_for_space: blocks briefly while the disk is full; None makes a full disk an error.
+            snapshots: creates and installs snapshots; None if no replica can need one.
+            machine: recreates a group's state machine after a snapshot was installed.
+            on_removed: called when a committed change removes this node from a group.
+            incarnation: unique to each run of this node; None derives it from the clock.
+            timing: tick length and timeouts; None uses those of the first group.
         """
         self._log = log
         self._state = state
         self.groups = {group.id: group for group in groups}
         self.views: dict[int, GroupView] = {group.id: group.view for group in self.groups.values()}
-        """What others may see of each group, on any thread."""
+        """The view of each group, readable from any thread."""
         self._clock = clock
         self._observer = observer
         self._limits = limits
@@ -101,43 +101,43 @@ class Driver:
         self._timing = timing
         self._peers = Peers(transport, timing.heartbeat_ticks)
         self._quiescence = Quiescence(self.groups, self._peers, timing)
-        self._steward = Steward(self.groups, self._peers, self._quiescence, timing)
-        self._chores = Chores(snapshots, machine)
-        self._compaction = Compaction(self.groups, log, self._disk, self._chores, self._peers, limits)
-        self._commits = CommitNews(self.groups)
+        self._reconciler = MembershipReconciler(self.groups, self._peers, self._quiescence, timing)
+        self._tasks = ReplicaTasks(snapshots, machine)
+        self._compaction = Compaction(self.groups, log, self._disk, self._tasks, self._peers, limits)
+        self._commits = CommitNotifier(self.groups)
         self._dirty: dict[int, Group] = {}
-        self._rounds = Rounds(
+        self._read_index = ReadIndexTracker(
             self.groups,
             self._peers,
             clock,
             timing,
             incarnation,
             wake=self._quiescence.wake,
-            tell_commit=self._tell_commit,
+            notify_commit=self._notify_commit,
             leases=limits.lease_reads,
         )
-        self._intake = Intake(
+        self._dispatcher = MessageDispatcher(
             self.groups,
             self._dirty,
             self._peers,
             self._quiescence,
-            self._steward,
-            self._chores,
-            self._rounds,
+            self._reconciler,
+            self._tasks,
+            self._read_index,
             self._was_removed,
         )
-        self._lonely: list[Group] = []
-        """Groups of which this node may have become the only voter, and then has nobody to wait for."""
+        self._maybe_sole_voter: list[Group] = []
+        """Groups in which this node may have become the sole voter, and can then campaign at once."""
         self._led_changed = True
         self._leaders_moved = 0
         self._ended: list[Completion] = []
         self.applied_something = False
-        """Whether the last turn changed the state."""
+        """Whether the last iteration changed the state."""
 
-    # Groups come and go
+    # Adding and removing groups
 
     def start(self) -> list[Completion]:
-        """Make new groups durable, and let groups that this node alone votes in elect it at once."""
+        """Make new groups durable, and elect this node at once wherever it is the sole voter."""
         write = self._log.new_write()
         for group in self.groups.values():
             if group.is_new:
@@ -146,40 +146,40 @@ class Driver:
             self._log.commit(write, sync=True)
         for group in self.groups.values():
             self._begin(group)
-        self._meet_neighbours()
-        return self.turn(Work())
+        self._update_neighbors()
+        return self.run_once(Work())
 
     def _begin(self, group: Group) -> None:
-        # What this replica promised to a leader before it was started, not to elect another for a while, holds.
+        # Honor any lease promised before the restart: grant no vote for one election timeout.
         group.votes_from_tick = 0 if group.is_sole_voter else self._peers.ticks + group.timing.election_ticks
         self._quiescence.add(group)
         self._dirty[group.id] = group
-        self._lonely.append(group)
+        self._maybe_sole_voter.append(group)
 
     def is_removing(self, group_id: int) -> bool:
-        """Whether a replica that left is still being destroyed: another of that group has to wait."""
-        return self._chores.is_removing(group_id)
+        """Whether a removed replica is still being destroyed; a new replica of that group must wait."""
+        return self._tasks.is_removing(group_id)
 
     def add_group(self, group: Group) -> None:
-        """Take in a further replica. Raises `Busy` while an earlier one of that group is still being removed."""
+        """Add a replica. Raises `Busy` while an earlier replica of that group is still being removed."""
         if group.id in self.groups:
-            raise ValueError(f"group {group.id} has a replica here")
-        if self._chores.is_removing(group.id):
+            raise ValueError(f"group {group.id} already has a replica on this node")
+        if self._tasks.is_removing(group.id):
             raise Busy("being_removed")
         if group.is_new:
             write = self._log.new_write()
             group.log_genesis(write)
             self._disk.log(write, 0, 0, must_sync=True)
         self.groups[group.id] = group
-        self.views = {**self.views, group.id: group.view}  # read on other threads: never changed, only replaced
+        self.views = {**self.views, group.id: group.view}  # read by other threads: replace, never mutate
         self._begin(group)
-        self._meet_neighbours()
+        self._update_neighbors()
 
     def remove_group(self, group_id: int) -> None:
-        """Destroy a replica: who waits is answered, and state and log go; what it has promised in votes stays.
+        """Destroy a replica: fail its pending requests and delete its state and log. Its term and vote are retained.
 
-        Raises `Busy` while a leader still counts on it (see `Group.is_relied_on`): then the change that takes it out is
-        not made yet, or made already the one that takes it in again.
+        Raises `Busy` while a leader still relies on it (see `Group.is_relied_on`): either its removal is not committed
+        yet, or it has already been added again.
         """
         group = self.groups.get(group_id)
         if group is None:
@@ -195,17 +195,17 @@ class Driver:
         self._dirty.pop(group_id, None)
         self._quiescence.forget(group)
         self._led_changed = True
-        self._chores.remove(group)
-        self._meet_neighbours()
+        self._tasks.remove(group)
+        self._update_neighbors()
 
     def set_peers(self, peers: frozenset[int]) -> None:
-        """Name the other nodes of the cluster: they are told which groups this one leads."""
+        """Set the other nodes of the cluster, to which this node announces the groups it leads."""
         self._peers.set_known(peers)
 
     def set_members(self, group_id: int, members: Members, epoch: int) -> None:
-        """Say whom a group shall consist of as of a topology's epoch; an older epoch changes nothing.
+        """Set a group's desired members as of a topology epoch; an older epoch is ignored.
 
-        To be called on each node for each group that it has a replica of.
+        Must be called on every node for each group that it has a replica of.
         """
         group = self.groups.get(group_id)
         if group is not None and epoch >= group.view.config_epoch:
@@ -215,20 +215,20 @@ class Driver:
             group.desired = members
             group.members_changed()
             group.refresh_view()
-            self._steward.reconsider(group)
+            self._reconciler.reconsider(group)
 
-    def _meet_neighbours(self) -> None:
-        self._peers.set_neighbours(sorted({other for group in self.groups.values() for other in group.others}))
+    def _update_neighbors(self) -> None:
+        self._peers.set_neighbors(sorted({other for group in self.groups.values() for other in group.others}))
 
     @property
     def counters(self) -> Counters:
-        """What other nodes have said so far."""
-        return self._intake.counters
+        """Counters of incoming messages."""
+        return self._dispatcher.counters
 
     # Leadership
 
     def transfer_leader(self, group_id: int, to: int) -> None:
-        """Begin to hand a group to another voter. Raises `NotLeader`, or `Busy` when `to` cannot lead."""
+        """Start transferring leadership to another voter. Raises `NotLeader`, or `Busy` if `to` cannot lead."""
         group = self.groups.get(group_id)
         if group is None:
             raise NotLeader(0)
@@ -237,22 +237,22 @@ class Driver:
         group.transfer(to)
 
     def hand_over(self) -> None:
-        """Begin to hand over every group that somebody else can lead, and go on so until it has worked."""
-        self._steward.hand_over()
-        self._dirty.update({group.id: group for group in self._steward.tend(self._peers.ticks)})
+        """Start transferring every group that another node can lead, and keep retrying until done."""
+        self._reconciler.hand_over()
+        self._dirty.update({group.id: group for group in self._reconciler.reconcile(self._peers.ticks)})
 
     def keep_leading(self) -> None:
-        """Take `hand_over` back."""
-        self._steward.keep()
+        """Cancel `hand_over`."""
+        self._reconciler.cancel_hand_over()
 
-    def answers(self, does: bool) -> None:
-        """Say whether this node answers clients; while it does not, it hands over every group that others can lead."""
-        self._steward.answers = does
+    def set_serving(self, serving: bool) -> None:
+        """Set whether this node serves clients. While it does not, it transfers every group that others can lead."""
+        self._reconciler.is_serving = serving
 
     @property
-    def leads_elsewhere(self) -> int:
-        """How many groups this node leads that another voter, which is heard of, could lead."""
-        return sum(self._steward.is_transferable(group) for group in self.groups.values())
+    def transferable_groups(self) -> int:
+        """How many groups this node leads that another live voter could lead."""
+        return sum(self._reconciler.is_transferable(group) for group in self.groups.values())
 
     @property
     def waits_for_entries(self) -> bool:
@@ -261,13 +261,13 @@ class Driver:
 
     @property
     def leaders_version(self) -> int:
-        """Grows whenever `known_leaders` may have come to say something else. Read on any thread."""
-        return self._leaders_moved + self._peers.led_moved
+        """Increases whenever `known_leaders` may have changed. Readable from any thread."""
+        return self._leaders_moved + self._peers.leader_changes
 
     def hide_leaders(self) -> None:
-        """Show no leader of any group but those that this node alone votes in, while it cannot turn.
+        """Report no leader for any group, except where this node is the sole voter, while the driver is stalled.
 
-        Nobody hears it meanwhile, so the others elect leaders of which it does not know.
+        A stalled node sends nothing, so the others elect leaders that it does not know about.
         """
         for group in self.groups.values():
             view = group.view
@@ -277,86 +277,86 @@ class Driver:
                 self._leaders_moved += 1
 
     def show_leaders(self) -> None:
-        """Take `hide_leaders` back: show what this node knew then, which it now finds out to be over."""
+        """Undo `hide_leaders`: report the last known leaders, which incoming messages will now correct."""
         for group in self.groups.values():
             group.refresh_view()
         self._leaders_moved += 1
 
     def is_silent(self, peer: int) -> bool:
-        """Whether nothing was heard of a node for as long as followers wait for a leader. Read on any thread."""
+        """Whether a node has been silent for an election timeout. Readable from any thread."""
         return self._peers.silence(peer) >= self._timing.election_ticks
 
     def known_leaders(self) -> dict[int, tuple[int, int]]:
-        """Return {group: (term, Raft id of its leader)}, for this node's groups and what other nodes have said."""
+        """Return {group: (term, leader's Raft id)} for local groups and those announced by other nodes."""
         own = {group.id: (group.view.term, group.view.leader) for group in self.groups.values() if group.view.leader}
         return self._peers.leaders(own)
 
-    # The turn
+    # The iteration
 
     @property
-    def has_commits_to_tell(self) -> bool:
-        """Whether followers may have to be told what is committed: a turn with `tell_commits` does; so does a tick."""
+    def has_commits_to_notify(self) -> bool:
+        """Whether followers may need a commit notification; `Work.notify_commits` or a tick sends it."""
         return bool(self._commits)
 
     @property
     def has_more(self) -> bool:
-        """Whether the next turn has something to do whatever arrives."""
-        return bool(self._dirty or self._lonely or self._ended)
+        """Whether the next iteration has work even without new input."""
+        return bool(self._dirty or self._maybe_sole_voter or self._ended)
 
     @property
-    def has_chores(self) -> bool:
-        """Whether something is under way that goes on by a slice a turn. It has time: most slices only wait."""
-        return bool(self._chores)
+    def has_tasks(self) -> bool:
+        """Whether a replica task is in progress. It is not urgent: most of its steps only wait."""
+        return bool(self._tasks)
 
-    def turn(self, work: Work) -> list[Completion]:
-        """Take what arrived, bring every group as far as it will go, and return whose proposals and barriers ended."""
+    def run_once(self, work: Work) -> list[Completion]:
+        """Process `work`, advance every group as far as possible, and return the finished proposals and barriers."""
         done = self._ended
         self.applied_something = False
-        intake = self._intake
+        dispatcher = self._dispatcher
         if work.connected or work.disconnected:
-            intake.streams(work.connected, work.disconnected)
+            dispatcher.streams(work.connected, work.disconnected)
         for sender, envelope in work.envelopes:
-            intake.envelope(sender, envelope)
-        for arrived in work.snapshots:
-            intake.snapshot(arrived)
+            dispatcher.envelope(sender, envelope)
+        for received in work.snapshots:
+            dispatcher.snapshot(received)
         for _ in range(work.ticks):
             self._tick(done)
         if work.proposals or work.barriers or work.refresh:
             self._take_proposals(work, done)
-        if self._commits and (work.tell_commits or work.ticks):
-            for group in self._commits.tell():
+        if self._commits and (work.notify_commits or work.ticks):
+            for group in self._commits.notify():
                 self._dirty[group.id] = group
-        if self._chores:
-            for group, ready, ended in self._chores.step(self._disk):
+        if self._tasks:
+            for group, ready, ended in self._tasks.step(self._disk):
                 done += ended
                 self._members_changed(group)
                 self._persist([(group, ready)], done)
-        self._rounds.begin()
-        self._go_on(done)
-        while self._lonely:
-            lonely, self._lonely = self._lonely, []
-            for group in lonely:
+        self._read_index.begin()
+        self._drain_ready(done)
+        while self._maybe_sole_voter:
+            candidates, self._maybe_sole_voter = self._maybe_sole_voter, []
+            for group in candidates:
                 if group.is_sole_voter and not group.is_leader and group.id in self.groups:
                     group.raft.campaign()
                     self._dirty[group.id] = group
-            self._go_on(done)
+            self._drain_ready(done)
         if work.snapshots:
-            self._chores.discard_unused()
+            self._tasks.discard_unused()
         if self._led_changed:
             self._led_changed = False
             self._leaders_moved += 1
             self._peers.lead([(group.id, group.view.term) for group in self.groups.values() if group.view.is_leader])
-        self._rounds.begin()
+        self._read_index.begin()
         self._peers.flush()
-        done += self._rounds.collect()
+        done += self._read_index.collect()
         self._ended = []
         return done
 
-    def _tell_commit(self, group: Group, index: int) -> None:
+    def _notify_commit(self, group: Group, index: int) -> None:
         if group.raft.tell_commit(index):
             self._dirty[group.id] = group
 
-    def _go_on(self, done: list[Completion]) -> None:
+    def _drain_ready(self, done: list[Completion]) -> None:
         while self._dirty:
             busy = [group for group in self._dirty.values() if group.raft.has_ready()]
             self._dirty.clear()
@@ -369,14 +369,14 @@ class Driver:
         for group in self._quiescence.tick():
             self._dirty[group.id] = group
         now_s = self._clock.monotonic_s()
-        self._rounds.tick()
+        self._read_index.tick()
         for group in self._quiescence.awake.values():
             if group.proposals:
                 done += group.give_up_proposals()
             if self._limits.lease_reads and not group.barriers and group.is_leader and group.wants_lease(now_s):
-                self._rounds.add(group, None)
+                self._read_index.add(group, None)
         if ticks % self._timing.heartbeat_ticks == 0:
-            for group in self._steward.tend(ticks):
+            for group in self._reconciler.reconcile(ticks):
                 self._dirty[group.id] = group
 
     def _take_proposals(self, work: Work, done: list[Completion]) -> None:
@@ -394,13 +394,13 @@ class Driver:
         for group_id, handle in work.barriers:
             group = self.groups.get(group_id)
             if group is not None and not group.removed:
-                self._rounds.add(group, handle)
+                self._read_index.add(group, handle)
                 if self._limits.lease_reads:
                     self._quiescence.wake(group)  # only an awake leader renews its lease
             else:
                 done.append(Completion(handle, NotLeader(0)))
         if work.refresh:
-            self._rounds.refresh()
+            self._read_index.refresh()
 
     def _advance(self, busy: Sequence[Group], done: list[Completion]) -> None:
         readies: list[_ReadyOf] = []
@@ -413,9 +413,9 @@ class Driver:
             if ready.leader != group.leader:
                 group.leader = ready.leader
                 if not ready.leader:
-                    done += group.barriers.refuse(NotLeader(0))
+                    done += group.barriers.reject(NotLeader(0))
             if ready.snapshot is not None:
-                self._chores.install(group, ready, ready.snapshot)
+                self._tasks.install(group, ready, ready.snapshot)
             else:
                 readies.append((group, ready))
         self._persist(readies, done)
@@ -433,7 +433,7 @@ class Driver:
             self._disk.log(write, entries, size, must_sync=must_sync)
 
         overlay = Overlay(self._state)
-        reshaped: list[Group] = []
+        reconfigured: list[Group] = []
         applied = 0
         started_s = self._clock.monotonic_s()
         for group, ready in readies:
@@ -449,18 +449,18 @@ class Driver:
                 done += ended
                 if changed:
                     self._members_changed(group)
-                    reshaped.append(group)
-                group.promise_version()
+                    reconfigured.append(group)
+                group.publish_version_bound()
                 if ready.role == "leader" and group.others:
-                    self._commits.note(group)
+                    self._commits.record(group)
             self._dirty[group.id] = group
-        if reshaped:
+        if reconfigured:
             write = self._log.new_write()
-            for group in reshaped:
+            for group in reconfigured:
                 group.save_membership(write)
             self._disk.log(write, 0, 0, must_sync=True)
         if write:
-            self._peers.flush()  # what waits for the sync need not wait for the state as well
+            self._peers.flush()  # messages that waited for the log sync need not wait for the state write
         if overlay:
             self._disk.apply(overlay)
         if applied:
@@ -468,51 +468,51 @@ class Driver:
             self._observer.applied(applied, self._clock.monotonic_s() - started_s)
         for group, ready in readies:
             view = group.view
-            group.show_applied()
+            group.publish_applied()
             if ready.leader != view.leader or ready.term != view.term or ready.role != view.role:
                 self._led_changed = True
-                group.is_settled_for_good = False
+                group.is_settled_on_majority = False
                 group.refresh_view()
-                self._lonely.append(group)
-                self._steward.reconsider(group)
+                self._maybe_sole_voter.append(group)
+                self._reconciler.reconsider(group)
             if group.barriers:
                 done += group.barriers_reached(leases=self._limits.lease_reads)
             if self._snapshots is not None and view.is_leader and group.others:
-                self._chores.serve(group)
-        for group in reshaped:
+                self._tasks.serve(group)
+        for group in reconfigured:
             group.refresh_view()
 
     def _post(self, group: Group, to: int, message: bytes) -> None:
         if kind_of(message) == Kind.SNAPSHOT:
-            self._chores.send(group, to, message)
+            self._tasks.send(group, to, message)
         else:
-            self._peers.mail.to(to).add(group.id, message)
+            self._peers.outgoing.to(to).add(group.id, message)
 
     def _members_changed(self, group: Group) -> None:
-        self._chores.members_changed(group)
-        self._meet_neighbours()
-        self._steward.reconsider(group)
-        self._lonely.append(group)
+        self._tasks.members_changed(group)
+        self._update_neighbors()
+        self._reconciler.reconsider(group)
+        self._maybe_sole_voter.append(group)
         if group.removed:
             self._was_removed(group)
 
     def _was_removed(self, group: Group) -> None:
         group.view.removed = True
-        self._ended += group.barriers.refuse(NotLeader(0))
+        self._ended += group.barriers.reject(NotLeader(0))
         self._on_removed(group.id)
 
-    # Upkeep
+    # Maintenance
 
     def compaction_due(self, *, idle: bool) -> dict[int, int]:
-        """Return {group: index} of what could be forgotten of logs; see `Compaction`."""
+        """Return {group: index} up to which logs can be compacted; see `Compaction`."""
         return self._compaction.due(idle=idle)
 
     def compact(self, due: dict[int, int]) -> None:
-        """Forget log entries. The caller has synced the state since `compaction_due` said up to where."""
+        """Discard log entries. The caller must have synced the state since calling `compaction_due`."""
         self._compaction.compact(due)
 
     def snapshot_sent(self, group_id: int, to: int, ok: bool) -> None:
-        """Say how sending a snapshot ended."""
+        """Report the outcome of a snapshot transfer."""
         group = self.groups.get(group_id)
         if group is not None and group.is_leader:
             group.snapshot_sent(to, ok=ok)
@@ -520,22 +520,22 @@ class Driver:
             self._dirty[group_id] = group
 
     def snapshot_released(self, group_id: int, manifest: bytes) -> None:
-        """Say that the content which `manifest` names is no longer kept."""
+        """Report that the snapshot described by `manifest` has been released."""
         group = self.groups.get(group_id)
         if group is not None:
-            self._chores.released(group, manifest)
+            self._tasks.released(group, manifest)
 
-    def abandon(self, queued: Work, why: Exception) -> list[Completion]:
-        """Return everything that waits: what was queued did not happen, for `why`; what was proposed may have."""
-        done = [Completion(proposal.handle, why) for proposals in queued.proposals.values() for proposal in proposals]
-        done += [Completion(handle, why) for _, handle in queued.barriers]
+    def abandon(self, queued: Work, error: Exception) -> list[Completion]:
+        """Fail everything pending: queued requests with `error`, already proposed ones with an unknown outcome."""
+        done = [Completion(proposal.handle, error) for proposals in queued.proposals.values() for proposal in proposals]
+        done += [Completion(handle, error) for _, handle in queued.barriers]
         for group in self.groups.values():
-            done += group.abandon(why)
+            done += group.abandon(error)
         return done
 
-    def broken_off(self) -> list[Completion]:
-        """Return what had ended in a turn that an exception left: it is committed and logged, and nobody was told."""
-        ended, self._ended = self._ended + self._rounds.collect(), []
+    def take_undelivered(self) -> list[Completion]:
+        """Return the undelivered completions of an iteration that an exception interrupted; they are committed."""
+        ended, self._ended = self._ended + self._read_index.collect(), []
         return ended
 
     def status(self) -> list[GroupStatus]:

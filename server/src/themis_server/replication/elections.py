@@ -1,11 +1,11 @@
-"""How long each voter waits for a leader before it stands for election.
+"""Raft timing and deterministic election timeouts.
 
-Given, not drawn: a voter's wait follows from its rank among the voters of its group, so no two stand at once, and a run
-can be repeated. Ranks differ from group to group, so the groups of a dead node go to many successors.
+A voter's timeout is not random but follows from its rank among the group's voters, so no two campaign at once and runs
+are reproducible. Ranks differ between groups, which spreads the groups of a failed node over many successors.
 
-With check-quorum a voter refuses its vote, and its pre-vote, until it has heard nothing of a leader for
-`election_ticks`. Whoever stands before all others have passed that is refused and has lost a whole wait. The others
-heard the leader up to a heartbeat interval later, so the first in rank waits for that too.
+With check-quorum a voter rejects votes and pre-votes until it has not heard from a leader for `election_ticks`. A
+candidate that campaigns earlier is rejected and loses a whole timeout. The others may have heard the leader up to one
+heartbeat interval later, so the first-ranked voter waits for that too.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class RaftTiming:
-    """How fast time runs for a group: how long a tick is, seconds, and the rest in ticks."""
+    """The timing of a group: the tick length in seconds, and the timeouts in ticks."""
 
     election_ticks: int = 10
     heartbeat_ticks: int = 2
@@ -25,10 +25,10 @@ class RaftTiming:
 
     @property
     def lease_s(self) -> float:
-        """How long after a quorum confirmed its leader nobody else can be elected, with clocks up to a tenth apart.
+        """How long after a quorum confirmed a leader no other can be elected, allowing for 10% clock drift.
 
-        A voter refuses its vote for election_ticks after it heard the leader; the first of these may be cut short,
-        and each may come up to a tick late and the next in time again.
+        A voter rejects votes for `election_ticks` after hearing the leader. The first of these ticks may be short, and
+        any tick may be up to one tick late with the next on time again.
         """
         return (0.8 * self.election_ticks - 1) * self.tick_s
 

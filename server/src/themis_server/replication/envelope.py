@@ -1,10 +1,10 @@
-"""What one node says to another in one go: the Raft messages of all groups, and what nodes tell each other beside Raft.
+"""The envelope wire format: one batch of Raft messages and control messages from one node to another.
 
-    byte 0   version of the format
-    rest     msgpack array, the fields of `Envelope` in their order
+    byte 0   format version
+    rest     MessagePack array of the fields of `Envelope`, in order
 
-An envelope that holds nothing is a beat: it says "I am alive" for every group that sleeps. Fields may be added at the
-end; a reader of this version ignores what it does not know, and a writer of an older one leaves them out.
+An empty envelope is a node heartbeat, which stands in for the heartbeats of all quiesced groups. Fields may be
+appended: a reader ignores those it does not know, and an older writer omits them.
 """
 
 from __future__ import annotations
@@ -22,52 +22,52 @@ _PREFIX: Final = bytes([VERSION])
 
 
 class MalformedEnvelope(MalformedFrame):
-    """The bytes are no envelope of a version that this node understands. The stream they came on is to be closed."""
+    """The bytes are not an envelope of a supported version. The stream they arrived on must be closed."""
 
 
 _Number: TypeAlias = Annotated[int, msgspec.Meta(ge=0, le=1 << 60)]
 
 
-class Polled(msgspec.Struct, array_like=True, frozen=True):
-    """A round of leadership: does the receiver agree that the sender leads these groups? (See `rounds`.)"""
+class LeaderCheck(msgspec.Struct, array_like=True, frozen=True):
+    """Asks the receiver to confirm that the sender leads these groups (see `read_index`)."""
 
     incarnation: _Number
-    """Of the sender, whose rounds are numbered anew in each run."""
+    """The sender's incarnation; round numbers restart with each run."""
     number: _Number
     hold: bool
-    """Who agrees shall also take part in no election for a while, as after a heartbeat."""
+    """For leases: a voter that confirms also resets its election timer, as after a heartbeat."""
     groups: list[tuple[_Number, _Number]]
     """(group, term) in which the sender leads it."""
 
 
-class Voted(msgspec.Struct, array_like=True, frozen=True):
-    """The answer to a `Polled`."""
+class LeaderAck(msgspec.Struct, array_like=True, frozen=True):
+    """The response to a `LeaderCheck`."""
 
     incarnation: _Number
-    """Of the node that asked."""
+    """The incarnation of the requesting node."""
     number: _Number
-    against: list[_Number]
-    """Groups for which the sender does not agree; it does for all others that it was asked for."""
+    rejected: list[_Number]
+    """The groups that the sender does not confirm; it confirms all other requested groups."""
 
 
-class Asked(msgspec.Struct, array_like=True, frozen=True):
-    """A follower's request: up to which index must its replicas have applied to be current?"""
+class ReadIndexRequest(msgspec.Struct, array_like=True, frozen=True):
+    """A follower's request for the read index of these groups."""
 
     incarnation: _Number
-    """Of the sender, whose requests are numbered anew in each run."""
+    """The sender's incarnation; tokens restart with each run."""
     token: _Number
     groups: list[_Number]
 
 
-class Answered(msgspec.Struct, array_like=True, frozen=True):
-    """An answer to an `Asked`; there may be several, each for some of the groups."""
+class ReadIndexResponse(msgspec.Struct, array_like=True, frozen=True):
+    """A response to a `ReadIndexRequest`; there may be several, each for some of the groups."""
 
     incarnation: _Number
-    """Of the node that asked."""
+    """The incarnation of the requesting node."""
     token: _Number
     indexes: list[tuple[_Number, _Number]]
-    """(group, index): who has applied this has everything that was acknowledged before the request was made."""
-    refused: list[_Number]
+    """(group, read index): the index covers every write acknowledged before the request."""
+    rejected: list[_Number]
     """Groups that the sender does not lead."""
 
 
@@ -75,29 +75,29 @@ class Envelope(msgspec.Struct, array_like=True, frozen=True):
     """The content of an envelope."""
 
     messages: list[tuple[_Number, list[bytes]]] = []
-    """(group, encoded Raft messages), in the order in which they were made."""
+    """(group, encoded Raft messages), in the order in which they were produced."""
     quiesce: list[tuple[_Number, _Number, _Number]] = []
-    """(group, term, commit): the sender leads it, everybody has everything up to commit, and its clock stands now."""
+    """(group, term, commit): the sender leads the group, all replicas are at `commit`, and it is now quiesced."""
     led: list[tuple[_Number, _Number]] | None = None
-    """(group, term) of every group that the sender leads; None: as last said."""
+    """(group, term) of every group that the sender leads; None if unchanged."""
     wake: list[_Number] = []
-    """Groups whose leader the receiver should be, and of which the sender hears nothing."""
+    """Groups in which the sender expects heartbeats from the receiver and gets none."""
     gone: list[tuple[_Number, _Number, _Number]] = []
-    """(group, term, index): as of this committed entry the receiver is no member of the group."""
+    """(group, term, index): as of this committed entry the receiver is not a member of the group."""
     trimmed: list[tuple[_Number, _Number]] = []
-    """(group, index): the leader has forgotten its log up to there, since nobody is to be sent that any more."""
+    """(group, index): the leader has compacted its log up to this index, as no replica needs those entries."""
     lost: list[_Number] = []
-    """Groups of which the sender has nothing, although the receiver, their leader, believes that it has."""
-    polls: list[Polled] = []
-    votes: list[Voted] = []
-    asks: list[Asked] = []
-    proofs: list[Answered] = []
+    """Groups of which the sender has no data, although the receiver, their leader, believes that it has."""
+    leader_checks: list[LeaderCheck] = []
+    leader_acks: list[LeaderAck] = []
+    read_requests: list[ReadIndexRequest] = []
+    read_responses: list[ReadIndexResponse] = []
 
 
 _encoder = msgspec.msgpack.Encoder()
 _decoder = msgspec.msgpack.Decoder(Envelope)
 
-BEAT: Final = _PREFIX + _encoder.encode(Envelope())
+NODE_HEARTBEAT: Final = _PREFIX + _encoder.encode(Envelope())
 
 
 def encode(envelope: Envelope) -> bytes:
@@ -108,7 +108,9 @@ def encode(envelope: Envelope) -> bytes:
 def decode(payload: bytes) -> Envelope:
     """Return the content of an envelope; raises `MalformedEnvelope`."""
     if payload[:1] != _PREFIX:
-        raise MalformedEnvelope(f"an envelope of version {payload[0] if payload else 'none'}, not {VERSION}")
+        raise MalformedEnvelope(
+            f"unsupported envelope version {payload[0] if payload else 'none'} (expected {VERSION})"
+        )
     try:
         return _decoder.decode(memoryview(payload)[1:])
     except (msgspec.DecodeError, RecursionError) as error:
@@ -116,47 +118,47 @@ def decode(payload: bytes) -> Envelope:
 
 
 ENVELOPE_BYTES: Final = 4 << 20
-"""An envelope is closed when its messages have reached this size, so that no frame grows beyond what is taken."""
+"""An envelope is closed when its messages reach this size, so that it stays within the frame limit."""
 
 
-class Mail:
-    """Collects what is to be said to each peer until it is sent."""
+class EnvelopeBuffer:
+    """Buffers outgoing messages per peer until they are sent."""
 
     __slots__ = ("_peers",)
 
     def __init__(self) -> None:
-        self._peers: dict[int, _Sheet] = {}
+        self._peers: dict[int, _PendingEnvelope] = {}
 
     def __bool__(self) -> bool:
         return bool(self._peers)
 
-    def to(self, peer: int) -> _Sheet:
-        """Return what `peer` will be told, to be added to."""
-        sheet = self._peers.get(peer)
-        if sheet is None:
-            sheet = self._peers[peer] = _Sheet()
-        return sheet
+    def to(self, peer: int) -> _PendingEnvelope:
+        """Return the pending envelope for `peer`, for the caller to add to."""
+        pending = self._peers.get(peer)
+        if pending is None:
+            pending = self._peers[peer] = _PendingEnvelope()
+        return pending
 
     def take(self) -> list[tuple[int, bytes]]:
-        """Return the encoded envelopes for each peer that has any coming, mostly one, and begin anew."""
-        sheets, self._peers = self._peers, {}
-        return [(peer, envelope) for peer, sheet in sheets.items() for envelope in sheet.encoded()]
+        """Return the encoded envelopes, usually one per peer, and clear the buffer."""
+        buffered, self._peers = self._peers, {}
+        return [(peer, envelope) for peer, pending in buffered.items() for envelope in pending.encoded()]
 
 
-class _Sheet:
+class _PendingEnvelope:
     __slots__ = (
         "_full",
         "_size",
-        "asks",
         "gone",
+        "leader_acks",
+        "leader_checks",
         "led",
         "lost",
         "messages",
-        "polls",
-        "proofs",
         "quiesce",
+        "read_requests",
+        "read_responses",
         "trimmed",
-        "votes",
         "wake",
     )
 
@@ -168,10 +170,10 @@ class _Sheet:
         self.gone: list[tuple[int, int, int]] = []
         self.trimmed: list[tuple[int, int]] = []
         self.lost: list[int] = []
-        self.polls: list[Polled] = []
-        self.votes: list[Voted] = []
-        self.asks: list[Asked] = []
-        self.proofs: list[Answered] = []
+        self.leader_checks: list[LeaderCheck] = []
+        self.leader_acks: list[LeaderAck] = []
+        self.read_requests: list[ReadIndexRequest] = []
+        self.read_responses: list[ReadIndexResponse] = []
         self._full: list[bytes] = []
         self._size = 0
 
@@ -197,16 +199,16 @@ class _Sheet:
             self.gone,
             self.trimmed,
             self.lost,
-            self.polls,
-            self.votes,
-            self.asks,
-            self.proofs,
+            self.leader_checks,
+            self.leader_acks,
+            self.read_requests,
+            self.read_responses,
         )
         return [*self._full, encode(last)]
 
 
 class Kind:
-    """The Raft messages that the driver must tell from others (eraftpb.MessageType)."""
+    """The Raft message types that the driver distinguishes (eraftpb.MessageType)."""
 
     APPEND: Final = 3
     APPEND_RESPONSE: Final = 4
@@ -220,8 +222,8 @@ class Kind:
 _TYPE_FIELD: Final = 0x08
 _TO_FIELD: Final = 0x10
 _FROM_FIELD: Final = 0x18
-PARTIES_AT: Final = 2
-"""Where in an encoded Raft message `parties` stand."""
+ADDRESS_OFFSET: Final = 2
+"""The offset of `address_fields` in an encoded Raft message."""
 
 
 def kind_of(message: bytes) -> int:
@@ -230,8 +232,8 @@ def kind_of(message: bytes) -> int:
 
 
 @lru_cache(maxsize=1024)
-def parties(sender: int, receiver: int) -> bytes:
-    """Return what follows the type in the encoded Raft messages of one node to another: whom it is to, and from."""
+def address_fields(sender: int, receiver: int) -> bytes:
+    """Return the encoded `to` and `from` fields, which follow the type in a Raft message."""
     return bytes([_TO_FIELD, *_varint(receiver), _FROM_FIELD, *_varint(sender)])
 
 

@@ -1,9 +1,8 @@
-"""The durable Raft logs of a node: one database, all groups, one sync for all of them.
+"""The durable Raft logs of a node: all groups share one database and one sync.
 
-Damage is told apart from a crash. RocksDB cuts an incomplete record at the tail of its write-ahead log, which nobody
-was acknowledged for, and refuses to open over a damaged record before it. On top of that each entry carries its own
-checksum, entries must follow one another without a gap, and the log must reach at least as far as the commit index
-that was saved.
+Corruption is distinguished from a crash. RocksDB truncates an incomplete record at the tail of its write-ahead log,
+which was never acknowledged, and fails to open if an earlier record is damaged. In addition each entry has its own
+checksum, entries must be contiguous, and the log must reach the saved commit index.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ _CHECKSUM_BYTES = 4
 
 
 class HardState(msgspec.Struct, array_like=True, frozen=True):
-    """What a Raft replica must never forget: its term, its vote in it, and what it knows to be committed."""
+    """The persistent state of a Raft replica: its term, its vote in that term, and its commit index."""
 
     term: int = 0
     vote: int = 0
@@ -30,7 +29,7 @@ class HardState(msgspec.Struct, array_like=True, frozen=True):
 class LogStart(msgspec.Struct, array_like=True, frozen=True):
     """Where a group's log begins: everything up to `index` is in the state.
 
-    `membership` is that with which the group began here; the state knows of the changes since.
+    `membership` is the one that this replica started with; the state records later changes.
     """
 
     index: int
@@ -39,8 +38,8 @@ class LogStart(msgspec.Struct, array_like=True, frozen=True):
 
 
 @dataclass(frozen=True)
-class Recovered:
-    """What a group finds in the log when it starts."""
+class RecoveredLog:
+    """A group's log as read at startup."""
 
     start: LogStart
     hard_state: HardState
@@ -60,11 +59,11 @@ class Log:
         self._engine = engine
 
     def new_write(self) -> Overlay:
-        """Return an empty write, to be filled by the functions below and made durable by `commit`."""
+        """Return an empty batch, to be filled by the methods below and written by `commit`."""
         return Overlay(self._engine)
 
-    def recover(self, group: int) -> Recovered | None:
-        """Return what the log holds of a group, None if the group is new; raises `CorruptionError`."""
+    def recover(self, group: int) -> RecoveredLog | None:
+        """Read a group's log; None if the group is new. Raises `CorruptionError`."""
         raw_start = self._engine.get(keys.log_start(group))
         if raw_start is None:
             return None
@@ -85,7 +84,7 @@ class Log:
                 f"the log of group {group} ends at entry {expected - 1}, but entry {hard_state.commit} was committed: "
                 "acknowledged writes are missing"
             )
-        return Recovered(start, hard_state, entries)
+        return RecoveredLog(start, hard_state, entries)
 
     def groups(self) -> list[int]:
         """Return the groups that have a log here, in order."""
@@ -93,7 +92,7 @@ class Log:
         return [int.from_bytes(key[1:]) for key, _ in self._engine.scan(start, end)]
 
     def tombstone(self, group: int) -> HardState | None:
-        """Return what a replica that is gone from here had promised: its term and vote; None if there never was one."""
+        """Return the term and vote of a destroyed replica of the group; None if there never was one."""
         raw = self._engine.get(keys.hard_state(group))
         if raw is None or self._engine.get(keys.log_start(group)) is not None:
             return None
@@ -132,7 +131,7 @@ class Log:
             self._engine.sync()
 
     def reopen(self) -> None:
-        """Open the database again, after it found the disk full."""
+        """Reopen the database after a disk-full error."""
         self._engine.reopen()
 
     def sync(self) -> None:

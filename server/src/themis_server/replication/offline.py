@@ -1,14 +1,14 @@
-"""The groups of a node that does not run: what its logs hold, and a log that is ended by decree.
+"""Offline recovery from quorum loss: inspects the groups of a stopped node and forces a single-voter membership.
 
-A group whose voters are lost for good cannot commit anything more, and cannot change its members by itself. Ending its
-log makes of one replica the only one there is (`docs/adr/0032`):
+A group that has permanently lost its quorum can neither commit nor change its members. Closing its log by force makes
+one replica the only member (`docs/adr/0032`):
 
-    1  data/   the whole log is applied, also what is not known to be committed; then a closing entry of a term of its
-               own, and with it the membership: this node alone                     in slices; synced at the end
-    2  raft/   the log emptied, S and H begin after the closing entry               one write, by the caller
+    1  data/   apply the whole log, including entries not known to be committed, then a closing entry in a new term
+               that makes this node the only member                       in batches; synced at the end
+    2  raft/   empty the log; S and H start after the closing entry       one write, by the caller
 
-A crash before 2 is durable leaves a state that is further along than its log: the caller keeps the node from starting
-until both are done again, which goes on where it was.
+A crash before step 2 is durable leaves the state ahead of the log. The caller keeps the node from starting until both
+steps have been repeated, which resumes where it stopped.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ _GENESIS_INDEX: Final = 1
 
 
 @dataclass(frozen=True)
-class Ending:
-    """How a log is to be ended: after `last_index`, with an entry of `term`."""
+class LogClosure:
+    """How to close a log: after `last_index`, with an entry of `term`."""
 
     group: int
     term: int
@@ -45,19 +45,19 @@ class Ending:
 
 
 def read(log: Engine, state: Engine, group: int, me: int) -> tuple[Copy, Overlay]:
-    """Return what a node has of a group, and the state as it would be at the end of the log; nothing is written.
+    """Describe a node's replica of a group, and return its state as of the end of the log. Writes nothing.
 
     Args:
-        log: the raft/ database, in which what a crash cut off was ended (`snapshot.recover`).
+        log: the raft/ database, after `snapshot.recover`.
         state: the data/ database, likewise.
-        group: one that has a log here.
-        me: the node's raft id.
+        group: a group that has a log here.
+        me: the node's Raft id.
 
     Raises:
-        CorruptionError: log and state are damaged or contradict each other.
+        CorruptionError: the log or the state is damaged, or they are inconsistent.
     """
     overlay = Overlay(state)
-    replica, hard_state = _decreed(log, group, me, _machine(group, overlay))
+    replica, hard_state = _force_committed(log, group, me, _machine(group, overlay))
     applied = replica.machine.state.applied_index or replica.start.index
     configurations = [_configuration(replica)]
     for entry in _entries(replica):
@@ -77,22 +77,22 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[Copy, Overlay
     return copy, overlay
 
 
-def end_state(log: Engine, state: Engine, ending: Ending, me: int, closing: Callable[[Reader], bytes]) -> None:
-    """Do step 1: bring the state to the end of the log and beyond it. Synced when this returns; may be repeated.
+def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: Callable[[Reader], bytes]) -> None:
+    """Step 1: apply the whole log and the closing entry. Synced on return; idempotent.
 
     Args:
         log: the raft/ database.
         state: the data/ database.
         ending: where the log ends.
-        me: the node's raft id: the only member from now on.
-        closing: given the state at the end of the log, returns what the closing entry says; b"" for nothing.
+        me: the node's Raft id, the only member from now on.
+        closing: given the state at the end of the log, returns the closing entry's payload; b"" for none.
 
     Raises:
-        CorruptionError: as `read`.
+        CorruptionError: as for `read`.
     """
     if load_state(state, ending.group).applied_index < ending.closing_index:
         machine = _machine(ending.group, state)
-        replica, _ = _decreed(log, ending.group, me, machine)
+        replica, _ = _force_committed(log, ending.group, me, machine)
         if replica.last_logged != ending.last_index:
             raise CorruptionError(
                 f"the log of group {ending.group} ends at entry {replica.last_logged}, not {ending.last_index}"
@@ -106,29 +106,29 @@ def end_state(log: Engine, state: Engine, ending: Ending, me: int, closing: Call
                 overlay, pending = Overlay(state), 0
         state.write(overlay)
         overlay = Overlay(state)
-        machine.state.membership = alone(me)
+        machine.state.membership = sole_membership(me)
         machine.apply(ending.closing_index, ending.term, closing(state), overlay)
         state.write(overlay)
     state.sync()
 
 
-def end_log(write: Overlay, ending: Ending, me: int) -> None:
-    """Put step 2 into a write of the raft/ database."""
+def end_log(write: Overlay, ending: LogClosure, me: int) -> None:
+    """Step 2: add the new log start to a batch of the raft/ database."""
     _begin(write, ending.group, ending.closing_index, ending.term, me)
 
 
 def begin_empty(write: Overlay, group: int, term: int, me: int) -> None:
-    """Put the beginning of a group without any state into a write of the raft/ database; `me` is its only voter."""
+    """Add the start of an empty group, with `me` as its only voter, to a batch of the raft/ database."""
     _begin(write, group, _GENESIS_INDEX, term, me)
 
 
-def alone(me: int) -> bytes:
+def sole_membership(me: int) -> bytes:
     """Return the encoded membership of a group of one voter."""
     return themis_native.ConfState(voters=[me]).encode()
 
 
 def _begin(write: Overlay, group: int, index: int, term: int, me: int) -> None:
-    Log.save_start(write, group, LogStart(index, term, alone(me)))
+    Log.save_start(write, group, LogStart(index, term, sole_membership(me)))
     Log.save_hard_state(write, group, HardState(term, 0, index))
 
 
@@ -136,19 +136,19 @@ def _machine(group: int, reader: Reader) -> Machine:
     return meta.MetadataMachine(reader) if group == meta.GROUP else DataMachine(group, reader)
 
 
-def _decreed(log: Engine, group: int, me: int, machine: Machine) -> tuple[Group, HardState]:
-    """Return a replica to which its whole log is committed, and the hard state that it really has."""
+def _force_committed(log: Engine, group: int, me: int, machine: Machine) -> tuple[Group, HardState]:
+    """Return a replica that treats its whole log as committed, and its real hard state."""
     recovered = Log(log).recover(group)
     if recovered is None:
         raise CorruptionError(f"there is no log of group {group}")
     hard_state = recovered.hard_state
     last = recovered.start.index + len(recovered.entries)
-    decreed = type(recovered)(recovered.start, HardState(hard_state.term, hard_state.vote, last), recovered.entries)
-    return Group(group, me, (), machine, decreed, RaftTiming()), hard_state
+    committed = type(recovered)(recovered.start, HardState(hard_state.term, hard_state.vote, last), recovered.entries)
+    return Group(group, me, (), machine, committed, RaftTiming()), hard_state
 
 
 def _entries(replica: Group) -> Iterator[tuple[int, int, int, bytes]]:
-    """Yield the entries that are not applied yet, each to be applied before the next is asked for."""
+    """Yield the unapplied entries. Each must be applied before the next is requested."""
     while replica.raft.has_ready():
         ready = replica.raft.ready()
         advanced = replica.raft.advance()

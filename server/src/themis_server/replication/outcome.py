@@ -1,4 +1,4 @@
-"""What can become of a proposal or a read barrier, exactly."""
+"""Proposals, and the possible outcomes of a proposal or a read barrier."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from themis_server.statemachine.command import Result
 
 
 class NotLeader(Exception):
-    """This replica does not lead the group. Nothing happened. `leader` is who may know more, 0 if nobody is known."""
+    """This replica is not the leader; the request had no effect. `leader` is a hint, 0 if unknown."""
 
     def __init__(self, leader: int) -> None:
         super().__init__(f"not the leader; the leader is {leader or 'not known'}")
@@ -16,19 +16,19 @@ class NotLeader(Exception):
 
 
 class Busy(Exception):
-    """The group takes no more at the moment. Nothing happened."""
+    """The group cannot accept the request now; it had no effect."""
 
 
 class OutcomeUnknown(Exception):
-    """The proposal was made, and whether it takes effect is not known."""
+    """The command was proposed, and may or may not take effect."""
 
 
 class Stalled(Exception):
-    """The disk is full. Nothing happened."""
+    """The disk is full; the request had no effect."""
 
 
 class Stopped(Exception):
-    """The node is stopping. Nothing happened."""
+    """The node is stopping; the request had no effect."""
 
 
 class Proposal(NamedTuple):
@@ -39,7 +39,7 @@ class Proposal(NamedTuple):
 
 
 class Completion(NamedTuple):
-    """What became of a proposal or of a read barrier (for which `result` is None)."""
+    """The outcome of a proposal or of a read barrier (whose `result` is None on success)."""
 
     handle: object
     result: Result | Exception | None

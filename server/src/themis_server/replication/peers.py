@@ -1,7 +1,6 @@
-"""The other nodes as this one hears them: who is silent, who leads what, and the beat by which they hear this one.
+"""The driver's record of other nodes: liveness, announced leaderships, and outgoing node heartbeats.
 
-Time is counted in ticks of the driver. A process that was stopped for a while counts nothing meanwhile, so it takes
-nobody for dead on its return.
+Time is counted in driver ticks. A paused process does not tick, so it does not consider its peers dead when it resumes.
 """
 
 from __future__ import annotations
@@ -10,91 +9,91 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from themis_server.peer.hello import VERSION_MIN
-from themis_server.replication.envelope import BEAT, Mail
+from themis_server.replication.envelope import NODE_HEARTBEAT, EnvelopeBuffer
 from themis_server.replication.ports import Transport
 
 _REPEAT_LED_TICKS: Final = 100
-"""What was said once may be lost; a list that is said again now and then puts that right."""
+"""Leadership announcements can be lost, so they are repeated at this interval."""
 
 
 class Peers:
-    """Belongs to the driver."""
+    """Tracks the other nodes, and buffers and sends envelopes to them."""
 
     def __init__(self, transport: Transport | None, heartbeat_ticks: int) -> None:
-        self.mail = Mail()
+        self.outgoing = EnvelopeBuffer()
         self.ticks = 0
         self.sent = 0
         """Envelopes sent."""
-        self.led_moved = 0
-        """How often other nodes have said something new of what they lead."""
+        self.leader_changes = 0
+        """How often the leaderships announced by other nodes have changed."""
         self._transport = transport
         self._heartbeat_ticks = heartbeat_ticks
         self._known: frozenset[int] = frozenset()
-        self._neighbours: frozenset[int] = frozenset()
+        self._neighbors: frozenset[int] = frozenset()
         self._heard: dict[int, int] = {}
         self._versions: dict[int, int] = {}
         self._sent_tick: dict[int, int] = {}
         self._led: dict[int, dict[int, int]] = {}
         self._own_led: list[tuple[int, int]] = []
 
-    # Who there is
+    # Known nodes
 
     def set_known(self, peers: Iterable[int]) -> None:
-        """Name the nodes of the cluster, which are told what this one leads."""
+        """Set the nodes of the cluster, which receive this node's leadership announcements."""
         self._known = frozenset(peers)
-        for gone in self._led.keys() - self._known - self._neighbours:
+        for gone in self._led.keys() - self._known - self._neighbors:
             del self._led[gone]
         self.announce()
 
-    def set_neighbours(self, peers: Iterable[int]) -> None:
-        """Name the nodes that share a group with this one: they hear its beat, and it listens to theirs."""
-        self._neighbours = frozenset(peers)
-        self._heard = {peer: self._heard.get(peer, self.ticks) for peer in self._neighbours}
-        self._sent_tick = {peer: self._sent_tick.get(peer, -1) for peer in self._neighbours}
+    def set_neighbors(self, peers: Iterable[int]) -> None:
+        """Set the nodes that share a group with this one and exchange node heartbeats with it."""
+        self._neighbors = frozenset(peers)
+        self._heard = {peer: self._heard.get(peer, self.ticks) for peer in self._neighbors}
+        self._sent_tick = {peer: self._sent_tick.get(peer, -1) for peer in self._neighbors}
 
-    # What may be said
+    # Protocol versions
 
-    def met(self, peer: int, version: int) -> None:
-        """Take note of the version of the protocol that is spoken with `peer` from now on.
+    def set_version(self, peer: int, version: int) -> None:
+        """Record the protocol version negotiated with `peer`.
 
-        It stays when the stream breaks, since nothing arrives then, and the next one begins with this.
+        It is retained when the stream breaks: nothing arrives until the next stream, which sets it again.
         """
         self._versions[peer] = version
 
     def version(self, peer: int) -> int:
-        """Return the highest version of the protocol that this node and `peer` both speak.
+        """Return the highest protocol version that this node and `peer` both support.
 
-        It holds for the whole turn. The lowest is assumed of who was not met yet.
+        It is stable for a whole iteration. The lowest version is assumed for a peer that has not connected yet.
         """
         return self._versions.get(peer, VERSION_MIN)
 
-    # Who is heard
+    # Liveness
 
-    def hear(self, peer: int) -> None:
-        """Note that something came from `peer`."""
+    def mark_alive(self, peer: int) -> None:
+        """Record that a message arrived from `peer`."""
         if peer in self._heard:
             self._heard[peer] = self.ticks
 
     def silence(self, peer: int) -> int:
-        """Return for how many ticks nothing came from `peer`; 0 for one that nobody listens to."""
+        """Return the ticks since the last message from `peer`; 0 if it is not a neighbor."""
         return self.ticks - self._heard.get(peer, self.ticks)
 
     def all_heard(self, peers: Iterable[int], within_ticks: int) -> bool:
-        """Whether something came from each of `peers` within so many ticks."""
+        """Whether each of `peers` has sent something in the last `within_ticks` ticks."""
         return all(self.silence(peer) <= within_ticks for peer in peers)
 
     def silent_for(self, ticks: int) -> Iterator[int]:
-        """Yield the neighbours of which nothing was heard for exactly so many ticks."""
+        """Yield the neighbors that have been silent for exactly `ticks` ticks."""
         due = self.ticks - ticks
         return (peer for peer, heard in self._heard.items() if heard == due)
 
-    # What is said
+    # Sending
 
     def flush(self) -> None:
-        """Send each peer what is to be said to it, in one envelope."""
-        if not self.mail:
+        """Send each peer its buffered messages in one envelope."""
+        if not self.outgoing:
             return
-        for peer, envelope in self.mail.take():
+        for peer, envelope in self.outgoing.take():
             self._send(peer, envelope)
 
     def _send(self, peer: int, envelope: bytes) -> None:
@@ -105,45 +104,45 @@ class Peers:
             self._transport.send(peer, envelope)
 
     def tick(self) -> None:
-        """Let a tick pass; speak to those who would else not hear of this node for a heartbeat interval."""
+        """Advance one tick, and send a node heartbeat to neighbors that got nothing for a heartbeat interval."""
         self.ticks += 1
         due = self.ticks - self._heartbeat_ticks
         for peer, sent in self._sent_tick.items():
             if sent <= due:
-                self._send(peer, BEAT)
+                self._send(peer, NODE_HEARTBEAT)
         if self.ticks % _REPEAT_LED_TICKS == 0:
             self.announce()
 
-    # Who leads
+    # Leaders
 
     def lead(self, led: list[tuple[int, int]]) -> None:
-        """Take note of the groups that this node leads, as (group, term), and say so to everybody."""
+        """Set the (group, term) pairs that this node leads, and announce them if they changed."""
         if led != self._own_led:
             self._own_led = led
             self.announce()
 
     def announce(self) -> None:
-        """Say to everybody what this node leads."""
-        for peer in sorted(self._known | self._neighbours):
+        """Announce this node's leaderships to all peers."""
+        for peer in sorted(self._known | self._neighbors):
             self.announce_to(peer)
 
     def announce_to(self, peer: int) -> None:
-        """Say to `peer` what this node leads."""
-        self.mail.to(peer).led = self._own_led
+        """Announce this node's leaderships to `peer`."""
+        self.outgoing.to(peer).led = self._own_led
 
-    def told_led(self, peer: int, led: list[tuple[int, int]]) -> None:
-        """Take note of what `peer` says that it leads."""
-        if (peer in self._known or peer in self._neighbours) and self._led.get(peer) != dict(led):
+    def on_announcement(self, peer: int, led: list[tuple[int, int]]) -> None:
+        """Record the leaderships that `peer` announced."""
+        if (peer in self._known or peer in self._neighbors) and self._led.get(peer) != dict(led):
             self._led[peer] = dict(led)
-            self.led_moved += 1
+            self.leader_changes += 1
 
     def forget_led(self, peer: int) -> None:
-        """Believe no more what `peer` said that it leads: it may be gone, and says it again if it is not."""
+        """Drop the leaderships of `peer`: it may be down, and will announce them again if it is not."""
         if self._led.pop(peer, None) is not None:
-            self.led_moved += 1
+            self.leader_changes += 1
 
     def leaders(self, own: Mapping[int, tuple[int, int]]) -> dict[int, tuple[int, int]]:
-        """Return {group: (term, leader)} of the greatest terms in `own` and in what peers have said."""
+        """Return {group: (term, leader)} with the highest term from `own` and from peers' announcements."""
         found = dict(own)
         for peer, led in self._led.items():
             for group, term in led.items():

@@ -1,6 +1,6 @@
-"""What the driver needs of the world, as protocols: wires, snapshots, somebody who measures.
+"""The interfaces that the driver depends on: transport, snapshots and metrics.
 
-All of it is called on the driver's thread, and none of it may block.
+All methods are called on the driver's thread and must not block.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ class Transport(Protocol):
 
 
 class Observer(Protocol):
-    """Is told what the driver does, for metrics."""
+    """Receives the driver's events, for metrics."""
 
     def logged(self, entries: int, size_bytes: int, sync_s: float) -> None:
         """A log write of `entries` was made durable in `sync_s` seconds (0 where it was not synced)."""
@@ -38,49 +38,49 @@ class Observer(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Provided:
-    """A snapshot that stands ready to be sent: where in the log it was taken, and what to say about it."""
+class SnapshotOffer:
+    """A snapshot that is ready to be sent: its log position, membership and manifest."""
 
     index: int
     term: int
     conf_state: bytes
     manifest: bytes
-    """Travels in the Raft message; names the content, which travels beside it."""
+    """Sent in the Raft message; identifies the content, which is sent separately."""
 
 
-class Staged(Protocol):
-    """The content of a snapshot, received and verified, on this node's disk and not in force yet."""
+class StagedContent(Protocol):
+    """A snapshot's content: received, verified and on disk, but not installed yet."""
 
 
-class Snapshots(Protocol):
-    """Makes, sends and installs the states of groups."""
+class SnapshotManager(Protocol):
+    """Creates, sends and installs snapshots."""
 
-    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> Provided | None:
-        """Take a snapshot for replica `to`, which can use none below `lowest_index`.
+    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> SnapshotOffer | None:
+        """Take a snapshot at `lowest_index` or later for replica `to`.
 
-        None: not now; Raft asks again with that replica's next heartbeat answer. `membership` is what the group's
-        log begins with, for a machine that remembers none of its own.
+        Returns None if that is not possible now; Raft retries on that replica's next heartbeat response. `membership`
+        is the one at the start of the group's log, used if the state machine records none.
         """
         ...
 
     def outgoing(self, group: int, to: int, message: bytes, manifest: bytes) -> None:
-        """Send the content that `manifest` names, and last the Raft message. The end goes to `Driver.snapshot_sent`."""
+        """Send the content for `manifest`, then the Raft message. The outcome goes to `Driver.snapshot_sent`."""
         ...
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
-        """Put a state in place of the group's own, in slices of a few milliseconds; exhausted: it is durable.
+        """Replace the group's state, in steps of a few milliseconds. It is durable when the iterator is exhausted.
 
-        The group's log then is empty and begins after the snapshot. A crash in between is made good at the next
-        start. Raises `SnapshotMismatch` before anything is changed if the message speaks of other content.
+        The group's log is then empty and starts after the snapshot. An installation interrupted by a crash is completed
+        at the next start. Raises `SnapshotMismatch`, before changing anything, if the message describes other content.
         """
         ...
 
     def destroy(self, group: int, hard_state: HardState) -> Iterator[None]:
-        """Remove a group's state and log, in slices. Its hard state stays: the node may come back and has voted."""
+        """Delete a group's state and log, in steps. Its hard state is retained, as the node may rejoin the group."""
         ...
 
-    def discard(self, staged: Staged) -> None:
-        """Forget a content that Raft had no use for."""
+    def discard(self, staged: StagedContent) -> None:
+        """Delete staged content that Raft did not use."""
         ...

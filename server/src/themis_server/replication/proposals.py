@@ -1,11 +1,11 @@
-"""The proposals of a group that wait for their entries.
+"""A group's pending proposals, waiting for their log entries to be applied.
 
-An entry carries all the proposals that were waiting for a turn, so the price of an entry is shared under load.
+An entry carries all proposals of one iteration, which amortizes its cost under load.
 
-It is decided what became of an entry once one is applied that stands in its place or behind it, or that has a higher
-term: terms never fall along a log, so where that one is, no entry of a lower term can follow (Ongaro and Ousterhout,
-"In Search of an Understandable Consensus Algorithm", 2014, 5.3). That another entry stands in its place in this node's
-log decides nothing: somebody may still have the old one, be elected, and commit it.
+An entry's fate is decided once an entry is applied at its index or later, or with a higher term: terms never decrease
+along a log, so no entry of a lower term can follow (Ongaro and Ousterhout, "In Search of an Understandable Consensus
+Algorithm", 2014, 5.3). Being overwritten in this node's log decides nothing: another node may still have the entry, be
+elected, and commit it.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ class _Waiting:
     handles: list[object]
 
 
-class Proposals:
-    """Who waits for which entry, in the order in which they were proposed: by term, and in each term by index.
+class PendingProposals:
+    """Pending proposals in the order in which they were proposed: by term, then by index.
 
-    It is said of a proposal that nothing happened only when it can never be committed.
+    A proposal is reported as having had no effect only when it can never be committed.
     """
 
     __slots__ = ("_waiting",)
@@ -40,11 +40,11 @@ class Proposals:
         return len(self._waiting)
 
     def expect(self, first: int, term: int, handles: list[list[object]]) -> None:
-        """Note who waits for the entries from `first` on."""
+        """Register the handles that wait for the entries from index `first` on."""
         self._waiting.extend(_Waiting(first + offset, term, part) for offset, part in enumerate(handles))
 
     def applied(self, index: int, term: int, results: Sequence[Result], leader: int) -> list[Completion]:
-        """Return the ends that come with the application of the entry at `index`."""
+        """Return the completions that applying the entry at `index` decides."""
         completions: list[Completion] = []
         while self._waiting and (self._waiting[0].index <= index or self._waiting[0].term < term):
             waiting = self._waiting.popleft()
@@ -54,27 +54,26 @@ class Proposals:
                 completions += _ended(waiting, NotLeader(leader))
         return completions
 
-    def jumped(self, index: int) -> list[Completion]:
-        """Return the ends of those up to `index`, which a snapshot took the place of: it does not say what became of
-        them."""
-        unknown = OutcomeUnknown("a snapshot took the place of the log before the write was seen committed")
+    def skipped_by_snapshot(self, index: int) -> list[Completion]:
+        """Complete the proposals up to `index`, which a snapshot has replaced, with an unknown outcome."""
+        unknown = OutcomeUnknown("a snapshot replaced the log before the write was seen committed")
         completions = [done for waiting in self._waiting if waiting.index <= index for done in _ended(waiting, unknown)]
         self._waiting = deque(waiting for waiting in self._waiting if waiting.index > index)
         return completions
 
-    def abandon(self, why: str) -> list[Completion]:
-        """Give up on all of them: they may yet take effect."""
-        unknown = OutcomeUnknown(why)
+    def abandon(self, reason: str) -> list[Completion]:
+        """Complete all proposals with an unknown outcome: they may still take effect."""
+        unknown = OutcomeUnknown(reason)
         completions = [done for waiting in self._waiting for done in _ended(waiting, unknown)]
         self._waiting.clear()
         return completions
 
 
-def _ended(waiting: _Waiting, why: Exception) -> list[Completion]:
-    return [Completion(handle, why) for handle in waiting.handles]
+def _ended(waiting: _Waiting, error: Exception) -> list[Completion]:
+    return [Completion(handle, error) for handle in waiting.handles]
 
 
-def parts(proposals: list[Proposal], entry_bytes_max: int) -> list[list[Proposal]]:
+def split_into_entries(proposals: list[Proposal], entry_bytes_max: int) -> list[list[Proposal]]:
     """Split proposals into as few entries as their size allows."""
     found: list[list[Proposal]] = [[]]
     size = 0

@@ -1,17 +1,17 @@
-"""Groups in which nothing happens sleep: no ticks, no heartbeats, no cost.
+"""Quiescence: idle groups sleep, with no ticks, no heartbeats and no cost.
 
-A leader puts its group to sleep when it has been idle for a while, everybody has everything and is heard. It says so to
-each member, and who finds it true stops the group's clock too. From then on the nodes' beat stands for the heartbeats
-of all groups that sleep:
+A leader quiesces its group when it has been idle for a while and all members are up to date and alive. It notifies each
+member, which stops ticking too if its own state agrees. From then on the node heartbeat stands in for the heartbeats of
+all quiesced groups:
 
-    asleep -> awake   something is proposed or received in the group, or a read finds something wrong in it
-                      the leader's node (on the leader: a member's) is not heard for `patience` ticks
-                      the leader's node says that it does not lead the group any more
+    asleep -> awake   a proposal or message arrives, or a read finds a problem in the group
+                      the leader's node (on the leader: a member's node) is silent for `patience` ticks
+                      the leader's node announces that it no longer leads the group
 
-A follower that wakes because its leader is silent makes up for the ticks since that was heard, so an election starts as
-soon as in a group that never slept; but never so many that it would stand at once, or that an earlier lease would not
-hold. Notices get lost: a follower that is awake, hears the leader's node but no heartbeat in the group asks it to wake,
-and the leader beats again and later puts the group to sleep again. See docs/adr/0024-quiescence.md.
+A follower that wakes because its leader is silent catches up on the missed ticks, so an election starts as soon as in a
+group that never slept; but never so far that it would campaign at once or break an earlier lease. Notices can be lost:
+an awake follower that hears the leader's node but no heartbeat in the group asks it to wake, and the leader resumes
+heartbeats and quiesces again later. See docs/adr/0024-quiescence.md.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _IDLE_KINDS = (Kind.HEARTBEAT, Kind.HEARTBEAT_RESPONSE, Kind.APPEND_RESPONSE)
 
 
 class Quiescence:
-    """Which groups' clocks run. Belongs to the driver."""
+    """Decides which of the driver's groups receive ticks."""
 
     def __init__(self, groups: Mapping[int, Group], peers: Peers, timing: RaftTiming) -> None:
         self.awake: dict[int, Group] = {}
@@ -37,20 +37,20 @@ class Quiescence:
         self._heartbeat_ticks = timing.heartbeat_ticks
         self._lost_ticks = 2 * timing.heartbeat_ticks + 1
         self.patience = max(timing.election_ticks - timing.heartbeat_ticks, 1)
-        """Ticks of silence after which a node's groups are watched again."""
+        """Ticks of silence from a node after which its groups wake."""
 
     def add(self, group: Group) -> None:
-        """Let a group's clock run, where it has anything to count."""
+        """Register a group. It starts awake if it has other members."""
         group.asleep = True
         if group.others:
             self.wake(group)
 
     def forget(self, group: Group) -> None:
-        """Take out a group that is no more."""
+        """Unregister a removed group."""
         self.awake.pop(group.id, None)
 
     def wake(self, group: Group) -> None:
-        """Let a group's clock run because something happens in it."""
+        """Resume ticking a group, and reset its idle time."""
         group.idle_ticks = 0
         if not group.asleep or not group.others or group.released:
             return
@@ -65,12 +65,12 @@ class Quiescence:
                 group.raft.tick()
 
     def sleep(self, group: Group) -> None:
-        """Stop a group's clock."""
+        """Stop ticking a group."""
         group.asleep = group.view.quiesced = True
         self.awake.pop(group.id, None)
 
     def received(self, group: Group, sender: int, messages: Iterable[bytes]) -> None:
-        """Take note of Raft messages that came for a group: the answers to heartbeats do not wake who asked."""
+        """Account for incoming Raft messages. Heartbeat responses do not wake the leader."""
         if sender == group.raft.leader:
             group.silent_ticks = 0
         kinds = {kind_of(message) for message in messages}
@@ -82,7 +82,7 @@ class Quiescence:
             self.wake(group)
 
     def tick(self) -> list[Group]:
-        """Let a tick pass for the groups that are awake; return those that may have something to do."""
+        """Tick the awake groups; return those that may have work."""
         ready = []
         for group in list(self.awake.values()):
             if group.released:
@@ -96,19 +96,19 @@ class Quiescence:
                 if due >= 0 and due % self._heartbeat_ticks == 0 and self._may_sleep(group):
                     self._put_to_sleep(group)
             else:
-                self._listen(group)
+                self._check_leader_silence(group)
         for peer in list(self._peers.silent_for(self.patience)):
-            ready += self.unheard(peer)
+            ready += self.wake_for_silent_peer(peer)
         return ready
 
-    def _listen(self, group: Group) -> None:
-        """On a follower: notice that a leader whose node is there says nothing in the group."""
+    def _check_leader_silence(self, group: Group) -> None:
+        """On a follower: ask the leader to wake if its node is alive but it is silent in this group."""
         group.silent_ticks += 1
         if group.silent_ticks % self._lost_ticks:
             return
         leader = group.raft.leader
         if leader and leader != group.node_id and self._peers.silence(leader) <= self._heartbeat_ticks:
-            self._peers.mail.to(leader).wake.append(group.id)
+            self._peers.outgoing.to(leader).wake.append(group.id)
 
     def _may_sleep(self, group: Group) -> bool:
         raft = group.raft
@@ -127,8 +127,8 @@ class Quiescence:
             not status.transferee
             and not status.pending_conf_change
             and all(
-                known.match == commit and known.commit == commit
-                for node, known in status.progress.items()
+                follower.match == commit and follower.commit == commit
+                for node, follower in status.progress.items()
                 if node != group.node_id
             )
         )
@@ -136,19 +136,19 @@ class Quiescence:
     def _put_to_sleep(self, group: Group) -> None:
         raft = group.raft
         for member in sorted(group.others):
-            self._peers.mail.to(member).quiesce.append((group.id, raft.term, raft.commit))
+            self._peers.outgoing.to(member).quiesce.append((group.id, raft.term, raft.commit))
         self.sleep(group)
 
-    def told(self, sender: int, group: Group, term: int, commit: int) -> None:
-        """Take a leader's notice that its group sleeps: do so too, or have it go on."""
+    def on_quiesce_notice(self, sender: int, group: Group, term: int, commit: int) -> None:
+        """Handle a leader's quiesce notice: sleep too, or ask it to wake if this replica is not up to date."""
         raft = group.raft
         if raft.leader == sender and raft.term == term and raft.last_index == raft.commit == commit:
             self.sleep(group)
         elif raft.term <= term:
-            self._peers.mail.to(sender).wake.append(group.id)
+            self._peers.outgoing.to(sender).wake.append(group.id)
 
-    def unheard(self, peer: int) -> list[Group]:
-        """Return the groups that wake because nothing is heard of `peer`: those it led, and those led here with it."""
+    def wake_for_silent_peer(self, peer: int) -> list[Group]:
+        """Wake and return the groups that the silent `peer` leads, or is a member of while this node leads."""
         woken = []
         for group in self._groups.values():
             if group.asleep and (group.raft.leader == peer or (peer in group.others and group.is_leader)):
@@ -156,15 +156,15 @@ class Quiescence:
                 woken.append(group)
         return woken
 
-    def led_with(self, peer: int) -> list[Group]:
-        """Return the groups that are led here and wake because their member `peer` is to be spoken to."""
+    def wake_led_with(self, peer: int) -> list[Group]:
+        """Wake and return the groups that this node leads and `peer` is a member of."""
         woken = [group for group in self._groups.values() if group.asleep and peer in group.others and group.is_leader]
         for group in woken:
             self.wake(group)
         return woken
 
-    def not_led_by(self, peer: int, led: Mapping[int, int]) -> list[Group]:
-        """Return the groups that wake because `peer`, whom they take for their leader, says it does not lead them."""
+    def wake_not_led_by(self, peer: int, led: Mapping[int, int]) -> list[Group]:
+        """Wake and return the groups whose supposed leader `peer` announces that it does not lead them."""
         woken = []
         for group in self._groups.values():
             if group.asleep and group.raft.leader == peer and group.id not in led:

@@ -1,4 +1,4 @@
-"""How much of a log is kept: until everybody has it, but no more than a given size for those who lag."""
+"""Log retention: entries are retained until all replicas have them, up to a size limit for lagging replicas."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ MARK_BYTES: Final = 64 << 10
 
 
 class LogSize:
-    """The size of a log since its start, with a mark every so often, so that an index can be told for a size."""
+    """Tracks the size of a log, with periodic marks that map a size to an index."""
 
     __slots__ = ("_at_last_mark", "_base", "_mark_bytes", "_marks", "_total")
 
     def __init__(self, size_bytes: int, mark_bytes: int = MARK_BYTES) -> None:
-        """Begin with a log.
+        """Start tracking a log.
 
         Args:
-            size_bytes: of its entries.
-            mark_bytes: how many bytes are from one mark to the next: a log is forgotten in steps of about this size.
+            size_bytes: the size of its entries.
+            mark_bytes: the distance between marks, and so the approximate granularity of compaction.
         """
         self._total = size_bytes
         self._mark_bytes = mark_bytes
@@ -27,7 +27,7 @@ class LogSize:
         self._marks: deque[tuple[int, int]] = deque()
 
     def emptied(self) -> None:
-        """Note that the log begins anew, without entries."""
+        """Record that the log was emptied."""
         self._base = self._at_last_mark = self._total
         self._marks.clear()
 
@@ -37,19 +37,19 @@ class LogSize:
         return self._total - self._base
 
     def added(self, last_index: int, size_bytes: int) -> None:
-        """Note that entries up to `last_index` were added."""
+        """Record that entries up to `last_index` were appended."""
         self._total += size_bytes
         if self._total - self._at_last_mark >= self._mark_bytes:
             self._at_last_mark = self._total
             self._marks.append((last_index, self._total))
 
     def cut(self, first: int) -> None:
-        """Note that the entries from `first` on are gone; what they took is still counted until the next trim."""
+        """Record that the entries from `first` on were truncated; their size counts until the next compaction."""
         while self._marks and self._marks[-1][0] >= first:
             self._marks.pop()
 
     def trimmed(self, index: int, left_bytes: int) -> None:
-        """Note that the log now begins after `index` and has `left_bytes`."""
+        """Record that the log now begins after `index` and holds `left_bytes`."""
         while self._marks and self._marks[0][0] <= index:
             self._marks.popleft()
         self._base = self._total - left_bytes
@@ -63,15 +63,15 @@ class LogSize:
 
 
 def compact_to(applied: int, slowest: int, snapshots_at: int | None, size: LogSize, retain_bytes: int) -> int:
-    """Return up to which index a log may be forgotten.
+    """Return the index up to which a log may be discarded.
 
     Args:
-        applied: what the durable state holds.
-        slowest: what everybody is known to have.
-        snapshots_at: the lowest index of a snapshot on its way, from which its receiver goes on; None: there is none.
-        size: of the log.
-        retain_bytes: what is kept for those who lag. While a snapshot is on its way it may be four times as much: cut
-            off from the log that follows it, its receiver would need another at once.
+        applied: the applied index of the durable state.
+        slowest: the index that all replicas are known to have.
+        snapshots_at: the lowest index of a snapshot in flight; None if there is none.
+        size: the size of the log.
+        retain_bytes: how much to retain for lagging replicas. Up to four times as much is retained while a snapshot is
+            in flight: without the log that follows it, its receiver would need another snapshot at once.
     """
     if size.bytes <= retain_bytes:
         return min(applied, slowest)

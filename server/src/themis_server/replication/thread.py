@@ -1,10 +1,9 @@
-"""The thread that turns the driver: an event loop of its own, which wakes for work, counts ticks, and carries the
-streams to and from the other nodes.
+"""The Raft thread: an event loop that runs the driver, generates ticks and hosts the streams to other nodes.
 
-It is the only place where replication meets threads. What is asked for from other threads comes in through a queue, one
-wake-up for all that gathers; what became of it goes out through `deliver`, once a turn. A sync of the log blocks this
-loop on purpose: what arrives meanwhile shares the next one. Nothing else may block it, so a second thread syncs the
-state before a log is compacted, which may take long.
+This is the only place where replication deals with threads. Requests from other threads arrive through a queue, with
+one wake-up per batch; completions leave through `deliver`, once per iteration. A log sync blocks this loop on purpose,
+so that whatever arrives meanwhile shares the next sync. Nothing else may block it, so the slow state sync before a log
+compaction runs on a second thread.
 """
 
 from __future__ import annotations
@@ -22,9 +21,9 @@ import uvloop
 
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Completion, Proposal, Stalled, Stopped
-from themis_server.replication.ports import Staged
+from themis_server.replication.ports import StagedContent
 from themis_server.replication.views import GroupView
-from themis_server.replication.work import Arrived, Work
+from themis_server.replication.work import ReceivedSnapshot, Work
 from themis_server.storage.engine import DiskFull, Engine
 
 _SPACE_CHECK_S = 0.2
@@ -32,14 +31,15 @@ _MAINTENANCE_S = 0.5
 _IDLE_AFTER_S = 2.0
 _HAND_OVER_S = 2.0
 _HAND_OVER_CHECK_S = 0.01
-_TELL_S = 0.01
-"""Followers hear within twice this what is committed, also where no entries follow."""
-_CHORE_S = 0.002
-"""While a replica is installed or removed and nothing else happens, turns begin that far apart."""
+_NOTIFY_COMMIT_S = 0.01
+"""Followers learn the commit index within twice this time, even if no entries follow."""
+_TASK_STEP_S = 0.002
+"""The interval between iterations while only a replica task (installation or removal) is running."""
 _GATHER_S = 0.002
 _GATHER_FROM = 8
-"""While so many wait for writes here, turns begin at least that far apart: what arrives meanwhile shares the
-next one, which costs hardly more for it. With fewer a turn begins as soon as anything arrives."""
+"""With this many pending writes, iterations start at least `_GATHER_S` apart, so that arrivals share one at almost no
+extra cost. With fewer, an iteration starts as soon as anything arrives.
+"""
 T = TypeVar("T")
 
 
@@ -61,7 +61,7 @@ class _Call(NamedTuple):
     function: Callable[[Driver], Any]
     future: Future[Any]
     reads: bool = False
-    """It changes nothing, so it may be called in the middle of a turn."""
+    """The function is read-only, so it may be called in the middle of an iteration."""
 
 
 class _Compact(NamedTuple):
@@ -69,7 +69,7 @@ class _Compact(NamedTuple):
 
 
 class _StopRequested(Exception):
-    """Leaves the wait for disk space when the node is to stop."""
+    """Interrupts the wait for disk space when the node is stopping."""
 
 
 class DriverThread:
@@ -88,15 +88,15 @@ class DriverThread:
         """Prepare the thread.
 
         Args:
-            make_driver: makes the driver, given what it calls to wait for disk space.
+            make_driver: creates the driver, given the function that waits for disk space.
             state: the engine that is synced before a log is compacted.
             tick_ms: length of a Raft tick, milliseconds.
-            deliver: takes completions, on this thread.
-            fatal: takes the error that ended the driver; the node must stop at once.
-            waiting: returns how many proposals of this node have not ended; called on this thread.
+            deliver: receives completions, on this thread.
+            fatal: receives the error that ended the driver; the node must stop at once.
+            waiting: returns the number of pending proposals of this node; called on this thread.
         """
         self.loop: asyncio.AbstractEventLoop = uvloop.new_event_loop()
-        """The loop that everything of Raft happens on."""
+        """The event loop on which all Raft work runs."""
         self.driver = make_driver(self._wait_for_space)
         self.leaders_moved: Callable[[], object] = lambda: None
         """Called on this thread when `Driver.leaders_version` has grown."""
@@ -105,14 +105,14 @@ class DriverThread:
         self._deliver = deliver
         self._fatal = fatal
         self._waiting = waiting
-        self._inbox: deque[_Propose | _Barrier | _Refresh | _Call | _Compact | Arrived] = deque()
+        self._inbox: deque[_Propose | _Barrier | _Refresh | _Call | _Compact | ReceivedSnapshot] = deque()
         self._work = Work()
         self._woken = False
         self._again = False
         self._gathering = False
         self._gathered = False
-        self._telling = False
-        self._resting = False
+        self._notify_scheduled = False
+        self._task_scheduled = False
         self._failed = False
         self._hidden = False
         self._leaders_version = 0
@@ -127,52 +127,52 @@ class DriverThread:
 
     @property
     def views(self) -> Mapping[int, GroupView]:
-        """What may be seen of each group without asking."""
+        """The view of each group, readable without a call to the Raft thread."""
         return self.driver.views
 
     def start(self) -> None:
-        """Start turning. Leaders of groups with one voter are elected before this returns."""
+        """Start the thread. Leaders of single-voter groups are elected before this returns."""
         completions = self.driver.start()
-        assert not completions, "nobody can wait for anything yet"
+        assert not completions, "no request can be pending before the start"
         self._thread.start()
 
     # From any thread
 
     def propose(self, group: int, command: bytes, handle: object) -> None:
-        """Queue an encoded command; its end is delivered under `handle`."""
+        """Queue an encoded command; its outcome is delivered under `handle`."""
         self._inbox.append(_Propose(group, Proposal(command, handle)))
         self._wake()
 
     def barrier(self, group: int, handle: object) -> None:
         """Queue a read barrier.
 
-        Delivered when this replica has applied everything that was acknowledged before, which its leader has proved.
+        It completes when this replica has applied every earlier acknowledged write, as confirmed by the leader.
         """
         self._inbox.append(_Barrier(group, handle))
         self._wake()
 
     def refresh(self) -> None:
-        """Have the state of every replica proven anew, for reads to come: see `GroupView.fresh_at_s`."""
+        """Run a read barrier on every replica, for upcoming reads: see `GroupView.fresh_at_s`."""
         self._inbox.append(_Refresh())
         self._wake()
 
     def call(self, function: Callable[[Driver], T]) -> Future[T]:
-        """Have `function` called with the driver between two turns; it must be short."""
+        """Call `function` with the driver between two iterations; it must be short."""
         future: Future[T] = Future()
         self._inbox.append(_Call(function, future))
         self._wake()
         return future
 
-    def ask(self, function: Callable[[Driver], T]) -> Future[T]:
-        """Do as `call`, with a function that only looks: it is called also while the disk is full."""
+    def inspect(self, function: Callable[[Driver], T]) -> Future[T]:
+        """Like `call`, for a read-only function, which also runs while the disk is full."""
         future: Future[T] = Future()
         self._inbox.append(_Call(function, future, reads=True))
         self._wake()
         return future
 
-    def snapshot(self, group: int, sender: int, message: bytes, staged: Staged) -> None:
-        """Hand in a Raft message that speaks of a snapshot whose content is here."""
-        self._inbox.append(Arrived(group, sender, message, staged))
+    def snapshot(self, group: int, sender: int, message: bytes, staged: StagedContent) -> None:
+        """Queue the Raft message of a snapshot whose content has arrived."""
+        self._inbox.append(ReceivedSnapshot(group, sender, message, staged))
         self._wake()
 
     def run(self, coroutine: Coroutine[Any, Any, T]) -> Future[T]:
@@ -180,14 +180,14 @@ class DriverThread:
         return asyncio.run_coroutine_threadsafe(coroutine, self.loop)
 
     def on_stop(self, close: Callable[[], Awaitable[None]]) -> None:
-        """Have `close` awaited on the Raft loop when it is about to end, and no more turn will come."""
+        """Await `close` on the Raft loop at shutdown, after the last iteration."""
         self._closers.append(close)
 
     def stop(self, *, transfer: bool = False) -> None:
-        """Finish what was queued, and return when the thread has ended.
+        """Finish the queued work, and return when the thread has ended.
 
-        With `transfer`, groups that others can lead are handed to them first, for at most two seconds. What then still
-        waits is delivered as unknown.
+        With `transfer`, first transfer the groups that others can lead, for at most two seconds. Proposals that are
+        still pending then complete with an unknown outcome.
         """
         if self._thread.is_alive() and not self._stopping.is_set():
             if transfer:
@@ -202,48 +202,50 @@ class DriverThread:
         self._syncer.shutdown(wait=True)
 
     def hand_over(self) -> None:
-        """Give every group that another node can lead to it; return when that is done, or after two seconds.
+        """Transfer every group that another node can lead; return when done, or after two seconds.
 
-        What is asked of this node meanwhile is still served.
+        Requests are still served meanwhile.
         """
         deadline_s = time.monotonic() + _HAND_OVER_S
         left = self.call(_begin_hand_over)
-        while self._answered(left) and time.monotonic() < deadline_s and not self._stopping.wait(_HAND_OVER_CHECK_S):
+        while (
+            self._wait_for_count(left) and time.monotonic() < deadline_s and not self._stopping.wait(_HAND_OVER_CHECK_S)
+        ):
             left = self.call(_left_to_hand_over)
 
-    def _answered(self, left: Future[int]) -> int:
+    def _wait_for_count(self, left: Future[int]) -> int:
         try:
             return left.result(timeout=_HAND_OVER_S)
         except (TimeoutError, Stopped):
             return 0
 
     def _wake(self) -> None:
-        # Appended before it is looked at here, and reset before the queue is emptied: nothing stays behind.
+        # Items are appended before this check, and the flag is reset before the queue is drained, so none is missed.
         if not self._woken:
             self._woken = True
             try:
                 self.loop.call_soon_threadsafe(self._on_wake)
             except RuntimeError:  # the loop has ended
-                self._refuse_calls()
+                self._reject_calls()
 
     # From the streams, on the Raft loop
 
     def envelope(self, sender: int, payload: bytes) -> None:
-        """Take what a peer said. On the Raft loop only. Raises `MalformedEnvelope`."""
+        """Accept an envelope from a peer. On the Raft loop only. Raises `MalformedEnvelope`."""
         self._work.add_envelope(sender, payload)
-        self._turn_soon()
+        self._schedule_iteration()
 
     def connected(self, peer: int, version: int) -> None:
-        """A stream to a peer stands, on which this version of the protocol is spoken. On the Raft loop only."""
+        """A stream to a peer is established with this protocol version. On the Raft loop only."""
         self._work.connected.append((peer, version))
-        self._turn_soon()
+        self._schedule_iteration()
 
     def disconnected(self, peer: int) -> None:
         """A stream to or from a peer broke. On the Raft loop only."""
         self._work.disconnected.append(peer)
-        self._turn_soon()
+        self._schedule_iteration()
 
-    def _turn_soon(self) -> None:
+    def _schedule_iteration(self) -> None:
         if not self._again:
             self._again = True
             self.loop.call_soon(self._on_again)
@@ -257,13 +259,13 @@ class DriverThread:
         self._next_tick_s = now_s + self._tick_s
         self._next_maintenance_s = now_s + _MAINTENANCE_S
         self.loop.call_at(self._next_tick_s, self._on_tick)
-        if self._inbox:  # what was asked for before the start
+        if self._inbox:  # requests queued before the start
             self.loop.call_soon(self._on_wake)
         try:
             self.loop.run_forever()
             self.loop.run_until_complete(self._close())
         finally:
-            self._refuse_calls()
+            self._reject_calls()
             self.loop.close()
 
     async def _close(self) -> None:
@@ -276,52 +278,52 @@ class DriverThread:
 
     def _on_wake(self) -> None:
         if self._gathering:
-            self._gathered = True  # and still woken: what is appended until the turn needs no wake-up of its own
+            self._gathered = True  # `_woken` stays set: further items need no wake-up before the iteration
             return
         self._woken = False
-        if self._inbox:  # else an earlier turn has taken it
-            self._turn()
+        if self._inbox:  # otherwise an earlier iteration drained it
+            self._iterate()
 
     def _on_again(self) -> None:
         self._again = False
         if self._gathering:
             self._gathered = True
         else:
-            self._turn()
+            self._iterate()
 
     def _gather(self) -> None:
         self._gathering = True
-        self.loop.call_later(_GATHER_S, self._on_gathered)  # since this iteration of the loop began: a turn ago
+        self.loop.call_later(_GATHER_S, self._on_gathered)  # measured from the start of this event loop pass
 
     def _on_gathered(self) -> None:
         self._gathering = False
         if self._gathered:
             self._gathered = self._woken = False
-            self._turn()
+            self._iterate()
 
-    def _on_tell(self) -> None:
-        self._telling = False
-        self._work.tell_commits = True
-        self._turn_soon()
+    def _on_notify_timer(self) -> None:
+        self._notify_scheduled = False
+        self._work.notify_commits = True
+        self._schedule_iteration()
 
-    def _on_chores(self) -> None:
-        self._resting = False
-        self._turn_soon()
+    def _on_task_timer(self) -> None:
+        self._task_scheduled = False
+        self._schedule_iteration()
 
     def _on_tick(self) -> None:
         now_s = self.loop.time()
-        self._work.ticks = 1  # after a pause of the process, time that nobody could use is not made up for
+        self._work.ticks = 1  # ticks missed while the process was paused are not made up
         self._next_tick_s += self._tick_s
         if self._next_tick_s <= now_s:
             self._next_tick_s = now_s + self._tick_s
         self.loop.call_at(self._next_tick_s, self._on_tick)
-        self._turn()
+        self._iterate()
         if now_s >= self._next_maintenance_s:
             self._next_maintenance_s = now_s + _MAINTENANCE_S
             self._guarded(lambda: self._start_maintenance(idle=now_s - self._last_write_s > _IDLE_AFTER_S))
 
-    def _turn(self) -> None:
-        self._guarded(self._turn_once)
+    def _iterate(self) -> None:
+        self._guarded(self._run_iteration)
 
     def _guarded(self, step: Callable[[], None]) -> None:
         if self._failed:
@@ -330,14 +332,14 @@ class DriverThread:
             step()
         except _StopRequested:
             self._failed = True
-            self._deliver(self.driver.broken_off() + self.driver.abandon(Work(), Stopped()))
+            self._deliver(self.driver.take_undelivered() + self.driver.abandon(Work(), Stopped()))
             self.loop.stop()
         except BaseException as error:
             self._failed = True
             self.loop.stop()
             self._fatal(error)
 
-    def _turn_once(self) -> None:
+    def _run_iteration(self) -> None:
         work, self._work = self._work, Work()
         calls, compact = self._collect(work)
         for call in calls:
@@ -345,33 +347,33 @@ class DriverThread:
         driver = self.driver
         if work.proposals:
             self._last_write_s = self.loop.time()
-        completions = driver.turn(work)
+        completions = driver.run_once(work)
         if completions or work.proposals or driver.applied_something:
-            self._deliver(completions)  # even if nobody waits any more, the metadata may have changed
+            self._deliver(completions)  # even without waiters: the metadata may have changed
         if compact:
             driver.compact(compact)
         if self._hidden:
             self._hidden = False
             driver.show_leaders()
-        self._tell_leaders()
+        self._notify_leader_change()
         if driver.has_more:
-            self._turn_soon()
-        elif driver.has_chores and not self._resting:
-            self._resting = True
-            self.loop.call_later(_CHORE_S, self._on_chores)
-        if driver.has_commits_to_tell and not self._telling:
-            self._telling = True
-            self.loop.call_later(_TELL_S, self._on_tell)
+            self._schedule_iteration()
+        elif driver.has_tasks and not self._task_scheduled:
+            self._task_scheduled = True
+            self.loop.call_later(_TASK_STEP_S, self._on_task_timer)
+        if driver.has_commits_to_notify and not self._notify_scheduled:
+            self._notify_scheduled = True
+            self.loop.call_later(_NOTIFY_COMMIT_S, self._on_notify_timer)
         if not self._gathering and self._waiting() >= _GATHER_FROM:
             self._gather()
 
-    def _tell_leaders(self) -> None:
+    def _notify_leader_change(self) -> None:
         if self.driver.leaders_version != self._leaders_version:
             self._leaders_version = self.driver.leaders_version
             self.leaders_moved()
 
     def _collect(self, work: Work) -> tuple[list[_Call], dict[int, int]]:
-        """Move what is queued into `work`; return what is not for the driver's turn."""
+        """Drain the queue into `work`; return the calls and compactions, which are handled separately."""
         calls: list[_Call] = []
         compact: dict[int, int] = {}
         inbox = self._inbox
@@ -387,7 +389,7 @@ class DriverThread:
                 work.barriers.append((item.group, item.handle))
             elif isinstance(item, _Refresh):
                 work.refresh = True
-            elif isinstance(item, Arrived):
+            elif isinstance(item, ReceivedSnapshot):
                 work.snapshots.append(item)
             elif isinstance(item, _Call):
                 calls.append(item)
@@ -406,19 +408,19 @@ class DriverThread:
             call.future.set_result(result)
 
     def _finish(self) -> None:
-        """Take a last turn for what was queued, give up on the rest, and end the loop."""
+        """Run a last iteration for the queued work, abandon the rest, and stop the loop."""
 
-        def last_turn() -> None:
-            self._turn_once()
+        def last_iteration() -> None:
+            self._run_iteration()
             leftover = self.driver.abandon(Work(), Stopped())
             if leftover:
                 self._deliver(leftover)
             self._failed = True
             self.loop.stop()
 
-        self._guarded(last_turn)
+        self._guarded(last_iteration)
 
-    def _refuse_calls(self) -> None:
+    def _reject_calls(self) -> None:
         calls, _ = self._collect(Work())
         for call in calls:
             if call.future.set_running_or_notify_cancel():
@@ -428,7 +430,7 @@ class DriverThread:
         if self._sync is not None:
             if not self._sync.done():
                 return
-            self._sync.result()  # an error of the sync stops the node, as any error here does
+            self._sync.result()  # a sync error stops the node, like any error here
         due = self.driver.compaction_due(idle=idle)
         if due:
             self._sync = self._syncer.submit(self._make_durable, due)
@@ -440,14 +442,14 @@ class DriverThread:
             self._wake()
 
     def _wait_for_space(self) -> None:
-        """Refuse what is queued, give up on what was proposed, and let a moment pass.
+        """Reject queued requests, abandon pending proposals, and wait briefly.
 
-        Called by the driver in its turn. What peers say meanwhile waits in the sockets, and they do not hear this node:
-        others lead its groups soon.
+        Called by the driver during an iteration. Incoming messages stay in the sockets meanwhile and this node sends
+        nothing, so other nodes soon take over its groups.
         """
         self._hidden = True
         self.driver.hide_leaders()
-        self._tell_leaders()
+        self._notify_leader_change()
         work = Work()
         calls, _ = self._collect(work)
         for call in calls:
@@ -469,4 +471,4 @@ def _begin_hand_over(driver: Driver) -> int:
 
 
 def _left_to_hand_over(driver: Driver) -> int:
-    return driver.leads_elsewhere + driver.waits_for_entries
+    return driver.transferable_groups + driver.waits_for_entries

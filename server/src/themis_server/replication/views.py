@@ -1,8 +1,8 @@
-"""What the rest of the node may see of a group without asking: written by the Raft thread, read anywhere.
+"""Lock-free views of group state: written by the Raft thread, readable from any thread.
 
-Each attribute is written by itself, after the state write that it speaks of is visible, and read by itself. So a reader
-that needs two of them to fit together reads the one that can only get worse last: a strong read takes its value from
-storage first and looks at `lease_until_s` afterwards. There is one object for a replica's whole life.
+Each attribute is written on its own, after the state write that it describes is visible. A reader that needs two values
+to be consistent reads last the one that can only invalidate the result: a strong read fetches its value from storage
+first and checks `lease_until_s` afterwards. A replica has one view object for its whole life.
 """
 
 from __future__ import annotations
@@ -11,20 +11,20 @@ from math import inf
 
 import msgspec
 
-from themis_server.replication.membership import NOBODY, Members
+from themis_server.replication.membership import NO_MEMBERS, Members
 
 
 class GroupView:
-    """One group of this node as of the last turn."""
+    """One group of this node as of the last driver iteration."""
 
     __slots__ = (
         "applied",
         "config_epoch",
         "fresh_at_s",
         "group",
-        "has_forgotten",
-        "in_force",
+        "has_lost_entries",
         "installs",
+        "interim_members",
         "is_leader",
         "leader",
         "lease_until_s",
@@ -45,7 +45,7 @@ class GroupView:
         self.role = "follower"
         """leader, follower, candidate, pre_candidate; a learner is a follower (see `members`)."""
         self.leader = 0
-        """Raft id of who leads, as far as known; 0: nobody is known to."""
+        """Raft id of the leader; 0 if unknown."""
         self.term = 0
         self.is_leader = False
         self.applied = 0
@@ -53,33 +53,34 @@ class GroupView:
         self.version = 0
         """The machine's last version; everything up to it is visible in the state."""
         self.version_ahead = 0
-        """No version in the state is above it: raised before a state write becomes visible, so that who reads it after
-        reading the state names everything that was seen."""
+        """An upper bound on the versions in the state. It is raised before a state write becomes visible, so a value
+        read after reading the state covers everything that was seen.
+        """
         self.rules = 0
-        """By which rules the machine applies entries (see `statemachine.rules`)."""
+        """The active rules version (see `statemachine.rules`)."""
         self.installs = 0
-        """Odd while a snapshot takes the place of the state, which then must not be read; a reader compares it before
-        and after."""
+        """A sequence lock: odd while a snapshot replaces the state. Readers compare it before and after reading."""
         self.lease_until_s = 0.0
-        """Until this reading of `clock.monotonic_s()` nobody else can lead: `inf` for a sole voter, 0 for no lease."""
+        """The lease expiry on `clock.monotonic_s()`: `inf` for a sole voter, 0 for no lease."""
         self.fresh_at_s = -inf
-        """The state includes everything that was acknowledged before this reading. A leader does not use it."""
-        self.members: Members = NOBODY
+        """The state includes every write acknowledged before this monotonic time. A leader does not use it."""
+        self.members: Members = NO_MEMBERS
         self.settled = True
-        """The membership in force is the one that was asked for; on the leader: and a majority knows it."""
-        self.in_force: tuple[tuple[int, ...], tuple[int, ...]] | None = None
-        """On the leader, as long as a desired member cannot be taken in: who votes, and who only follows, until then.
-        None: the members are the desired ones, or are being changed."""
+        """The active membership is the desired one; on the leader, a majority also knows it."""
+        self.interim_members: tuple[tuple[int, ...], tuple[int, ...]] | None = None
+        """On the leader, while a desired member cannot be added: the current voters and learners. None if the members
+        are the desired ones or are being changed.
+        """
         self.config_epoch = 0
-        """The epoch of the topology that last said whom the group shall consist of."""
+        """The epoch of the topology that last set the desired members."""
         self.removed = False
-        """A committed change took this replica out of the group: nobody reads from it any more."""
-        self.has_forgotten = False
-        """The leader counts on entries that this replica does not have any more: its disk went back in time."""
+        """A committed change removed this replica from the group: it serves no more reads."""
+        self.has_lost_entries = False
+        """The leader relies on entries that this replica no longer has: its disk was rolled back."""
         self.released = False
-        """Most of those who stay know of that change: it can be destroyed."""
+        """A majority of the remaining voters knows of the removal: the replica can be destroyed."""
         self.quiesced = False
-        """Nothing happens in the group, and its clock stands."""
+        """The group is idle and receives no ticks."""
 
 
 class GroupStatus(msgspec.Struct, frozen=True):

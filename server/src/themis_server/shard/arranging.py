@@ -13,7 +13,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog import Catalog
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import Arrange, Arrangement, encode_command
+from themis_server.statemachine.command import CollectionDescriptor, RegisterCollections, encode_command
 from themis_server.storage.keys import METADATA_GROUP
 
 _AT_ONCE: Final = 1000
@@ -42,17 +42,19 @@ class Arranging:
         self._told = {group: self._told.get(group) or replica.last_arranged() for group, replica in led.items()}
         known = min(self._told.values(), default=0)
         made = [collection for collection in self._catalog.by_prefix.values() if collection.id > known]
-        lacking = [Arrangement(one.id, one.namespace, one.name) for one in sorted(made, key=lambda one: one.id)]
+        lacking = [
+            CollectionDescriptor(one.id, one.namespace, one.name) for one in sorted(made, key=lambda one: one.id)
+        ]
         self._revision = revision
         for group, replica in led.items():
             if not await self._tell(replica, [one for one in lacking if one.collection > self._told[group]]):
                 self._revision = -1
 
-    async def _tell(self, replica: Replica, lacking: list[Arrangement]) -> bool:
+    async def _tell(self, replica: Replica, lacking: list[CollectionDescriptor]) -> bool:
         with suppress(ThemisServerError):
             for start in range(0, len(lacking), _AT_ONCE):
                 some = lacking[start : start + _AT_ONCE]
-                await replica.propose(encode_command(Arrange(tuple(some))))
+                await replica.propose(encode_command(RegisterCollections(tuple(some))))
                 self._told[replica.group] = some[-1].collection
             return True
         return False

@@ -13,7 +13,7 @@ from contextlib import suppress
 from themis_server.errors import ThemisServerError
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import version
-from themis_server.statemachine.command import Trim, encode_command
+from themis_server.statemachine.command import TrimEvents, encode_command
 from themis_server.storage import keys
 from themis_server.storage.keys import METADATA_GROUP
 
@@ -36,4 +36,4 @@ def _is_due(replica: Replica, cut: int) -> bool:
 
 async def _trim(replica: Replica, cut: int) -> None:
     with suppress(ThemisServerError):
-        await replica.propose(encode_command(Trim(cut)))
+        await replica.propose(encode_command(TrimEvents(cut)))

@@ -43,6 +43,7 @@ from themis_server.shard.wire import (
     Wrote,
     aged,
 )
+from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
     KeyReused,
     LeaseEnd,
@@ -52,7 +53,6 @@ from themis_server.statemachine.command import (
     WriteOp,
     encode_command,
 )
-from themis_server.statemachine.tallies import Tally
 from themis_server.storage.pages import STEP
 from themis_server.storage.values import NAME_BYTES_MAX
 
@@ -70,7 +70,7 @@ class _ReadingPart(_Part, Protocol):
     def version(self) -> int: ...
 
 
-_Counts = tuple[bool, list[Tally], list[dict[int, float]] | None, list[tuple[int, Conformity | None]] | None]
+_Counts = tuple[bool, list[CollectionStats], list[dict[int, float]] | None, list[tuple[int, Conformity | None]] | None]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
 

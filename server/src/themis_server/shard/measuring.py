@@ -14,8 +14,8 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import tallies
-from themis_server.statemachine.command import Measured, encode_command
+from themis_server.statemachine import collection_stats
+from themis_server.statemachine.command import SetInitialSize, encode_command
 from themis_server.storage import keys
 from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
@@ -44,19 +44,19 @@ class Measuring:
                     with suppress(ThemisServerError, ViewLost):
                         await replica.propose(encode_command(await self._measure(replica.group, collection)))
 
-    async def _measure(self, group: int, collection: int) -> Measured:
+    async def _measure(self, group: int, collection: int) -> SetInitialSize:
         view = self._snapshot()
         try:
-            size_bytes = -tallies.decode(view.get(keys.count(group, collection))).size_bytes
+            size_bytes = -collection_stats.decode(view.get(keys.count(group, collection))).size_bytes
             for number, (_, stored) in enumerate(view.scan(*keys.entity_range(group, collection)), 1):
                 size_bytes += len(stored)
                 if number % _SLICE == 0:
                     await asyncio.sleep(_PAUSE_S)
-            return Measured(collection, size_bytes)
+            return SetInitialSize(collection, size_bytes)
         finally:
             view.release()
 
 
 def _incomplete(replica: Replica) -> list[int]:
     found = replica.engine.scan(*keys.counts_range(replica.group))
-    return [int.from_bytes(key[-4:]) for key, stored in found if not tallies.decode(stored).is_complete]
+    return [int.from_bytes(key[-4:]) for key, stored in found if not collection_stats.decode(stored).is_complete]

@@ -16,7 +16,7 @@ from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import version
-from themis_server.statemachine.command import ForgetPoints, Pack, encode_command
+from themis_server.statemachine.command import CompactPoints, ExpirePoints, encode_command
 from themis_server.statemachine.points import DELETED
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
@@ -61,7 +61,7 @@ class Packing:
         oldest = next(_buckets(replica.engine, replica.group, collection.id), None) if days else None
         before = bucket_of(retained_from(days, now_ms))
         if oldest is not None and oldest < before:
-            await replica.propose(encode_command(ForgetPoints(collection.id, before)))
+            await replica.propose(encode_command(ExpirePoints(collection.id, before)))
 
     async def _pack(self, replica: Replica, collection: Collection, now_ms: int) -> None:
         for bucket in list(_buckets(replica.engine, replica.group, collection.id)):
@@ -71,7 +71,7 @@ class Packing:
             finally:
                 view.release()
             for step in due:
-                command = Pack(collection.id, bucket, step.replaced, step.blocks)
+                command = CompactPoints(collection.id, bucket, step.replaced, step.blocks)
                 await replica.propose(encode_command(command))
 
 

@@ -15,19 +15,19 @@ from themis_server.shard.proof import Proofs, settled
 from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, View, judge, lag_between, role_of
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.wire import PLACE_BYTES, Conformity
-from themis_server.statemachine import tallies
+from themis_server.statemachine import collection_stats
+from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
     DropCollection,
     KeyReused,
-    Moved,
     Mutate,
-    Mutated,
+    MutateResult,
     Result,
-    Transacted,
-    Unchecked,
+    StaleSchema,
+    TransactionResult,
+    WrongShard,
     encode_command,
 )
-from themis_server.statemachine.tallies import Tally
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader
 
@@ -77,11 +77,11 @@ class Replica:
 
     # Writing
 
-    async def mutate(self, command: Mutate) -> Mutated | KeyReused:
+    async def mutate(self, command: Mutate) -> MutateResult | KeyReused:
         """Propose writes and return their outcomes, in order; raises as `mutate_encoded`."""
         return await self.mutate_encoded(encode_command(command))
 
-    async def mutate_encoded(self, command: bytes) -> Mutated | KeyReused:
+    async def mutate_encoded(self, command: bytes) -> MutateResult | KeyReused:
         """Propose an encoded `Mutate` and return its outcomes.
 
         Raises:
@@ -89,21 +89,21 @@ class Replica:
                 again: nothing was written.
         """
         result = await self._pending.propose(self.group, command)
-        if isinstance(result, Moved):
+        if isinstance(result, WrongShard):
             raise ThemisServerError(
                 ErrorCode.STALE_EPOCH,
                 f"a key is not in {self.shard_id} since epoch {result.epoch}; nothing was written",
                 epoch=result.epoch,
                 retry_after_s=1,
             )
-        if isinstance(result, Unchecked):
+        if isinstance(result, StaleSchema):
             raise ThemisServerError(
                 ErrorCode.SCHEMA_CHANGED,
                 f"the schema in {self.shard_id}, or the document, is another one than was checked; nothing was written",
                 revision=result.revision,
                 retry_after_s=0,
             )
-        assert isinstance(result, Mutated | KeyReused)
+        assert isinstance(result, MutateResult | KeyReused)
         return result
 
     async def drop_collection(self, collection: int) -> None:
@@ -116,10 +116,10 @@ class Replica:
         assert result is not None
         return result
 
-    async def change(self, command: bytes) -> Transacted:
+    async def change(self, command: bytes) -> TransactionResult:
         """Propose an encoded command of the metadata."""
         result = await self._pending.propose(self.group, command)
-        assert isinstance(result, Transacted)
+        assert isinstance(result, TransactionResult)
         return result
 
     # Reading under a promise
@@ -300,9 +300,9 @@ class Replica:
         """Whether the collection was dropped from this shard."""
         return self.engine.get(keys.dropped(self.group, collection)) is not None
 
-    def tally(self, collection: int) -> Tally:
+    def tally(self, collection: int) -> CollectionStats:
         """Return what this shard has of a collection: entities, bytes, and the version of the last write."""
-        return tallies.decode(self.engine.get(keys.count(self.group, collection)))
+        return collection_stats.decode(self.engine.get(keys.count(self.group, collection)))
 
     def indexes(self, collection: int) -> IndexLayout:
         """Return which indexes a collection has in this shard, and how far they are built."""

@@ -11,7 +11,7 @@ from themis_server.metadata import releases
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import BeginRules, Own, Ownership, encode_command
+from themis_server.statemachine.command import ActivateRules, Ownership, SetOwnership, encode_command
 from themis_server.storage.keys import METADATA_GROUP
 
 _log = get_logger(__name__)
@@ -37,7 +37,7 @@ async def _begin(replica: Replica, rules: int, topology: TopologyView) -> None:
     ranges = tuple(topology.table.ranges(replica.shard_id))
     with suppress(ThemisServerError):
         if replica.view.rules < rules:
-            await replica.propose(encode_command(BeginRules(rules)))
+            await replica.propose(encode_command(ActivateRules(rules)))
             _log.info("shard.rules.begun", shard=replica.shard_id, rules=rules)
         # The first revision: it changes nothing where somebody was faster.
-        await replica.propose(encode_command(Own(Ownership(1, topology.table_epoch, ranges))))
+        await replica.propose(encode_command(SetOwnership(Ownership(1, topology.table_epoch, ranges))))

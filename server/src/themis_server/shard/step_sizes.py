@@ -1,7 +1,7 @@
 """How many documents a step of a build takes into an index: as many as fit into a few milliseconds.
 
 Nothing else is applied during a step, and a document may cost 2 us or, with a large polygon or array, a thousand times
-that. So steps are timed where they are applied. What is found here reaches the state only as the number in a `Fill`.
+that. So steps are timed where they are applied. The result reaches the state only through `BackfillIndex`.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable
 from typing import Final
 
-from themis_server.statemachine.command import Fill
-from themis_server.statemachine.indexes import Filled
+from themis_server.statemachine.command import BackfillIndex
+from themis_server.statemachine.indexes import BackfillProgress
 
 _STEP_S: Final = 0.003
 """For reading documents and making their entries."""
@@ -34,11 +34,11 @@ class StepSizes:
         self._cpu_s = cpu_s
         self._sizes: dict[tuple[int, int], int] = {}
 
-    def next_step(self, collection: int, index: int) -> Fill:
+    def next_step(self, collection: int, index: int) -> BackfillIndex:
         """Return the command that builds an index further, in any shard."""
-        return Fill(collection, index, self._sizes.get((collection, index), _FIRST))
+        return BackfillIndex(collection, index, self._sizes.get((collection, index), _FIRST))
 
-    def timed(self, command: Fill, step: Callable[[], Filled]) -> None:
+    def timed(self, command: BackfillIndex, step: Callable[[], BackfillProgress]) -> None:
         """Do a step, and learn from it."""
         before_s = self._cpu_s()
         taken, entries = step()

@@ -269,7 +269,7 @@ class Dropped(msgspec.Struct, array_like=True, frozen=True, tag="d"):
 
 
 class Changed(msgspec.Struct, array_like=True, frozen=True, tag="t"):
-    """The answer to a metadata command (see statemachine.command.Transacted)."""
+    """The answer to a metadata command (see statemachine.command.TransactionResult)."""
 
     succeeded: bool
     revision: int

@@ -1,7 +1,9 @@
-"""What a committed entry does to the state: deterministic commands over ordered keys.
+"""The replicated state machines: apply committed Raft log entries to the ordered key-value store.
 
-Its one job: turn (state, entry) into (state', outcomes). Invariant: the same entries give the same state on every
-replica, byte for byte, so nothing here reads a clock, a random source, a file, a socket or the configuration of a
-node; what varies is carried in the entry. Must not know: who waits for the outcome, how the entry got here, or that
-there are other replicas.
+`data` is the state machine of a data shard, `meta` that of the cluster metadata, and `command` defines the log entries
+and their results.
+
+Invariant: the same entries produce the same state on every replica, byte for byte. Nothing here reads a clock, a random
+source, a file, a socket or the node's configuration; anything that varies is carried in the entry. The package knows
+nothing about clients, the transport or other replicas.
 """

@@ -1,4 +1,4 @@
-"""What a write did to an entity, told to everybody in the state machine who keeps something about it."""
+"""The interface through which statistics, change events, indexes and time series observe entity writes."""
 
 from __future__ import annotations
 
@@ -8,31 +8,31 @@ from themis_server.statemachine.command import Write
 from themis_server.storage.engine import Overlay
 
 
-class Change(NamedTuple):
-    """An entity's stored forms before and after a write (None: it did not exist, or does not any more)."""
+class EntityChange(NamedTuple):
+    """An entity's stored form before and after a write (None: it does not exist)."""
 
     write: Write
     before: bytes | None
     after: bytes | None
     version: int
-    """Of the write, which is that of the entity after it, and the place of its event."""
+    """The version of the write. It is also the entity's new version and the key of its change event."""
 
 
-class Consumer(Protocol):
-    """Puts what follows from changes into the same atomic write."""
+class ChangeListener(Protocol):
+    """Maintains derived data in the same atomic write batch as the change."""
 
-    def take(self, change: Change, overlay: Overlay) -> None:
-        """Take a change."""
+    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
+        """Handle one change."""
         ...
 
-    def settle(self, overlay: Overlay) -> None:
-        """Put what is still in memory into the write: all changes of a command were taken."""
+    def flush(self, overlay: Overlay) -> None:
+        """Add buffered updates to the batch. Called after the last change of a command."""
         ...
 
-    def undo(self) -> None:
-        """Forget what was taken since the last `settle`: the command has failed, and its part of the write goes."""
+    def rollback(self) -> None:
+        """Discard the changes since the last `flush`: the command failed and its writes are rolled back."""
         ...
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
-        """Take it that all entities of a collection are gone, for good."""
+        """Handle the permanent removal of all entities of a collection."""
         ...

@@ -1,8 +1,8 @@
-"""What a log entry says.
+"""The format of Raft log entries: the commands, their encoding and their results.
 
-An entry's payload is MessagePack of `Entry`: the leader's clock reading and the commands proposed together. Structs are
-arrays on the wire; a field is only ever appended, with a default, so that older entries stay readable. `FORMAT` is
-the first byte of every payload and changes only if that is not enough.
+An entry's payload is an `Entry` in MessagePack: the leader's clock reading and a batch of commands. Structs are encoded
+as arrays; fields are only ever appended, with a default, so that older entries stay readable. `FORMAT` is the first
+byte of every payload and changes only if appending is not enough.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from themis_server.indexes.secondary.entries import Index
 
 FORMAT = b"\x01"
 VIOLATED: Final = -1
-"""In place of the revision of a schema; see `Mutate.schema`."""
+"""Sentinel for `Mutate.schema`: the documents violate the schema."""
 
 
 class WriteOp(IntEnum):
@@ -26,7 +26,7 @@ class WriteOp(IntEnum):
     PATCH = 1
     DELETE = 2
     CHECK = 3
-    """Only `expect` is looked at: for atomic commands, whose writes depend on what they do not write."""
+    """Only evaluate `expect`. For atomic commands that depend on entities they do not write."""
 
 
 class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -48,29 +48,28 @@ class Write(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 
 class PointRow(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """Points of some series of a collection in one bucket: a row of `timeseries.rows`."""
+    """One bucket's points for one or more series of a collection, encoded as in `timeseries.rows`."""
 
     collection: int
     bucket: int
     row: bytes
 
 
-class Swap(msgspec.Struct, array_like=True, frozen=True):
-    """Set the value of a record, if the one that it has has this checksum (`idempotency.checksum`)."""
+class CompareAndSwap(msgspec.Struct, array_like=True, frozen=True):
+    """Set the value of an idempotency record if its current value has the `expected` `idempotency.checksum`."""
 
     expected: bytes
     value: bytes
 
 
 class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
-    """Writes to entities of one shard, each succeeding or failing by itself, all in one atomic write.
+    """Entity writes to one shard, applied in one storage batch. Each write succeeds or fails independently.
 
-    An `atomic` one makes all of its writes or none: the first that fails has its outcome, all others are `NOT_MADE`.
-
-    With a `digest` (16 bytes, from the caller and its idempotency key) the outcomes are remembered until `expires_ms`
-    (Unix time by the leader's clock), and the same digest answers them again without writing; `fingerprint` tells a
-    repeated request from another one under the same key. `document_bytes_max` bounds what a patch may grow a document
-    to.
+    An `atomic` command applies all writes or none: the first failing write reports its outcome, all others `ABORTED`.
+    With a `digest` (16 bytes, derived from the caller and its idempotency key) the outcomes are stored until
+    `expires_ms` (Unix time on the leader's clock) and replayed for the same digest without writing; `fingerprint`
+    distinguishes a retry from a different request under the same key. `document_bytes_max` limits the size of a patched
+    document.
     """
 
     writes: tuple[Write, ...]
@@ -81,45 +80,49 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     records_max: int = 100_000
     atomic: bool = False
     table_epoch: int = 0
-    """Since which epoch the token table is in force by which the writes were placed; 0: not known."""
+    """The epoch at which the token table that routed the writes became active; 0 if unknown."""
     points: tuple[PointRow, ...] = ()
-    """Points of series, which have to be there after the writes, or nothing at all is written (`SERIES_LACKING`). A
-    command with points is not atomic; they have one outcome, behind those of the writes."""
+    """Time-series points. Their series must exist after the writes, or nothing is written (`SERIES_MISSING`). A command
+    with points is not atomic; the points share one outcome, which follows those of the writes.
+    """
     schema: int = 0
-    """The revision of the collection's schema by which the documents were checked; 0: none. `VIOLATED`: they do not
-    conform, and all that is asked is what an earlier request under the digest was answered."""
+    """The schema revision that the documents were validated against; 0 for none. `VIOLATED`: they are invalid, and the
+    command only looks up the result of an earlier request with the same digest.
+    """
     merged_with: int = -1
-    """Of a patch, the version (0: no entity) that it was merged with to be checked; -1: there was nothing to check.
-    What it makes of another version may not conform."""
-    swap: Swap | None = None
-    """Instead of writing, compare and swap the record under `digest`. The one outcome is `CHECKED`, or else
-    `PRECONDITION_FAILED`, with the record's value in the answer."""
+    """For a patch, the entity version (0: no entity) that it was merged with for validation; -1 if no validation was
+    needed. Merged with another version, the result may violate the schema.
+    """
+    swap: CompareAndSwap | None = None
+    """Instead of writing, compare and swap the record under `digest`. The single outcome is `CHECKED`, or
+    `PRECONDITION_FAILED` with the record's current value in the result.
+    """
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
-    """Remove every entity of a collection from the shard, and refuse later writes to it."""
+    """Remove every entity of a collection from the shard, and reject later writes to it."""
 
     collection: int
 
 
-class Arrangement(msgspec.Struct, array_like=True, frozen=True):
-    """What a shard has to know of a collection, since nothing that is applied may look into the catalog."""
+class CollectionDescriptor(msgspec.Struct, array_like=True, frozen=True):
+    """A shard's copy of a collection's catalog name, since the state machine must not read the catalog."""
 
     collection: int
     namespace: str
     name: str
 
 
-class Arrange(msgspec.Struct, array_like=True, frozen=True, tag="a"):
-    """Tell a shard of collections. What it knew of them before is replaced."""
+class RegisterCollections(msgspec.Struct, array_like=True, frozen=True, tag="a"):
+    """Store collection descriptors in a shard, replacing earlier ones for the same collections."""
 
-    arrangements: tuple[Arrangement, ...]
+    descriptors: tuple[CollectionDescriptor, ...]
 
 
 class Ownership(msgspec.Struct, array_like=True, frozen=True):
-    """Which keys a shard has: [start, end] of their hashes, both included and ascending, as of an epoch.
+    """The key hash ranges that a shard owns as of an epoch: inclusive [start, end] pairs in ascending order.
 
-    Each change has the next `revision`, so that one that comes late, or twice, changes nothing.
+    Each change increments `revision`, so a late or duplicate change has no effect.
     """
 
     revision: int = 0
@@ -127,23 +130,23 @@ class Ownership(msgspec.Struct, array_like=True, frozen=True):
     ranges: tuple[tuple[int, int], ...] = ()
 
 
-class Own(msgspec.Struct, array_like=True, frozen=True, tag="o"):
-    """Change which keys a shard has."""
+class SetOwnership(msgspec.Struct, array_like=True, frozen=True, tag="o"):
+    """Change the hash ranges that a shard owns."""
 
     ownership: Ownership
 
 
-class Measured(msgspec.Struct, array_like=True, frozen=True, tag="s"):
-    """Say how many bytes the entities of a collection had when newer rules began, which did not count them before."""
+class SetInitialSize(msgspec.Struct, array_like=True, frozen=True, tag="s"):
+    """Record a collection's size in bytes as of the switch to rules version 1; version 0 did not track sizes."""
 
     collection: int
     size_bytes: int
 
 
 class SetIndexes(msgspec.Struct, array_like=True, frozen=True, tag="x"):
-    """Say which indexes a collection has. Those that are new to the shard are empty, and are built by `Fill`.
+    """Set the indexes of a collection. Indexes new to the shard start empty and are built by `BackfillIndex`.
 
-    A `revision` that is not greater than that of the last one changes nothing.
+    Ignored unless `revision` is greater than the last one applied.
     """
 
     collection: int
@@ -153,24 +156,24 @@ class SetIndexes(msgspec.Struct, array_like=True, frozen=True, tag="x"):
 
 
 class SetSchema(msgspec.Struct, array_like=True, frozen=True, tag="h"):
-    """Take documents of a collection only if they were checked by this revision of its schema, or a later one."""
+    """Accept a collection's documents only if they were validated against this schema revision or a later one."""
 
     collection: int
     revision: int
 
 
-class Fill(msgspec.Struct, array_like=True, frozen=True, tag="i"):
-    """Take the next entities of a collection into an index that is being built."""
+class BackfillIndex(msgspec.Struct, array_like=True, frozen=True, tag="i"):
+    """Add the next batch of a collection's entities to an index that is being built."""
 
     collection: int
     index: int
     entities: int
 
 
-class Pack(msgspec.Struct, array_like=True, frozen=True, tag="p"):
-    """Put other rows of points in the place of some that say the same: by series and version, and with their bytes.
+class CompactPoints(msgspec.Struct, array_like=True, frozen=True, tag="p"):
+    """Replace rows of points with equivalent compacted rows. A row is identified by series and version.
 
-    Nothing happens unless all that is replaced is there. What is compressed was so by the leader alone.
+    Has no effect unless all replaced rows exist. Only the leader compresses; the command carries the resulting bytes.
     """
 
     collection: int
@@ -179,21 +182,21 @@ class Pack(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     rows: tuple[tuple[bytes, int, bytes], ...]
 
 
-class ForgetPoints(msgspec.Struct, array_like=True, frozen=True, tag="w"):
+class ExpirePoints(msgspec.Struct, array_like=True, frozen=True, tag="w"):
     """Remove the points of a collection that are in buckets before this one."""
 
     collection: int
     bucket: int
 
 
-class Trim(msgspec.Struct, array_like=True, frozen=True, tag="f"):
-    """Forget the events of versions below this one."""
+class TrimEvents(msgspec.Struct, array_like=True, frozen=True, tag="f"):
+    """Delete the change events below this version."""
 
     version: int
 
 
-class BeginRules(msgspec.Struct, array_like=True, frozen=True, tag="r"):
-    """Go by newer rules from here on (see `statemachine.rules`)."""
+class ActivateRules(msgspec.Struct, array_like=True, frozen=True, tag="r"):
+    """Switch to a newer rules version from this entry on (see `statemachine.rules`)."""
 
     rules: int
 
@@ -227,7 +230,7 @@ class MetadataTransaction(msgspec.Struct, array_like=True, frozen=True, tag="t")
 
 
 class LeaseGrant(msgspec.Struct, array_like=True, frozen=True, tag="g"):
-    """Start a lease, or keep it alive: it ends `ttl_ms` after the entry's time. A `lease` of 0 asks for a new one."""
+    """Grant or renew a lease: it ends `ttl_ms` after the entry's time. A `lease` of 0 requests a new one."""
 
     lease: int
     ttl_ms: int
@@ -243,16 +246,16 @@ class LeaseEnd(msgspec.Struct, array_like=True, frozen=True, tag="e"):
 Command = (
     Mutate
     | DropCollection
-    | Arrange
-    | Own
-    | Measured
+    | RegisterCollections
+    | SetOwnership
+    | SetInitialSize
     | SetIndexes
     | SetSchema
-    | Fill
-    | Pack
-    | ForgetPoints
-    | Trim
-    | BeginRules
+    | BackfillIndex
+    | CompactPoints
+    | ExpirePoints
+    | TrimEvents
+    | ActivateRules
     | MetadataTransaction
     | LeaseGrant
     | LeaseEnd
@@ -279,17 +282,17 @@ _decoder = msgspec.msgpack.Decoder(Entry)
 
 
 class UnreadableEntry(Exception):
-    """A committed entry does not decode: damage, or a format newer than this program."""
+    """A committed entry cannot be decoded: it is corrupt, or its format is newer than this release."""
 
 
 def encode_command(command: Command) -> bytes:
-    """Return a command as it stands in an entry."""
+    """Encode a command for inclusion in an entry."""
     return _encoder.encode(command)
 
 
-def encode_arrangement(arrangement: Arrangement) -> bytes:
-    """Return an arrangement as the shard keeps it."""
-    return _encoder.encode(arrangement)
+def encode_descriptor(descriptor: CollectionDescriptor) -> bytes:
+    """Encode a collection descriptor for storage in the shard."""
+    return _encoder.encode(descriptor)
 
 
 def encode_entry(proposed: int, commands: list[bytes]) -> bytes:
@@ -298,17 +301,19 @@ def encode_entry(proposed: int, commands: list[bytes]) -> bytes:
 
 
 def decode_entry(payload: bytes) -> Entry:
-    """Return what an entry says; raises `UnreadableEntry`."""
+    """Decode an entry's payload; raises `UnreadableEntry`."""
     if payload[:1] != FORMAT:
-        raise UnreadableEntry(f"the entry has format {payload[:1].hex() or 'none'}, this program reads {FORMAT.hex()}")
+        raise UnreadableEntry(
+            f"unsupported log entry format {payload[:1].hex() or 'none'}; this release reads format {FORMAT.hex()}"
+        )
     try:
         return _decoder.decode(memoryview(payload)[1:])
     except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise UnreadableEntry(f"the entry does not decode: {error}") from error
+        raise UnreadableEntry(f"cannot decode the log entry: {error}") from error
 
 
 class Status(IntEnum):
-    """How one write ended. The numbers are stored with idempotency records: never renumber."""
+    """The status of one write. The numbers are stored in idempotency records: never renumber."""
 
     CREATED = 0
     REPLACED = 1
@@ -318,64 +323,65 @@ class Status(IntEnum):
     COLLECTION_DROPPED = 5
     DOCUMENT_TOO_LARGE = 6
     CHECKED = 7
-    """What a `CHECK` expects is so."""
-    NOT_MADE = 8
-    """Another write of the same atomic command has failed."""
-    RULES_LACKING = 9
-    """The shard does not go by the rules yet that the command needs; nothing was written."""
+    """The precondition of a `CHECK` holds."""
+    ABORTED = 8
+    """Another write of the same atomic command failed."""
+    RULES_TOO_OLD = 9
+    """The command needs a rules version that the shard has not activated yet; nothing was written."""
     APPENDED = 10
     """Points were written."""
-    SERIES_LACKING = 11
-    """The shard has not all of the series that there are points of; nothing was written, nor remembered."""
+    SERIES_MISSING = 11
+    """Some points belong to a series that the shard does not have; nothing was written or recorded."""
 
 
 SUCCEEDED = frozenset({Status.CREATED, Status.REPLACED, Status.DELETED, Status.CHECKED})
-"""With these a write, or a check, did what it was to do."""
+"""The statuses of a successful write or check."""
 
 
 class Outcome(NamedTuple):
-    """The end of one write: its status, and the entity's version after it (0 when there is none)."""
+    """The outcome of one write: its status, and the entity's version after it (0 if there is no entity)."""
 
     status: int
     version: int
 
 
-class Mutated(NamedTuple):
-    """The answer to a `Mutate`: an outcome per write, and whether they were remembered from an earlier request."""
+class MutateResult(NamedTuple):
+    """The result of a `Mutate`: one outcome per write, and whether they were replayed from an earlier request."""
 
     outcomes: tuple[Outcome, ...]
     replayed: bool = False
     version: int = 0
-    """The shard's last version after it: what has seen that the shard has no such entity has seen the shard up to here.
-    0: not known."""
+    """The shard's last version after the command. A client that observed an entity's absence has observed the shard up
+    to this version. 0 if unknown.
+    """
     value: bytes = b""
-    """Of a record that was not swapped."""
+    """The record's current value after a failed compare-and-swap."""
 
 
 class KeyReused(NamedTuple):
-    """The answer to a `Mutate` whose idempotency key an earlier, different request has used."""
+    """The result of a `Mutate` whose idempotency key was used by an earlier, different request."""
 
 
-class Moved(NamedTuple):
-    """The answer to a `Mutate` with a key that the shard does not have: nothing was written, nor remembered."""
+class WrongShard(NamedTuple):
+    """The result of a `Mutate` with a key that the shard does not own; nothing was written or recorded."""
 
     epoch: int
-    """Whose token table is older than this has to be looked for the owner again."""
+    """A caller whose token table is older than this epoch must look up the owner again."""
 
 
-class Unchecked(NamedTuple):
-    """The answer to a `Mutate` whose documents have to be checked again: nothing was written, nor remembered."""
+class StaleSchema(NamedTuple):
+    """The result of a `Mutate` whose documents must be validated again; nothing was written or recorded."""
 
     revision: int
-    """The schema that is in force."""
+    """The active schema revision."""
 
 
-class Transacted(NamedTuple):
-    """The answer to a metadata command: whether its conditions held, and the revision after it."""
+class TransactionResult(NamedTuple):
+    """The result of a metadata command: whether its conditions held, and the revision after it."""
 
     succeeded: bool
     revision: int
     lease: int = 0
 
 
-Result = Mutated | KeyReused | Moved | Unchecked | Transacted
+Result = MutateResult | KeyReused | WrongShard | StaleSchema | TransactionResult

@@ -1,49 +1,49 @@
-"""The state machine of a data shard: entities, their counts, change events and remembered requests."""
+"""The state machine of a data shard: entities, collection statistics, change events and idempotency records."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
 
-from themis_server.statemachine import first_rules, idempotency, patch, rules, version
-from themis_server.statemachine.changes import Change, Consumer
+from themis_server.statemachine import idempotency, legacy_rules, patch, rules, version
+from themis_server.statemachine.changes import ChangeListener, EntityChange
+from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import (
     SUCCEEDED,
-    Arrange,
-    BeginRules,
+    ActivateRules,
+    BackfillIndex,
+    CompactPoints,
+    CompareAndSwap,
     DropCollection,
-    Fill,
-    ForgetPoints,
+    ExpirePoints,
     KeyReused,
-    Measured,
-    Moved,
     Mutate,
-    Mutated,
+    MutateResult,
     Outcome,
-    Own,
-    Pack,
     PointRow,
+    RegisterCollections,
     Result,
     SetIndexes,
+    SetInitialSize,
+    SetOwnership,
     SetSchema,
+    StaleSchema,
     Status,
-    Swap,
-    Transacted,
-    Trim,
-    Unchecked,
+    TransactionResult,
+    TrimEvents,
     UnreadableEntry,
     Write,
     WriteOp,
+    WrongShard,
     decode_entry,
-    encode_arrangement,
+    encode_descriptor,
 )
-from themis_server.statemachine.events import Events
-from themis_server.statemachine.indexes import Filled, Indexes
+from themis_server.statemachine.events import EventWriter
+from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
 from themis_server.statemachine.machine import load_state, save_state
-from themis_server.statemachine.ownership import Owned
-from themis_server.statemachine.points import Points
-from themis_server.statemachine.schemas import Schemas
-from themis_server.statemachine.tallies import Tallies
+from themis_server.statemachine.ownership import OwnedRanges
+from themis_server.statemachine.points import PointWriter
+from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.timeseries.rows import series_of
@@ -55,134 +55,137 @@ class DataMachine:
     """Applies the committed entries of one shard.
 
     Args:
-        shard: Its number.
-        reader: The state.
-        stepping: Is given each step of a build and does it, once: so it can be timed by somebody who has a clock.
+        shard: The shard number.
+        reader: The stored state.
+        run_backfill: Must run each index backfill step exactly once. Lets the caller time it, as this package has
+            no clock.
     """
 
     def __init__(
         self,
         shard: int,
         reader: Reader,
-        stepping: Callable[[Fill, Callable[[], Filled]], object] = lambda _command, step: step(),
+        run_backfill: Callable[[BackfillIndex, Callable[[], BackfillProgress]], object] = lambda _command, step: step(),
     ) -> None:
         self.shard = shard
-        self._stepping = stepping
+        self._run_backfill = run_backfill
         self.state = load_state(reader, shard)
         start, end = keys.dropped_range(shard)
         self._dropped = {int.from_bytes(key[-4:]) for key, _ in reader.scan(start, end)}
-        self._owned = Owned(reader, shard)
+        self._owned = OwnedRanges(reader, shard)
         self._prefixes: dict[int, bytes] = {}
-        self._expiries = idempotency.Expiries(shard)
-        self._tallies = Tallies(shard)
-        self._indexes = Indexes(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
-        self._points = Points(shard)
-        self._schemas = Schemas(shard, reader)
-        self._consumers = self._who_is_told()
+        self._expiries = idempotency.ExpiryQueue(shard)
+        self._statistics = StatsMaintainer(shard)
+        self._indexes = IndexMaintainer(shard, reader, legacy_geo=self.state.rules < rules.GEO_SHAPES)
+        self._points = PointWriter(shard)
+        self._schemas = SchemaRevisions(shard, reader)
+        self._listeners = self._create_listeners()
 
-    def _who_is_told(self) -> tuple[Consumer, ...]:
-        """Return who is told of each change, in this order."""
+    def _create_listeners(self) -> tuple[ChangeListener, ...]:
+        """Return the change listeners of the active rules version, in call order."""
         if not self.state.rules:
-            return first_rules.Counts(self.shard), first_rules.Events(self.shard)
-        return self._tallies, Events(self.shard), self._indexes, self._points
+            return legacy_rules.LegacyCounter(self.shard), legacy_rules.LegacyEventWriter(self.shard)
+        return self._statistics, EventWriter(self.shard), self._indexes, self._points
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
-        """Apply one committed entry and answer each of its commands, in order."""
+        """Apply one committed entry and return the result of each of its commands, in order."""
         results: list[Result] = []
         if payload:
             entry = decode_entry(payload)
             now_ms = version.to_unix_ms(entry.proposed)
-            proposed = self._believed(entry.proposed, overlay) if self.state.rules else entry.proposed
+            proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
             for command in entry.commands:
                 if isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
                 elif isinstance(command, DropCollection):
                     results.append(self._drop(command.collection, proposed, overlay))
-                elif isinstance(command, Arrange):
-                    results.append(self._arrange(command, overlay))
-                elif isinstance(command, Own):
-                    results.append(Transacted(self._owned.change(command.ownership, overlay), 0))
-                elif isinstance(command, Measured):
-                    self._tallies.measured(command.collection, command.size_bytes, overlay)
-                    results.append(Mutated(()))
+                elif isinstance(command, RegisterCollections):
+                    results.append(self._register_collections(command, overlay))
+                elif isinstance(command, SetOwnership):
+                    results.append(TransactionResult(self._owned.change(command.ownership, overlay), 0))
+                elif isinstance(command, SetInitialSize):
+                    self._statistics.add_initial_size(command.collection, command.size_bytes, overlay)
+                    results.append(MutateResult(()))
                 elif isinstance(command, SetIndexes):
                     if command.collection not in self._dropped:
                         self._indexes.set(command, overlay)
-                    results.append(Mutated(()))
+                    results.append(MutateResult(()))
                 elif isinstance(command, SetSchema):
                     if command.collection not in self._dropped:
                         self._schemas.set(command, overlay)
-                    results.append(Mutated(()))
-                elif isinstance(command, Fill):
-                    self._stepping(command, partial(self._indexes.fill, command, overlay))
-                    results.append(Mutated(()))
-                elif isinstance(command, Pack):
-                    self._points.pack(command, overlay)
-                    results.append(Mutated(()))
-                elif isinstance(command, ForgetPoints):
-                    self._points.forget(command, overlay)
-                    results.append(Mutated(()))
-                elif isinstance(command, Trim):
+                    results.append(MutateResult(()))
+                elif isinstance(command, BackfillIndex):
+                    self._run_backfill(command, partial(self._indexes.backfill, command, overlay))
+                    results.append(MutateResult(()))
+                elif isinstance(command, CompactPoints):
+                    self._points.compact(command, overlay)
+                    results.append(MutateResult(()))
+                elif isinstance(command, ExpirePoints):
+                    self._points.expire(command, overlay)
+                    results.append(MutateResult(()))
+                elif isinstance(command, TrimEvents):
                     results.append(self._trim(command.version, overlay))
-                elif isinstance(command, BeginRules):
-                    results.append(self._begin_rules(command.rules, overlay))
+                elif isinstance(command, ActivateRules):
+                    results.append(self._activate_rules(command.rules, overlay))
                 else:
                     raise UnreadableEntry(
-                        f"shard {self.shard} was given a {type(command).__name__}, which is not for data shards"
+                        f"shard {self.shard} received a {type(command).__name__} command, which is not for data shards"
                     )
         self.state.applied_index, self.state.applied_term = index, term
         save_state(overlay, self.shard, self.state)
         return results
 
-    def _begin_rules(self, begun: int, overlay: Overlay) -> Result:
-        if begun > rules.NEWEST:
-            raise UnreadableEntry(f"shard {self.shard} goes on by rules {begun}, this program knows {rules.NEWEST}")
-        if self.state.rules < rules.GEO_SHAPES <= begun:
+    def _activate_rules(self, rules_version: int, overlay: Overlay) -> Result:
+        if rules_version > rules.NEWEST:
+            raise UnreadableEntry(
+                f"shard {self.shard} requires rules version {rules_version}; this release supports up to {rules.NEWEST}"
+            )
+        if self.state.rules < rules.GEO_SHAPES <= rules_version:
             self._indexes.rebuild_geo(overlay)
-        if begun > self.state.rules:
-            self.state.rules = begun
-            self._consumers = self._who_is_told()
-        return Mutated(())
+        if rules_version > self.state.rules:
+            self.state.rules = rules_version
+            self._listeners = self._create_listeners()
+        return MutateResult(())
 
     def _mutate(self, command: Mutate, proposed: int, now_ms: int, overlay: Overlay) -> Result:
-        if self.state.rules < rules.NEWEST and self.state.rules < _rules_of(command):
-            return Mutated((Outcome(Status.RULES_LACKING, 0),) * (len(command.writes) + bool(command.points)))
+        if self.state.rules < rules.NEWEST and self.state.rules < _required_rules(command):
+            return MutateResult((Outcome(Status.RULES_TOO_OLD, 0),) * (len(command.writes) + bool(command.points)))
         if command.swap is not None:
             return self._swap(command, command.swap, now_ms, overlay)
         if command.digest:
-            record = idempotency.recall(overlay, self.shard, command.digest, now_ms)
+            record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
             if record is not None:
                 if record.fingerprint != command.fingerprint:
                     return KeyReused()
                 outcomes = tuple([Outcome(status, at) for status, at in record.outcomes])
-                return Mutated(outcomes, True, self.state.last_version)
-        if command.table_epoch < self._owned.epoch and self._owned.lacks(_uuids(command)):
-            return Moved(self._owned.epoch)
-        if command.points and self._points.lacks(command.points, command.writes, overlay):
-            return Mutated((Outcome(Status.SERIES_LACKING, 0),) * (len(command.writes) + 1))
-        if (command.schema or self._schemas.revisions) and self._schemas.refuse(command, overlay):
-            return Unchecked(self._schemas.revisions.get(command.writes[0].collection, 0))
-        make = self._make_all_or_none if command.atomic else self._make_each
-        outcomes = make(command, proposed, overlay)
+                return MutateResult(outcomes, True, self.state.last_version)
+        if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
+            return WrongShard(self._owned.epoch)
+        if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
+            return MutateResult((Outcome(Status.SERIES_MISSING, 0),) * (len(command.writes) + 1))
+        if (command.schema or self._schemas.revisions) and self._schemas.needs_revalidation(command, overlay):
+            return StaleSchema(self._schemas.revisions.get(command.writes[0].collection, 0))
+        apply_writes = self._apply_atomically if command.atomic else self._apply_each
+        outcomes = apply_writes(command, proposed, overlay)
         if command.digest:
-            self._remember(command, outcomes, now_ms, overlay)
-        return Mutated(outcomes, False, self.state.last_version)
+            self._store_record(command, outcomes, now_ms, overlay)
+        return MutateResult(outcomes, False, self.state.last_version)
 
-    def _swap(self, command: Mutate, swap: Swap, now_ms: int, overlay: Overlay) -> Result:
-        if command.table_epoch < self._owned.epoch and self._owned.lacks(_uuids(command)):
-            return Moved(self._owned.epoch)
-        record = idempotency.recall(overlay, self.shard, command.digest, now_ms)
+    def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
+        if command.table_epoch < self._owned.epoch and self._owned.any_foreign(_uuids(command)):
+            return WrongShard(self._owned.epoch)
+        record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
         if record is not None and record.fingerprint != command.fingerprint:
             return KeyReused()
         value = b"" if record is None else record.value
         if idempotency.checksum(value) != swap.expected:
-            return Mutated((Outcome(Status.PRECONDITION_FAILED, 0),), value=value)
+            return MutateResult((Outcome(Status.PRECONDITION_FAILED, 0),), value=value)
         outcomes = (Outcome(Status.CHECKED, 0),)
-        self._remember(command, outcomes, now_ms, overlay)
-        return Mutated(outcomes)
+        self._store_record(command, outcomes, now_ms, overlay)
+        return MutateResult(outcomes)
 
-    def _remember(self, command: Mutate, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
-        idempotency.remember(
+    def _store_record(self, command: Mutate, outcomes: tuple[Outcome, ...], now_ms: int, overlay: Overlay) -> None:
+        idempotency.store_record(
             overlay,
             self.shard,
             self.state,
@@ -197,11 +200,11 @@ class DataMachine:
             value=b"" if command.swap is None else command.swap.value,
         )
 
-    def _make_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
+    def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         bytes_max = command.document_bytes_max
         outcomes = tuple([self._write(write, proposed, bytes_max, overlay) for write in command.writes])
-        for consumer in self._consumers:
-            consumer.settle(overlay)
+        for listener in self._listeners:
+            listener.flush(overlay)
         return (*outcomes, self._append(command.points, proposed, overlay)) if command.points else outcomes
 
     def _append(self, rows: tuple[PointRow, ...], proposed: int, overlay: Overlay) -> Outcome:
@@ -211,7 +214,7 @@ class DataMachine:
             self._points.append(row, self._next_version(proposed), overlay)
         return Outcome(Status.APPENDED, self.state.last_version)
 
-    def _make_all_or_none(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
+    def _apply_atomically(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         last_version = self.state.last_version
         attempt = Overlay(overlay)
         outcomes: list[Outcome] = []
@@ -219,16 +222,16 @@ class DataMachine:
             outcome = self._write(write, proposed, command.document_bytes_max, attempt)
             if outcome.status not in SUCCEEDED:
                 self.state.last_version = last_version
-                for consumer in self._consumers:
-                    consumer.undo()
-                if outcome.version > last_version:  # it was given by a write that has not been made
+                for listener in self._listeners:
+                    listener.rollback()
+                if outcome.version > last_version:  # that version came from a rolled-back write
                     outcome = outcome._replace(version=self._version(write, overlay))
-                failed = [Outcome(Status.NOT_MADE, 0)] * len(command.writes)
+                failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)
                 failed[len(outcomes)] = outcome
                 return tuple(failed)
             outcomes.append(outcome)
-        for consumer in self._consumers:
-            consumer.settle(attempt)
+        for listener in self._listeners:
+            listener.flush(attempt)
         overlay.take(attempt)
         return tuple(outcomes)
 
@@ -257,7 +260,7 @@ class DataMachine:
         document = write.document
         if op == _PATCH:
             assert stored is not None
-            merge = patch.merge if self.state.rules else patch.merge_anew
+            merge = patch.merge if self.state.rules else patch.merge_reencoding
             document = merge(values.document_of(stored), document)
             if len(document) > document_bytes_max:
                 return Outcome(Status.DOCUMENT_TOO_LARGE, current)
@@ -271,16 +274,16 @@ class DataMachine:
             after = values.pack(new, document, write.name or ("" if stored is None else values.name_of(stored)))
             overlay.put(key, after)
             status = Status.CREATED if stored is None else Status.REPLACED
-        change = Change(write, stored, after, new)
-        for consumer in self._consumers:
-            consumer.take(change, overlay)
+        change = EntityChange(write, stored, after, new)
+        for listener in self._listeners:
+            listener.on_change(change, overlay)
         return Outcome(status, new)
 
-    def _believed(self, proposed: int, overlay: Overlay) -> int:
-        """Return what a reading of the clock says to versions: nothing (0) if it would use them up.
+    def _sanitize_clock(self, proposed: int, overlay: Overlay) -> int:
+        """Return the clock reading to derive versions from, or 0 if it would exhaust the version space.
 
-        Where the first rules have let that happen, versions go on from the first reading that can be believed. Events
-        have their versions for an order, so all until then go: who follows them has to begin anew.
+        If that already happened under rules version 0, versions restart at the first plausible reading. Events are
+        ordered by version, so all earlier events are deleted and change feed listeners must start over.
         """
         if proposed > version.CLOCK_MAX:
             return 0
@@ -300,33 +303,33 @@ class DataMachine:
         version = 0
         if self.state.rules:
             if collection in self._dropped:
-                return Mutated(())
+                return MutateResult(())
             version = self._next_version(proposed)
             overlay.delete(keys.collection(self.shard, collection))
         overlay.delete_range(*keys.entity_range(self.shard, collection))
         overlay.put(keys.dropped(self.shard, collection), b"")
-        for consumer in self._consumers:
-            consumer.drop(collection, version, overlay)
+        for listener in self._listeners:
+            listener.drop(collection, version, overlay)
         self._schemas.drop(collection, overlay)
         self._dropped.add(collection)
-        return Mutated((), version=version)
+        return MutateResult((), version=version)
 
     def _trim(self, version: int, overlay: Overlay) -> Result:
         version = min(version, self.state.last_version + 1)
         if version > int.from_bytes(overlay.get(keys.horizon(self.shard)) or b""):
             overlay.delete_range(keys.event(self.shard, 0), keys.event(self.shard, version))
             overlay.put(keys.horizon(self.shard), version.to_bytes(8))
-        return Mutated(())
+        return MutateResult(())
 
-    def _arrange(self, command: Arrange, overlay: Overlay) -> Result:
-        for arrangement in command.arrangements:
-            if arrangement.collection not in self._dropped:
-                overlay.put(keys.collection(self.shard, arrangement.collection), encode_arrangement(arrangement))
-        return Mutated(())
+    def _register_collections(self, command: RegisterCollections, overlay: Overlay) -> Result:
+        for descriptor in command.descriptors:
+            if descriptor.collection not in self._dropped:
+                overlay.put(keys.collection(self.shard, descriptor.collection), encode_descriptor(descriptor))
+        return MutateResult(())
 
 
-def _rules_of(command: Mutate) -> int:
-    """Return by which rules at least replicas do all that a command says; older ones would pass over some of it."""
+def _required_rules(command: Mutate) -> int:
+    """Return the lowest rules version that fully applies a command; older versions would ignore part of it."""
     if command.swap is not None:
         return rules.RECORDS
     if command.points:

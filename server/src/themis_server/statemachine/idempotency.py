@@ -1,7 +1,7 @@
-"""What idempotent writes answered, kept in the replicated state so that a retry gets the same answer from any leader.
+"""Idempotency records: results of writes, stored in the replicated state so that any leader can replay them.
 
-Bounded twice: a record goes when its time has passed or when there are more than `records_max`, oldest expiry first.
-Each write that adds a record removes up to two, so no entry pays for a whole clean-up.
+A record is evicted when it expires or when there are more than `records_max`, earliest expiry first. Each write that
+adds a record evicts up to two, so no single entry pays for a full cleanup.
 """
 
 from __future__ import annotations
@@ -18,58 +18,59 @@ from themis_server.storage.engine import Overlay
 
 _EVICTIONS_PER_WRITE = 2
 _EXPIRY_AT = len(keys.idempotency_expiry_range(0)[0])
-_KNOWN = 500
-"""So many of the next records to expire are looked up at once."""
+_PREFETCH = 500
+"""How many keys of the expiry index are read at once."""
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True):
-    """One remembered request: what identified it, when it expires (Unix ms), and the outcome of each of its writes."""
+    """One recorded request: its fingerprint, its expiry (Unix ms), and the outcome of each of its writes."""
 
     fingerprint: bytes
     expires_ms: int
     outcomes: tuple[tuple[int, int], ...]
     uuids: bytes = b""
-    """Of which entities the outcomes are, 16 bytes each: a range that moves takes its records along. Not there by the
-    first rules."""
+    """The entities that the outcomes refer to, 16 bytes each, so that records can move with their range. Absent under
+    rules version 0.
+    """
     value: bytes = b""
-    """What a `Swap` has put there: the journal of a query, or a lock."""
+    """The value set by a `CompareAndSwap`: a query's journal, or a lock."""
 
 
-class Expiries:
-    """The records of a shard that expire next, in memory: what `_evict` takes from the front.
+class ExpiryQueue:
+    """An in-memory prefix of a shard's expiry index, from which `_evict` takes the next records.
 
-    To look for them in storage each time would take ever longer: those that were evicted lie before them as deleted
-    keys until a compaction, and all that the same turn has written is walked over as well.
+    Scanning storage each time would get ever slower: the scan has to skip the tombstones of evicted records until a
+    compaction, and everything written earlier in the same batch.
     """
 
-    __slots__ = ("_end", "_known", "_until")
+    __slots__ = ("_end", "_keys", "_until")
 
     def __init__(self, shard: int) -> None:
-        self._known: list[bytes] = []
+        self._keys: list[bytes] = []
         """Every key of the expiry index below `_until`, in order."""
         self._until, self._end = keys.idempotency_expiry_range(shard)
 
     def add(self, key: bytes) -> None:
-        """Take note of a record that was added."""
+        """Track an added record."""
         if key < self._until:
-            insort(self._known, key)
-            if len(self._known) > 2 * _KNOWN:
-                self._until = self._known[_KNOWN]
-                del self._known[_KNOWN:]
+            insort(self._keys, key)
+            if len(self._keys) > 2 * _PREFETCH:
+                self._until = self._keys[_PREFETCH]
+                del self._keys[_PREFETCH:]
 
     def discard(self, key: bytes) -> None:
-        """Take note of a record that was removed."""
-        at = bisect_left(self._known, key)
-        if at < len(self._known) and self._known[at] == key:
-            del self._known[at]
+        """Stop tracking a removed record."""
+        at = bisect_left(self._keys, key)
+        if at < len(self._keys) and self._keys[at] == key:
+            del self._keys[at]
 
     def first(self, overlay: Overlay, count: int) -> list[bytes]:
         """Return the keys of the records that expire next, at most `count`."""
-        if len(self._known) < count and self._until < self._end:
-            found = [key for key, _ in overlay.scan(self._until, self._end, _KNOWN)]
-            self._known += found
-            self._until = self._end if len(found) < _KNOWN else found[-1] + b"\0"
-        return self._known[:count]
+        if len(self._keys) < count and self._until < self._end:
+            found = [key for key, _ in overlay.scan(self._until, self._end, _PREFETCH)]
+            self._keys += found
+            self._until = self._end if len(found) < _PREFETCH else found[-1] + b"\0"
+        return self._keys[:count]
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -77,11 +78,11 @@ _decoder = msgspec.msgpack.Decoder(Record)
 
 
 def checksum(value: bytes) -> bytes:
-    """Return what a `Swap` names the expected value by. A record that is not there has the empty one."""
+    """Return the checksum that a `CompareAndSwap` compares. A missing record has the empty value."""
     return blake2b(value, digest_size=16).digest()
 
 
-def recall(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Record | None:
+def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Record | None:
     """Return the record of a digest unless it has expired at `now_ms` (the entry's time, not a clock's)."""
     raw = overlay.get(keys.idempotency(shard, digest))
     if raw is None:
@@ -90,11 +91,11 @@ def recall(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Record |
     return record if record.expires_ms > now_ms else None
 
 
-def remember(
+def store_record(
     overlay: Overlay,
     shard: int,
     state: MachineState,
-    expiries: Expiries,
+    expiries: ExpiryQueue,
     *,
     digest: bytes,
     fingerprint: bytes,
@@ -105,7 +106,7 @@ def remember(
     records_max: int,
     value: bytes = b"",
 ) -> None:
-    """Keep what a request answered, and let go of a few records that are due."""
+    """Store a request's outcomes, and evict a few records that are due."""
     key = keys.idempotency(shard, digest)
     old = overlay.get(key)
     if old is None:
@@ -124,7 +125,7 @@ def remember(
 
 
 def _evict(
-    overlay: Overlay, shard: int, state: MachineState, expiries: Expiries, now_ms: int, records_max: int
+    overlay: Overlay, shard: int, state: MachineState, expiries: ExpiryQueue, now_ms: int, records_max: int
 ) -> None:
     if state.records <= records_max and state.oldest_expiry_ms > now_ms:
         return

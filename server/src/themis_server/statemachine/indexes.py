@@ -1,8 +1,8 @@
-"""The indexes of a shard: entries are written with the documents that have them.
+"""Secondary index maintenance: index entries are written in the same batch as their documents.
 
-An index holds the entries of exactly the documents whose uuids are below its cursor. Writes keep that so, and `Fill`
-moves the cursor on. So an index is built while everything else goes on, and whatever comes in between (a crash, a
-snapshot, another leader) finds all there is to know in the state.
+An index holds entries for exactly the documents whose uuids are below its cursor. Writes preserve this invariant, and
+`BackfillIndex` advances the cursor. Indexes are therefore built online, and a build resumes from the replicated state
+after a crash, a snapshot or a leader change.
 """
 
 from __future__ import annotations
@@ -17,35 +17,35 @@ import orjson
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import EntryExtractor as EntryReader
 from themis_server.indexes.secondary.layouts import COMPLETE, IndexLayout, IndexState
-from themis_server.statemachine.changes import Change
-from themis_server.statemachine.command import Fill, SetIndexes
+from themis_server.statemachine.changes import EntityChange
+from themis_server.statemachine.command import BackfillIndex, SetIndexes
 from themis_server.storage import attributes, keys
 from themis_server.storage.engine import Overlay, Reader
 
 _UUID_BYTES: Final = 16
-_FILL_BYTES: Final = 4 << 20
-"""A `Fill` ends early with the document that brings it to this."""
+_BACKFILL_BYTES: Final = 4 << 20
+"""A `BackfillIndex` step ends early once it has read this many bytes."""
 
 
 _WritePlain = Callable[[bytes, bytes | None, bytes | None, dict[bytes, bytes | None]], bool]
-"""Writes entries of plain indexes, unless a value is out of the ordinary: see `themis_native.EntryWriter`."""
+"""The native fast path for plain indexes. Returns False for unusual values: see `themis_native.EntryWriter`."""
 
 
-class _Kept:
-    """An index while it is written to."""
+class _ActiveIndex:
+    """One index, with what is needed to compute its entries."""
 
-    __slots__ = ("built", "entries", "excerpt", "prefix", "texts_of")
+    __slots__ = ("built", "entries", "excerpt", "prefix", "raw_values")
 
     def __init__(self, prefix: bytes, built: IndexState, reader: EntryReader, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
         self.entries = reader.entries
         self.excerpt = reader.covering_value if built.index.stored else None
-        self.texts_of = itemgetter(*map(names.index, built.index.attributes))
-        """Picks what its entries are made of from the attributes with these `names`."""
+        self.raw_values = itemgetter(*map(names.index, built.index.attributes))
+        """Selects this index's attributes from a row of the attributes in `names`."""
 
     def rows_of(self, entities: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
-        """Return the keys and values that entities have in it, given their keys and stored forms."""
+        """Return the index keys and values for entities, given their keys and stored forms."""
         names, prefix, entries, excerpt = self.built.index.attributes, self.prefix, self.entries, self.excerpt
         texts = attributes.text_reader(names).scan().columns([stored for _, stored in entities])
         documents: list[dict[str, Any]] = [{} for _ in entities]
@@ -60,24 +60,26 @@ class _Kept:
         ]
 
 
-class _Indexed(NamedTuple):
-    """The indexes of a collection, and the attributes that they are made of: nothing else of a document is parsed."""
+class _CollectionIndexes(NamedTuple):
+    """The indexes of a collection and the attributes they use. The rest of a document is not parsed."""
 
-    kept: Sequence[_Kept]
+    indexes: Sequence[_ActiveIndex]
     names: tuple[str, ...]
     read: Callable[[bytes], tuple[bytes, ...]]
-    """Returns their texts, given a stored entity."""
+    """Returns the raw JSON of those attributes from a stored entity."""
     write_plain: _WritePlain | None = None
-    """Keeps those that are plain and built: all but the `others`."""
-    others: Sequence[_Kept] = ()
+    """Maintains the indexes that are plain and fully built, that is, all but `others`."""
+    others: Sequence[_ActiveIndex] = ()
 
 
-_NO_INDEXES: Final = _Indexed([], (), lambda _: ())
+_NO_INDEXES: Final = _CollectionIndexes([], (), lambda _: ())
 
 
-def _writer(kept: Sequence[_Kept]) -> _WritePlain | None:
-    """Return what writes the entries of those indexes that are plain; None if there are none."""
-    plain = [(one.prefix, index.fields, index.sparse) for one in kept if (index := one.built.index).is_plain]
+def _writer(indexes: Sequence[_ActiveIndex]) -> _WritePlain | None:
+    """Return the native entry writer for the plain indexes; None if there are none."""
+    plain = [
+        (active.prefix, index.fields, index.sparse) for active in indexes if (index := active.built.index).is_plain
+    ]
     return attributes.entry_writer(plain).write if plain else None
 
 
@@ -86,29 +88,29 @@ def _values(texts: Sequence[bytes]) -> list[Any]:
     return found
 
 
-class Filled(NamedTuple):
-    """What a `Fill` took into an index."""
+class BackfillProgress(NamedTuple):
+    """How many entities and entries one `BackfillIndex` step added."""
 
     entities: int = 0
     entries: int = 0
 
 
-class Indexes:
-    """Keeps the indexes of a shard."""
+class IndexMaintainer:
+    """Maintains the secondary indexes of a shard."""
 
     def __init__(self, shard: int, reader: Reader, *, legacy_geo: bool) -> None:
         self._shard = shard
         self._legacy_geo = legacy_geo
         self._layouts: dict[int, IndexLayout] = {}
-        self._indexed: dict[int, _Indexed] = {}
+        self._indexed: dict[int, _CollectionIndexes] = {}
         for key, stored in reader.scan(*keys.indexes_range(shard)):
-            self._take_up(int.from_bytes(key[-4:]), layouts.decode(stored))
+            self._load_layout(int.from_bytes(key[-4:]), layouts.decode(stored))
 
-    def _take_up(self, collection: int, layout: IndexLayout) -> None:
+    def _load_layout(self, collection: int, layout: IndexLayout) -> None:
         self._layouts[collection] = layout
         names = tuple(dict.fromkeys([name for built in layout.built for name in built.index.attributes]))
-        kept = [
-            _Kept(
+        indexes = [
+            _ActiveIndex(
                 keys.index_prefix(self._shard, collection, built.index.number),
                 built,
                 EntryReader(built.index, layout.namespace, legacy_geo=layout.legacy_geo),
@@ -116,9 +118,11 @@ class Indexes:
             )
             for built in layout.built
         ]
-        complete = [one for one in kept if one.built.is_complete]
-        others = [one for one in kept if not (one.built.is_complete and one.built.index.is_plain)]
-        self._indexed[collection] = _Indexed(kept, names, attributes.text_reader(names).row, _writer(complete), others)
+        complete = [active for active in indexes if active.built.is_complete]
+        others = [active for active in indexes if not (active.built.is_complete and active.built.index.is_plain)]
+        self._indexed[collection] = _CollectionIndexes(
+            indexes, names, attributes.text_reader(names).row, _writer(complete), others
+        )
 
     def _store(self, collection: int, layout: IndexLayout, overlay: Overlay) -> None:
         self._layouts[collection] = layout
@@ -135,24 +139,24 @@ class Indexes:
     # Commands
 
     def rebuild_geo(self, overlay: Overlay) -> None:
-        """Write the entries of `rules.GEO_SHAPES` from here on, and empty the indexes that may have older ones.
+        """Switch to the entry format of `rules.GEO_SHAPES`, and clear the indexes that may hold older entries.
 
-        `Fill` builds them again; queries do not use an index that is incomplete. An index over a latitude and a
-        longitude has only points, whose entries are the same.
+        `BackfillIndex` rebuilds them; queries do not use an incomplete index. An index on a latitude and a longitude
+        holds only points, whose entries are unchanged.
         """
         self._legacy_geo = False
         for collection, layout in sorted(self._layouts.items()):
             built = list(layout.built)
-            for at, index in enumerate([one.index for one in built]):
+            for at, index in enumerate([build.index for build in built]):
                 if index.is_geo and len(index.fields) == 1:
                     self._clear(collection, index.number, overlay)
                     built[at] = IndexState(index, self._first_cursor(collection, overlay))
             rebuilt = msgspec.structs.replace(layout, built=tuple(built), legacy_geo=False)
             self._store(collection, rebuilt, overlay)
-            self._take_up(collection, rebuilt)
+            self._load_layout(collection, rebuilt)
 
     def set(self, command: SetIndexes, overlay: Overlay) -> None:
-        """Take over which indexes a collection has; what others had is removed."""
+        """Set the indexes of a collection, and delete the entries of those that were removed."""
         collection = command.collection
         layout = self._layouts.get(collection, IndexLayout())
         if command.revision <= layout.revision:
@@ -165,85 +169,92 @@ class Indexes:
         built = tuple([known.get(index.number, IndexState(index, new)) for index in command.indexes])
         layout = IndexLayout(command.revision, command.namespace, built, self._legacy_geo)
         self._store(collection, layout, overlay)
-        self._take_up(collection, layout)
+        self._load_layout(collection, layout)
 
-    def fill(self, command: Fill, overlay: Overlay) -> Filled:
-        """Take the next entities into an index."""
+    def backfill(self, command: BackfillIndex, overlay: Overlay) -> BackfillProgress:
+        """Add the next batch of entities to an index."""
         collection = command.collection
         indexed = self._indexed.get(collection, _NO_INDEXES)
-        kept = next((one for one in indexed.kept if one.built.index.number == command.index), None)
-        if kept is None or kept.built.is_complete:
-            return Filled()
+        target = next((active for active in indexed.indexes if active.built.index.number == command.index), None)
+        if target is None or target.built.is_complete:
+            return BackfillProgress()
         start, end = keys.entity_range(self._shard, collection)
-        taken, size = [], 0
-        for pair in overlay.scan(start + kept.built.cursor, end, command.entities):
-            taken.append(pair)
+        batch, size = [], 0
+        for pair in overlay.scan(start + target.built.cursor, end, command.entities):
+            batch.append(pair)
             size += len(pair[1])
-            if size >= _FILL_BYTES:
+            if size >= _BACKFILL_BYTES:
                 break
-        others, pending = taken, overlay.pending
+        others, pending = batch, overlay.pending
         pending_before = len(pending)
-        if (write_plain := _writer([kept])) is not None:
+        if (write_plain := _writer([target])) is not None:
             others = [
-                (key, stored) for key, stored in taken if not write_plain(key[-_UUID_BYTES:], None, stored, pending)
+                (key, stored) for key, stored in batch if not write_plain(key[-_UUID_BYTES:], None, stored, pending)
             ]
         if others:
-            pending.update(kept.rows_of(others))
-        filled = Filled(len(taken), len(pending) - pending_before)
-        if len(taken) < command.entities and size < _FILL_BYTES:
-            kept.built = IndexState(kept.built.index, COMPLETE)
-        elif taken:
-            kept.built = IndexState(kept.built.index, taken[-1][0][-_UUID_BYTES:] + b"\0")
-        layout = msgspec.structs.replace(self._layouts[collection], built=tuple([one.built for one in indexed.kept]))
+            pending.update(target.rows_of(others))
+        progress = BackfillProgress(len(batch), len(pending) - pending_before)
+        if len(batch) < command.entities and size < _BACKFILL_BYTES:
+            target.built = IndexState(target.built.index, COMPLETE)
+        elif batch:
+            target.built = IndexState(target.built.index, batch[-1][0][-_UUID_BYTES:] + b"\0")
+        layout = msgspec.structs.replace(
+            self._layouts[collection], built=tuple([active.built for active in indexed.indexes])
+        )
         self._store(collection, layout, overlay)
-        if kept.built.is_complete:  # writes keep it in another way from now on
-            self._take_up(collection, layout)
-        return filled
+        if target.built.is_complete:  # from now on writes can use the fast path
+            self._load_layout(collection, layout)
+        return progress
 
-    # What writes do
+    # ChangeListener
 
-    def take(self, change: Change, overlay: Overlay) -> None:
-        """Write the entries that a document has now, and remove those that it has no more."""
+    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
+        """Write the document's new index entries and delete its obsolete ones."""
         write, before, after, _ = change
-        kept, names, read, write_plain, others = self._indexed.get(write.collection, _NO_INDEXES)
+        indexes, names, read, write_plain, others = self._indexed.get(write.collection, _NO_INDEXES)
         uuid = write.uuid
         if write_plain is not None and write_plain(uuid, before, after, overlay.pending):
-            kept = others
-        if not kept:
+            indexes = others
+        if not indexes:
             return
-        reached = [one for one in kept if uuid < one.built.cursor]
-        if not reached:
+        affected = [active for active in indexes if uuid < active.built.cursor]
+        if not affected:
             return
-        had_texts, has_texts = None if before is None else read(before), None if after is None else read(after)
-        if had_texts and has_texts:
-            reached = [
-                one
-                for one in reached
-                if one.texts_of(had_texts) != one.texts_of(has_texts)
-                # Those texts do not tell null from nothing.
-                or (one.excerpt and before and after and one.covering_value(before) != one.covering_value(after))
+        old_raw, new_raw = None if before is None else read(before), None if after is None else read(after)
+        if old_raw and new_raw:
+            affected = [
+                active
+                for active in affected
+                if active.raw_values(old_raw) != active.raw_values(new_raw)
+                # The raw values do not distinguish null from a missing attribute.
+                or (
+                    active.excerpt
+                    and before
+                    and after
+                    and active.covering_value(before) != active.covering_value(after)
+                )
             ]
-            if not reached:
+            if not affected:
                 return
-        old = None if had_texts is None else dict(zip(names, _values(had_texts)))  # noqa: B905 - a keyword is slow
-        new = None if has_texts is None else dict(zip(names, _values(has_texts)))  # noqa: B905
+        old = None if old_raw is None else dict(zip(names, _values(old_raw)))  # noqa: B905 - a keyword is slow
+        new = None if new_raw is None else dict(zip(names, _values(new_raw)))  # noqa: B905
         pending = overlay.pending
-        for index in reached:
-            had = () if old is None else index.entries(old)
-            has = () if new is None else index.entries(new)
-            for entry in had:
-                if entry not in has:
+        for index in affected:
+            old_entries = () if old is None else index.entries(old)
+            new_entries = () if new is None else index.entries(new)
+            for entry in old_entries:
+                if entry not in new_entries:
                     pending[index.prefix + entry + uuid] = None
             excerpt = index.covering_value(after) if index.excerpt and after else b""
-            for entry in has:
-                if entry not in had or index.excerpt:
+            for entry in new_entries:
+                if entry not in old_entries or index.excerpt:
                     pending[index.prefix + entry + uuid] = excerpt
 
-    def settle(self, overlay: Overlay) -> None:
-        """Do nothing: the entries are in the write already."""
+    def flush(self, overlay: Overlay) -> None:
+        """Do nothing: the entries are already in the batch."""
 
-    def undo(self) -> None:
-        """Do nothing: the entries go with the write."""
+    def rollback(self) -> None:
+        """Do nothing: the entries are discarded with the batch."""
 
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Remove all indexes of a collection."""

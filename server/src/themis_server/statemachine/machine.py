@@ -1,4 +1,4 @@
-"""What the machines of data shards and metadata have in common: their place in the log, and what drives them."""
+"""What the data and metadata state machines share: the `Machine` interface and the persisted applied state."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from themis_server.storage.engine import Overlay, Reader
 
 
 class MachineState(msgspec.Struct, array_like=True):
-    """What a group's machine remembers beside its keys.
+    """A state machine's bookkeeping, stored beside its keys.
 
-    Written in the same batch as the effects of the entry it names.
+    Written in the same batch as the effects of the entry at `applied_index`.
     """
 
     applied_index: int = 0
@@ -26,9 +26,9 @@ class MachineState(msgspec.Struct, array_like=True):
     records: int = 0
     """How many idempotency records there are."""
     oldest_expiry_ms: int = 0
-    """No idempotency record expires before this; saves a look-up for every write. 0: not known."""
+    """No idempotency record expires before this; saves a lookup on every write. 0 if unknown."""
     rules: int = rules.FIRST
-    """By which rules entries are applied (see `statemachine.rules`)."""
+    """The active rules version (see `statemachine.rules`)."""
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -42,8 +42,8 @@ def load_state(reader: Reader, group: int) -> MachineState:
 
 
 def save_state(overlay: Overlay, group: int, state: MachineState) -> None:
-    """Put the state of a group's machine into the write that carries what it applied."""
-    # By the first rules it has the form that replicas of release 0.1 give it.
+    """Add the state of a group's machine to the batch that holds the applied entries' effects."""
+    # Under rules version 0 the encoding must match release 0.1, which has no `rules` field.
     stored = state if state.rules else msgspec.structs.astuple(state)[:-1]
     overlay.put(keys.machine_state(group), _encoder.encode(stored))
 
@@ -54,8 +54,8 @@ class Machine(Protocol):
     state: MachineState
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
-        """Apply one entry and answer each of its commands.
+        """Apply one entry and return the result of each of its commands.
 
-        An empty payload is the entry with which a leader opens its term; it does nothing.
+        An empty payload is the no-op entry with which a leader starts its term.
         """
         ...

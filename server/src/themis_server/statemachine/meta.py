@@ -1,7 +1,6 @@
-"""The state machine of the metadata (group 0): a small key-value store with revisions, transactions and leases.
+"""The metadata state machine (Raft group 0): a small key-value store with revisions, transactions and leases.
 
-After etcd: every change of anything raises the revision of the whole by one; a key remembers the revision that last
-modified it.
+Modeled on etcd: every change increments the store's revision, and each key records the revision that last modified it.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ from themis_server.statemachine.command import (
     MetadataOp,
     MetadataTransaction,
     Result,
-    Transacted,
+    TransactionResult,
     UnreadableEntry,
     decode_entry,
 )
@@ -30,7 +29,7 @@ GROUP = 0
 _LEASES = "\x00leases/"
 
 
-class Stored(msgspec.Struct, array_like=True, frozen=True):
+class StoredValue(msgspec.Struct, array_like=True, frozen=True):
     """A metadata value, the revision that set it, and the lease that holds it (0 for none)."""
 
     value: bytes
@@ -38,8 +37,8 @@ class Stored(msgspec.Struct, array_like=True, frozen=True):
     lease: int = 0
 
 
-class Change(msgspec.Struct, frozen=True):
-    """A change that watchers are told of: the new value, or None when the key was removed."""
+class MetadataChange(msgspec.Struct, frozen=True):
+    """A change reported to watchers: the new value, or None if the key was removed."""
 
     key: str
     value: bytes | None
@@ -47,7 +46,7 @@ class Change(msgspec.Struct, frozen=True):
 
 
 class Lease(NamedTuple):
-    """A lease as it was last kept alive: `revision` is that of its record, which each renewal writes anew."""
+    """A lease as of its last renewal. `revision` is that of its record, which each renewal rewrites."""
 
     number: int
     ttl_ms: int
@@ -60,17 +59,17 @@ class _Lease(msgspec.Struct, array_like=True, frozen=True):
 
 
 _encoder = msgspec.msgpack.Encoder()
-_stored_decoder = msgspec.msgpack.Decoder(Stored)
+_stored_decoder = msgspec.msgpack.Decoder(StoredValue)
 _lease_decoder = msgspec.msgpack.Decoder(_Lease)
 
 
-def read(reader: Reader, key: str) -> Stored | None:
+def read(reader: Reader, key: str) -> StoredValue | None:
     """Return a metadata value."""
     raw = reader.get(keys.metadata(key))
     return None if raw is None else _stored_decoder.decode(raw)
 
 
-def read_prefix(reader: Reader, prefix: str) -> dict[str, Stored]:
+def read_prefix(reader: Reader, prefix: str) -> dict[str, StoredValue]:
     """Return the metadata under `prefix`, in key order."""
     start = keys.metadata(prefix)
     found = reader.scan(start, keys.after_prefix(start))
@@ -91,7 +90,7 @@ def leases(reader: Reader) -> list[Lease]:
 
 
 def expiry(lease: Lease) -> MetadataTransaction:
-    """Return the command by which a lease counts as expired, whatever its record says, unless it was renewed since."""
+    """Return a transaction that marks a lease as expired, unless it has been renewed in the meantime."""
     key = _lease_key(lease.number)
     record = _encoder.encode(_Lease(lease.ttl_ms, expires_ms=0))
     return MetadataTransaction((Compare(key, lease.revision),), (MetadataOp(key, record),))
@@ -102,10 +101,10 @@ class MetadataMachine:
 
     def __init__(self, reader: Reader) -> None:
         self.state = load_state(reader, GROUP)
-        self.changes: list[Change] = []
+        self.changes: list[MetadataChange] = []
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
-        """Apply one committed entry and answer each of its commands, in order."""
+        """Apply one committed entry and return the result of each of its commands, in order."""
         results: list[Result] = []
         if payload:
             entry = decode_entry(payload)
@@ -119,26 +118,26 @@ class MetadataMachine:
                     results.append(self._end(command, now_ms, overlay))
                 else:
                     raise UnreadableEntry(
-                        f"the metadata was given a {type(command).__name__}, which is for data shards"
+                        f"the metadata group received a {type(command).__name__} command, which is for data shards"
                     )
         self.state.applied_index, self.state.applied_term = index, term
         save_state(overlay, GROUP, self.state)
         return results
 
-    def collect_changes(self) -> list[Change]:
+    def collect_changes(self) -> list[MetadataChange]:
         """Return the changes since the last call, in order."""
         changes, self.changes = self.changes, []
         return changes
 
-    def _transact(self, command: MetadataTransaction, overlay: Overlay) -> Transacted:
+    def _transact(self, command: MetadataTransaction, overlay: Overlay) -> TransactionResult:
         revision = read_revision(overlay)
         for compare in command.compares:
             stored = read(overlay, compare.key)
             if (0 if stored is None else stored.revision) != compare.revision:
-                return Transacted(False, revision)
+                return TransactionResult(False, revision)
         if any(op.lease and read(overlay, _lease_key(op.lease)) is None for op in command.ops):
-            return Transacted(False, revision)
-        return Transacted(True, self._change(list(command.ops), overlay))
+            return TransactionResult(False, revision)
+        return TransactionResult(True, self._change(list(command.ops), overlay))
 
     def _change(self, ops: list[MetadataOp], overlay: Overlay) -> int:
         revision = read_revision(overlay) + 1
@@ -147,27 +146,29 @@ class MetadataMachine:
             if op.value is None:
                 overlay.delete(keys.metadata(op.key))
             else:
-                overlay.put(keys.metadata(op.key), _encoder.encode(Stored(op.value, revision, op.lease)))
-            self.changes.append(Change(op.key, op.value, revision))
+                overlay.put(keys.metadata(op.key), _encoder.encode(StoredValue(op.value, revision, op.lease)))
+            self.changes.append(MetadataChange(op.key, op.value, revision))
         return revision
 
-    def _grant(self, command: LeaseGrant, now_ms: int, overlay: Overlay) -> Transacted:
+    def _grant(self, command: LeaseGrant, now_ms: int, overlay: Overlay) -> TransactionResult:
         lease = command.lease
         if lease and read(overlay, _lease_key(lease)) is None:
-            return Transacted(False, read_revision(overlay), lease)
+            return TransactionResult(False, read_revision(overlay), lease)
         lease = lease or read_revision(overlay) + 1  # revisions never repeat, so neither do the numbers of leases
         record = _encoder.encode(_Lease(command.ttl_ms, now_ms + command.ttl_ms))
-        return Transacted(True, self._change([MetadataOp(_lease_key(lease), record)], overlay), lease)
+        return TransactionResult(True, self._change([MetadataOp(_lease_key(lease), record)], overlay), lease)
 
-    def _end(self, command: LeaseEnd, now_ms: int, overlay: Overlay) -> Transacted:
+    def _end(self, command: LeaseEnd, now_ms: int, overlay: Overlay) -> TransactionResult:
         key = _lease_key(command.lease)
         stored = read(overlay, key)
         if stored is None:
-            return Transacted(False, read_revision(overlay), command.lease)
+            return TransactionResult(False, read_revision(overlay), command.lease)
         if command.only_if_expired and _lease_decoder.decode(stored.value).expires_ms > now_ms:
-            return Transacted(False, read_revision(overlay), command.lease)
+            return TransactionResult(False, read_revision(overlay), command.lease)
         held = [name for name, other in read_prefix(overlay, "").items() if other.lease == command.lease]
-        return Transacted(True, self._change([MetadataOp(name, None) for name in [*held, key]], overlay), command.lease)
+        return TransactionResult(
+            True, self._change([MetadataOp(name, None) for name in [*held, key]], overlay), command.lease
+        )
 
 
 def _lease_key(lease: int) -> str:

@@ -10,26 +10,26 @@ from typing import Any
 
 import orjson
 
-from themis_server.statemachine.splicing import splice
+from themis_server.statemachine.text_patch import splice
 
 
 def merge(document: bytes, patch: bytes) -> bytes:
-    """Return `document` with `patch` merged in; what the patch does not name stays byte for byte."""
+    """Return `document` with `patch` merged in. Members that the patch does not name are preserved byte for byte."""
     target, changes = orjson.loads(document), orjson.loads(patch)
-    # Mostly both are written as orjson writes them. Then it can do the work, in a fraction of the time and with the
-    # same result; that holds for every version of it.
+    # Fast path: if both inputs round-trip through orjson, as most do, it gives the same result in a fraction of the
+    # time. This holds for every version of orjson.
     if orjson.dumps(target) == document and orjson.dumps(changes) == patch:
         return orjson.dumps(_merged(target, changes))
     return splice(document, patch)
 
 
-def merge_anew(document: bytes, patch: bytes) -> bytes:
-    """Return `document` with `patch` merged in, all of it written anew: what shards do that go by the first rules."""
+def merge_reencoding(document: bytes, patch: bytes) -> bytes:
+    """Return `document` with `patch` merged in, fully re-encoded, as rules version 0 requires."""
     return orjson.dumps(_merged(orjson.loads(document), orjson.loads(patch)))
 
 
 def _merged(target: Any, patch: Any) -> Any:
-    # Recursion is bounded by the depth limit that both sides passed at the edge.
+    # Recursion is bounded: the API enforced the depth limit on both inputs.
     if not isinstance(patch, dict):
         return patch
     result: dict[str, Any] = dict(target) if isinstance(target, dict) else {}

@@ -1,40 +1,40 @@
-"""The points of a shard's series: rows beside the entities that say which series there are.
+"""Time-series storage in a shard: rows of points, stored beside the entities that define the series.
 
-A row is written as it came, and never looked into. So what goes with a deleted series is only noted (`bucket` 0):
-whoever reads passes over what is not newer than that, and packing leaves it out.
+Rows are stored as received and never modified in place. Deleting a series therefore only writes a tombstone (in bucket
+0): readers skip points that are not newer than it, and compaction drops them.
 """
 
 from __future__ import annotations
 
 from typing import Final
 
-from themis_server.statemachine.changes import Change
-from themis_server.statemachine.command import ForgetPoints, Pack, PointRow, Write
+from themis_server.statemachine.changes import EntityChange
+from themis_server.statemachine.command import CompactPoints, ExpirePoints, PointRow, Write
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.timeseries.rows import MANY, head_of, series_of
 
 DELETED: Final = 0
-"""The bucket that says what was deleted."""
+"""The bucket that holds the tombstones."""
 _KNOWN_MAX: Final = 50_000
 
 
-class Points:
-    """Keeps the points of a shard."""
+class PointWriter:
+    """Writes, compacts and expires the time-series points of a shard."""
 
     def __init__(self, shard: int) -> None:
         self._shard = shard
         self._known: set[tuple[int, bytes]] = set()
-        """Series that are there: some of them, so that not each is looked up again."""
+        """A bounded cache of series known to exist."""
         self._last_known: tuple[int, bytes] | None = None
-        """The collection and the head of a row whose series are all there: the next mostly has the same."""
+        """The collection and header of the last row whose series all exist; the next row usually has the same."""
         self._has_points: dict[int, bool] = {}
 
     # Writing
 
-    def lacks(self, rows: tuple[PointRow, ...], writes: tuple[Write, ...], overlay: Overlay) -> bool:
-        """Whether a series is not there that rows have points of, and is not made by `writes` either."""
-        made = {(write.collection, write.uuid) for write in writes}
+    def has_missing_series(self, rows: tuple[PointRow, ...], writes: tuple[Write, ...], overlay: Overlay) -> bool:
+        """Whether the rows have points of a series that neither exists nor is created by `writes`."""
+        created = {(write.collection, write.uuid) for write in writes}
         if len(self._known) > _KNOWN_MAX:
             self._known.clear()
         for row in rows:
@@ -43,12 +43,12 @@ class Points:
                 continue
             prefix = keys.entity_prefix(self._shard, row.collection)
             for uuid in series_of(row.row):
-                place = row.collection, uuid
-                if place not in self._known and place not in made:
+                series_key = row.collection, uuid
+                if series_key not in self._known and series_key not in created:
                     if overlay.get(prefix + uuid) is None:
                         return True
-                    self._known.add(place)
-            if not made:
+                    self._known.add(series_key)
+            if not created:
                 self._last_known = head
         return False
 
@@ -57,8 +57,8 @@ class Points:
         overlay.put(keys.points(self._shard, row.collection, row.bucket, MANY, version), row.row)
         self._has_points[row.collection] = True
 
-    def pack(self, command: Pack, overlay: Overlay) -> None:
-        """Replace rows, if all of them are there."""
+    def compact(self, command: CompactPoints, overlay: Overlay) -> None:
+        """Replace rows, provided that all of them still exist."""
         shard, collection, bucket = self._shard, command.collection, command.bucket
         replaced = [keys.points(shard, collection, bucket, series, version) for series, version in command.replaced]
         if any([overlay.get(key) is None for key in replaced]):
@@ -68,15 +68,15 @@ class Points:
         for series, version, row in command.rows:
             overlay.put(keys.points(shard, collection, bucket, series, version), row)
 
-    def forget(self, command: ForgetPoints, overlay: Overlay) -> None:
+    def expire(self, command: ExpirePoints, overlay: Overlay) -> None:
         """Remove the points of old buckets."""
         start = keys.points(self._shard, command.collection, DELETED + 1, MANY, 0)
         overlay.delete_range(start, keys.points(self._shard, command.collection, command.bucket, MANY, 0))
 
-    # What writes to entities do
+    # ChangeListener
 
-    def take(self, change: Change, overlay: Overlay) -> None:
-        """Note that the points of a series went with it."""
+    def on_change(self, change: EntityChange, overlay: Overlay) -> None:
+        """Write a tombstone when a series is deleted."""
         write, _, after, version = change
         if after is not None:
             return
@@ -92,11 +92,11 @@ class Points:
             has_points = self._has_points[collection] = found is not None
         return has_points
 
-    def settle(self, overlay: Overlay) -> None:
-        """Do nothing: all is in the write already."""
+    def flush(self, overlay: Overlay) -> None:
+        """Do nothing: the tombstones are already in the batch."""
 
-    def undo(self) -> None:
-        """Do nothing: what was noted goes with the write."""
+    def rollback(self) -> None:
+        """Do nothing: the tombstones are discarded with the batch."""
 
     def drop(self, collection: int, _version: int, overlay: Overlay) -> None:
         """Remove all points of a collection."""

@@ -1,7 +1,7 @@
-"""By which schema documents of a collection must have been checked before they are written.
+"""The schema revision that a collection's documents must have been validated against.
 
-Gateways check them, and may not have heard of the latest schema. So a write says which one its gateway knew, and a
-shard takes none that was checked by an older one: whatever way it has come.
+Gateways validate documents, and may not have seen the latest schema yet. Each write therefore carries the revision that
+its gateway used, and the shard rejects writes validated against an older one.
 """
 
 from __future__ import annotations
@@ -13,24 +13,24 @@ from themis_server.storage.engine import Overlay, Reader
 _PUT, _PATCH = int(WriteOp.PUT), int(WriteOp.PATCH)
 
 
-class Schemas:
-    """The schemas that a shard was told of, by their revisions."""
+class SchemaRevisions:
+    """The required schema revision of each collection in a shard."""
 
     def __init__(self, shard: int, reader: Reader) -> None:
         self._shard = shard
         self.revisions = {
             int.from_bytes(key[-4:]): int.from_bytes(stored) for key, stored in reader.scan(*keys.schemas_range(shard))
         }
-        """By the number of the collection; one that never had a schema has none."""
+        """By collection number. Collections that never had a schema are absent."""
 
     def set(self, command: SetSchema, overlay: Overlay) -> None:
-        """Ask for a newer revision; one that comes late changes nothing."""
+        """Require a newer revision; an older one is ignored."""
         if command.revision > self.revisions.get(command.collection, 0):
             self.revisions[command.collection] = command.revision
             overlay.put(keys.schema(self._shard, command.collection), command.revision.to_bytes(8))
 
-    def refuse(self, command: Mutate, overlay: Overlay) -> bool:
-        """Whether documents have to be checked again before they may be written."""
+    def needs_revalidation(self, command: Mutate, overlay: Overlay) -> bool:
+        """Whether the documents must be validated again before they can be written."""
         if command.schema == VIOLATED:
             return True
         for write in command.writes:
@@ -46,6 +46,6 @@ class Schemas:
         return False
 
     def drop(self, collection: int, overlay: Overlay) -> None:
-        """Forget the schema of a collection."""
+        """Delete the schema revision of a collection."""
         if self.revisions.pop(collection, None) is not None:
             overlay.delete(keys.schema(self._shard, collection))

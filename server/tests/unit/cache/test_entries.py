@@ -11,7 +11,7 @@ from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import lookup_keys
-from themis_server.statemachine.command import DropCollection, Fill, SetIndexes
+from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
@@ -104,7 +104,7 @@ def test_it_is_what_storage_says_after_every_step(seed: int) -> None:
             number += 1
             shard.fed.entry(SetIndexes(1, number, "app", (Index(number, ("a",)),)))
         elif what < 0.3:
-            shard.fed.entry(Fill(1, number, 8))
+            shard.fed.entry(BackfillIndex(1, number, 8))
         else:
             shard.fed.mutate(random.choice((put(uuid, document), patch(uuid, document), delete(uuid))))
         for value in values:

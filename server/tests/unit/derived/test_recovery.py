@@ -14,7 +14,7 @@ from themis_server.derived import feed_position, manifest, recovery
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import DropCollection, Trim
+from themis_server.statemachine.command import DropCollection, TrimEvents
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -156,7 +156,7 @@ async def test_a_file_is_not_handed_out_before_it_is_checked(node: _Node, left: 
 
 async def test_a_collection_that_is_unchanged_needs_no_events(node: _Node, left: Path) -> None:
     node.write(1, 2, collection=OTHER)
-    node.fed.entry(Trim(VERSION_MAX))
+    node.fed.entry(TrimEvents(VERSION_MAX))
     node.start()
     assert await node.lacks(left) == set()
 
@@ -165,7 +165,7 @@ async def test_a_file_may_be_older_than_all_events(node: _Node, left: Path) -> N
     node.start(renew_s=0.001)
     await node.lacks(left)
     node.write(4)
-    node.fed.entry(Trim(VERSION_MAX))
+    node.fed.entry(TrimEvents(VERSION_MAX))
     await _until(lambda: (note := manifest.read(left)) is not None and note.positions[0].horizon > 0)
     await node.kill()
     node.write(5)
@@ -176,11 +176,11 @@ async def test_a_file_may_be_older_than_all_events(node: _Node, left: Path) -> N
 @pytest.mark.parametrize("was_trimmed", [False, True])
 async def test_events_that_were_trimmed_since_are_missed(node: _Node, was_trimmed: bool) -> None:
     if was_trimmed:
-        node.fed.entry(Trim(VERSION_MAX))
+        node.fed.entry(TrimEvents(VERSION_MAX))
     path = await node.make()
     await node.kill()
     node.write(4)
-    node.fed.entry(Trim(VERSION_MAX))
+    node.fed.entry(TrimEvents(VERSION_MAX))
     node.start()
     assert await node.makes_anew(path)
 

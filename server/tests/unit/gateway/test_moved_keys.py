@@ -14,7 +14,7 @@ from themis_server.gateway import router
 from themis_server.gateway.batch import WriteItem
 from themis_server.metadata.topology import Topology
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import Own, Ownership, WriteOp, encode_command
+from themis_server.statemachine.command import Ownership, SetOwnership, WriteOp, encode_command
 
 _FLIP = 9
 
@@ -22,9 +22,9 @@ _FLIP = 9
 async def moved_away(node: InProcess, number: int) -> tuple[Topology, Replica]:
     """Take an entity's key from its shard; return the topology that gives all keys to another one, and that."""
     owner = node.router.shard_of(uuid(number))
-    await node.replicas.by_shard[owner].propose(encode_command(Own(Ownership(2, _FLIP, ()))))
+    await node.replicas.by_shard[owner].propose(encode_command(SetOwnership(Ownership(2, _FLIP, ()))))
     heir = next(replica for name, replica in node.replicas.by_shard.items() if name != owner)
-    await heir.propose(encode_command(Own(Ownership(2, _FLIP, ((0, 2**64 - 1),)))))
+    await heir.propose(encode_command(SetOwnership(Ownership(2, _FLIP, ((0, 2**64 - 1),)))))
     topology = node.topology.current
     tokens = tuple((token, heir.shard_id) for token, _ in topology.tokens)
     return msgspec.structs.replace(topology, epoch=_FLIP, tokens=tokens, tokens_since=_FLIP), heir

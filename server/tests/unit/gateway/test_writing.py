@@ -81,7 +81,7 @@ def test_a_fingerprint_does_not_mix_up_where_documents_end() -> None:
         (Outcome(Status.NOT_FOUND, 0), ErrorCode.ENTITY_NOT_FOUND),
         (Outcome(Status.COLLECTION_DROPPED, 0), ErrorCode.COLLECTION_NOT_FOUND),
         (Outcome(Status.DOCUMENT_TOO_LARGE, 7), ErrorCode.DOCUMENT_TOO_LARGE),
-        (Outcome(Status.RULES_LACKING, 0), ErrorCode.NOT_READY),
+        (Outcome(Status.RULES_TOO_OLD, 0), ErrorCode.NOT_READY),
     ],
 )
 async def test_every_outcome_that_is_no_write_has_its_error(outcome: Outcome, code: ErrorCode) -> None:

@@ -125,7 +125,7 @@ async def test_changes_that_were_published_before_the_store_was_made_are_not_tol
     store = group.leader.store
     revision = await store.put("/a", b"1")
 
-    store.publish([meta.Change("/a", b"1", revision)])
+    store.publish([meta.MetadataChange("/a", b"1", revision)])
 
     assert [event.data for event in await taken(store.watch("/", revision - 1), 1)] == [b"1"]
     assert len(store._events) == 1

@@ -17,8 +17,8 @@ from themis_server.node.survey import Survey, survey
 from themis_server.observability.cluster_catalogue import CLUSTER_CATALOGUE
 from themis_server.observability.instruments import Instruments
 from themis_server.peer import Counters
+from themis_server.replication.dispatch import Counters as RaftCounters
 from themis_server.replication.driver import DriverLimits
-from themis_server.replication.intake import Counters as RaftCounters
 from themis_server.replication.membership import Members
 from themis_server.replication.snapshot.transfer import TransferCounts
 from themis_server.replication.views import GroupView

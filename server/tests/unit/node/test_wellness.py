@@ -70,11 +70,11 @@ def test_a_full_disk_and_a_slow_one_are_named_and_cost_the_lead(node: _Node) -> 
 
 
 def test_a_node_that_was_restored_from_an_old_copy_says_so_and_what_to_do(node: _Node) -> None:
-    node.thread.views[2].has_forgotten = True
+    node.thread.views[2].has_lost_entries = True
     (complaint,) = node.wellness.complaints()
     assert "it lacks entries that it had acknowledged, in 1 of its groups" in complaint
     assert "`themis-admin remove-node node-1 --force`" in complaint
-    node.thread.views[2].has_forgotten = False
+    node.thread.views[2].has_lost_entries = False
     assert node.wellness.complaints() == []
 
 

@@ -19,8 +19,8 @@ from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.elections import RaftTiming
 from themis_server.replication.group import Completion, Group, Proposal
 from themis_server.replication.log import HardState, Log, LogStart
-from themis_server.replication.ports import Provided, Staged
-from themis_server.replication.work import Arrived
+from themis_server.replication.ports import SnapshotOffer, StagedContent
+from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.command import Mutate, Write, WriteOp, encode_command
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine
@@ -49,7 +49,7 @@ def keys_of(group: int) -> list[tuple[bytes, bytes]]:
 
 
 @dataclass
-class Copy(Staged):
+class Copy(StagedContent):
     """The whole content of a snapshot."""
 
     pairs: list[tuple[bytes, bytes]]
@@ -62,13 +62,13 @@ class Copies:
         self.log, self.state = log, state
         self.sent: list[tuple[int, int, bytes, bytes]] = []
         self.requests = 0
-        self._kept: dict[int, Provided] = {}
+        self._kept: dict[int, SnapshotOffer] = {}
         self.installed = 0
         self.discarded = 0
         self.slices = 0
         """How many more slices an installation takes than it needs."""
 
-    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> Provided | None:
+    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> SnapshotOffer | None:
         self.requests += 1
         kept = self._kept.get(group)
         if kept is not None and kept.index >= lowest_index:
@@ -77,14 +77,14 @@ class Copies:
         pairs = [pair for start, end in keys_of(group) for pair in self.state.scan(start, end)]
         members = state.membership or membership
         manifest = msgspec.msgpack.encode(pairs)
-        self._kept[group] = Provided(state.applied_index, state.applied_term, members, manifest)
+        self._kept[group] = SnapshotOffer(state.applied_index, state.applied_term, members, manifest)
         return self._kept[group]
 
     def outgoing(self, group: int, to: int, message: bytes, manifest: bytes) -> None:
         self.sent.append((group, to, message, manifest))
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         assert isinstance(staged, Copy)
         for _ in range(self.slices):
@@ -120,7 +120,7 @@ class Copies:
         self.state.write(write)
         self.state.sync()
 
-    def discard(self, staged: Staged) -> None:
+    def discard(self, staged: StagedContent) -> None:
         self.discarded += 1
 
 
@@ -183,7 +183,7 @@ class Member:
         return Group(group, self.node_id, voters, self.machine(group), log.recover(group), TIMING, hard_state=promised)
 
     def turn(self, work: Work) -> list[Completion]:
-        done = self.driver.turn(work)
+        done = self.driver.run_once(work)
         self.completions += done
         return done
 
@@ -269,7 +269,7 @@ class Network:
         for group, to, message, manifest in snapshots:
             ok = self.reaches(sender, to)
             if ok:
-                works[to].snapshots.append(Arrived(group, sender, message, Copy(_pairs.decode(manifest))))
+                works[to].snapshots.append(ReceivedSnapshot(group, sender, message, Copy(_pairs.decode(manifest))))
             member.driver.snapshot_sent(group, to, ok)
 
     def reaches(self, sender: int, to: int) -> bool:

@@ -48,7 +48,7 @@ def test_a_commit_alone_is_no_message(network: Network) -> None:
     network.step(0, turns=5)
 
     assert network.envelopes == sent
-    assert leader.driver.has_commits_to_tell
+    assert leader.driver.has_commits_to_notify
     assert not any(has(member, 1) for member in followers(network))
 
 
@@ -59,16 +59,16 @@ def test_the_next_entries_say_what_is_committed(network: Network) -> None:
 
     assert all(has(member, 1) and not has(member, 2) for member in followers(network))
 
-    leader.turn(Work(tell_commits=True))  # what was noted first is known, what came after that has time
+    leader.turn(Work(notify_commits=True))  # what was noted first is known, what came after that has time
     assert not leader.outbox.envelopes
-    assert leader.driver.has_commits_to_tell
+    assert leader.driver.has_commits_to_notify
 
-    leader.turn(Work(tell_commits=True))
+    leader.turn(Work(notify_commits=True))
     assert len(leader.outbox.envelopes) == 2
 
 
 def test_followers_are_told_when_it_is_time_or_at_the_next_tick(network: Network) -> None:
-    for number, work in enumerate((Work(tell_commits=True), Work(ticks=1))):
+    for number, work in enumerate((Work(notify_commits=True), Work(ticks=1))):
         leader = acknowledged(network, number)
 
         leader.turn(work)
@@ -76,7 +76,7 @@ def test_followers_are_told_when_it_is_time_or_at_the_next_tick(network: Network
 
         assert all(has(member, number) for member in followers(network))
         network.run(3)
-        assert not leader.driver.has_commits_to_tell
+        assert not leader.driver.has_commits_to_notify
 
 
 def test_a_barrier_at_a_follower_need_not_wait_until_it_is_told(network: Network) -> None:

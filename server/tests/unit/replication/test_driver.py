@@ -8,7 +8,7 @@ from server.tests.unit.replication.turning import GROUP, Journaled, Turned, cont
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.group import Completion, NotLeader, Proposal, Stalled
 from themis_server.replication.log import Log
-from themis_server.statemachine.command import Mutated, Status
+from themis_server.statemachine.command import MutateResult, Status
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, EngineError, Overlay
 
@@ -27,7 +27,7 @@ def test_a_proposal_is_committed_applied_and_answered_in_one_turn() -> None:
 
     result = node.put(1, b'{"a":1}')
 
-    assert isinstance(result, Mutated)
+    assert isinstance(result, MutateResult)
     assert result.outcomes[0].status == Status.CREATED
     assert stored(node.state, 1) == b'{"a":1}'
 
@@ -38,7 +38,7 @@ def test_proposals_of_a_turn_share_an_entry_and_are_answered_each() -> None:
     handles = node.propose(putting(1), putting(2), putting(1, expect=(0,)))
 
     results = [node.answers[handle] for handle in handles]
-    assert [result.outcomes[0].status for result in results if isinstance(result, Mutated)] == [
+    assert [result.outcomes[0].status for result in results if isinstance(result, MutateResult)] == [
         Status.CREATED,
         Status.CREATED,
         Status.PRECONDITION_FAILED,
@@ -159,8 +159,8 @@ def test_versions_rise_through_a_crash_and_a_clock_that_goes_back() -> None:
 
     after = node.put(1)
 
-    assert isinstance(before, Mutated)
-    assert isinstance(after, Mutated)
+    assert isinstance(before, MutateResult)
+    assert isinstance(after, MutateResult)
     assert after.outcomes[0].version > before.outcomes[0].version
 
 

@@ -11,20 +11,20 @@ import themis_native
 from themis_server.ids import raft_id
 from themis_server.peer.frames import MalformedFrame
 from themis_server.replication.envelope import (
-    BEAT,
-    PARTIES_AT,
-    Answered,
-    Asked,
+    ADDRESS_OFFSET,
+    NODE_HEARTBEAT,
     Envelope,
+    EnvelopeBuffer,
     Kind,
-    Mail,
+    LeaderAck,
+    LeaderCheck,
     MalformedEnvelope,
-    Polled,
-    Voted,
+    ReadIndexRequest,
+    ReadIndexResponse,
+    address_fields,
     decode,
     encode,
     kind_of,
-    parties,
 )
 
 FULL = Envelope(
@@ -35,20 +35,20 @@ FULL = Envelope(
     gone=[(5, 7, 9)],
     trimmed=[(6, 50)],
     lost=[7],
-    polls=[Polled(11, 1, True, [(1, 7), (2, 8)])],
-    votes=[Voted(12, 2, [1])],
-    asks=[Asked(11, 3, [1, 2])],
-    proofs=[Answered(12, 4, [(1, 100)], [2])],
+    leader_checks=[LeaderCheck(11, 1, True, [(1, 7), (2, 8)])],
+    leader_acks=[LeaderAck(12, 2, [1])],
+    read_requests=[ReadIndexRequest(11, 3, [1, 2])],
+    read_responses=[ReadIndexResponse(12, 4, [(1, 100)], [2])],
 )
 
 
 def test_what_is_encoded_is_decoded() -> None:
     assert decode(encode(FULL)) == FULL
-    assert decode(BEAT) == Envelope()
+    assert decode(NODE_HEARTBEAT) == Envelope()
 
 
 def test_a_beat_is_a_few_bytes() -> None:
-    assert len(BEAT) <= 16
+    assert len(NODE_HEARTBEAT) <= 16
 
 
 def test_fields_of_a_later_release_are_passed_over_and_missing_ones_are_empty() -> None:
@@ -98,7 +98,7 @@ def test_no_bytes_do_more_than_be_refused() -> None:
 
 
 def test_a_peer_gets_one_envelope_with_all_groups_in_it() -> None:
-    mail = Mail()
+    mail = EnvelopeBuffer()
     mail.to(2).add(1, b"a")
     mail.to(3).wake.append(9)
     mail.to(2).add(5, b"b")
@@ -113,7 +113,7 @@ def test_a_peer_gets_one_envelope_with_all_groups_in_it() -> None:
 
 
 def test_much_mail_goes_in_several_envelopes_in_its_order() -> None:
-    mail = Mail()
+    mail = EnvelopeBuffer()
     for number in range(10):
         mail.to(2).add(number % 2, bytes([number]) * (1 << 20))
     mail.to(2).wake.append(9)
@@ -144,6 +144,6 @@ def test_the_kind_of_a_message_and_whose_it_is_are_what_the_core_says(sender: in
     ((_, asked),) = ready.persisted_messages
 
     assert kind_of(asked) == Kind.REQUEST_PRE_VOTE
-    assert asked.startswith(parties(sender, receiver), PARTIES_AT)
+    assert asked.startswith(address_fields(sender, receiver), ADDRESS_OFFSET)
     assert themis_native.describe_message(asked).startswith(f"{sender}->{receiver} MsgRequestPreVote")
     assert kind_of(b"") == kind_of(b"\x08") == kind_of(b"\x10\x02") == 0

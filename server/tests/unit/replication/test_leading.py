@@ -157,8 +157,8 @@ def test_a_node_that_stops_hands_everything_over_and_no_write_is_lost(network: N
     handles = [stopping.propose(group, putting(1))[0] for group in led]
 
     stopping.driver.hand_over()
-    assert stopping.driver.leads_elsewhere == len(led)
-    network.until(lambda: not stopping.driver.leads_elsewhere and not stopping.driver.waits_for_entries, 30)
+    assert stopping.driver.transferable_groups == len(led)
+    network.until(lambda: not stopping.driver.transferable_groups and not stopping.driver.waits_for_entries, 30)
 
     assert all(succeeded(stopping.answers[handle]) for handle in handles)
     for group in led:
@@ -168,16 +168,16 @@ def test_a_node_that_stops_hands_everything_over_and_no_write_is_lost(network: N
 def test_a_node_that_answers_nobody_leads_nothing_until_it_answers_again(network: Network) -> None:
     silent = network.leader(1)
 
-    silent.driver.answers(False)
-    network.until(lambda: not silent.driver.leads_elsewhere, 30)
+    silent.driver.set_serving(False)
+    network.until(lambda: not silent.driver.transferable_groups, 30)
     for other in others(network, silent):  # and does not begin to lead again, whoever hands over to it
         for group, view in other.driver.views.items():
             if view.is_leader:
                 other.driver.transfer_leader(group, silent.node_id)
     network.run(5)
-    network.until(lambda: not silent.driver.leads_elsewhere, 30)
+    network.until(lambda: not silent.driver.transferable_groups, 30)
 
-    silent.driver.answers(True)
+    silent.driver.set_serving(True)
     network.leader(1).driver.transfer_leader(1, silent.node_id)
     network.until(lambda: silent.driver.views[1].is_leader, 30)
     network.run(10)
@@ -192,8 +192,8 @@ def test_a_node_that_nobody_can_succeed_has_nothing_to_hand_over(network: Networ
 
     lonely.driver.hand_over()
 
-    assert lonely.driver.leads_elsewhere == 0
-    assert Network((1,), {1: (1,)})[1].driver.leads_elsewhere == 0
+    assert lonely.driver.transferable_groups == 0
+    assert Network((1,), {1: (1,)})[1].driver.transferable_groups == 0
 
 
 # What nodes tell each other

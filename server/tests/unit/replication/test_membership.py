@@ -8,11 +8,11 @@ import pytest
 
 import themis_native
 from themis_server.replication.membership import (
-    Change,
-    HandOver,
+    LeaderTransfer,
     Members,
+    MembershipChange,
+    active_members,
     best_successor,
-    in_force,
     is_settled,
     next_step,
 )
@@ -40,8 +40,10 @@ def members(*voters: int, learners: tuple[int, ...] = ()) -> Members:
     return Members(frozenset(voters), frozenset(learners))
 
 
-def step(now: themis_native.ConfState, desired: Members, me: int = 1, **lags: Known) -> Change | HandOver | None:
-    progress = {node: Known() for node in in_force(now).all}
+def step(
+    now: themis_native.ConfState, desired: Members, me: int = 1, **lags: Known
+) -> MembershipChange | LeaderTransfer | None:
+    progress = {node: Known() for node in active_members(now).all}
     progress |= {int(node[1:]): known for node, known in lags.items()}
     return next_step(me, now, desired, progress, LAST)  # type: ignore[arg-type]
 
@@ -50,32 +52,45 @@ def step(now: themis_native.ConfState, desired: Members, me: int = 1, **lags: Kn
     ("now", "desired", "expected"),
     [
         pytest.param(state(1, 2, 3), members(1, 2, 3), None, id="as it shall be"),
-        pytest.param(state(1), members(1, 2, 3), Change((("add_learner", 2),)), id="newcomers one by one"),
-        pytest.param(state(1, learners=(2,)), members(1, 2, 3), Change((("add_learner", 3),)), id="the other newcomer"),
+        pytest.param(state(1), members(1, 2, 3), MembershipChange((("add_learner", 2),)), id="newcomers one by one"),
+        pytest.param(
+            state(1, learners=(2,)), members(1, 2, 3), MembershipChange((("add_learner", 3),)), id="the other newcomer"
+        ),
         pytest.param(
             state(1, learners=(2, 3)),
             members(1, 2, 3),
-            Change((("add_voter", 2), ("add_voter", 3))),
+            MembershipChange((("add_voter", 2), ("add_voter", 3))),
             id="both vote at once",
         ),
         pytest.param(
             state(1, 2, 3, learners=(4,)),
             members(1, 2, 4),
-            Change((("add_voter", 4), ("remove", 3))),
+            MembershipChange((("add_voter", 4), ("remove", 3))),
             id="one for another in one change",
         ),
-        pytest.param(state(1, 2, 3), members(1, 2, learners=(3,)), Change((("add_learner", 3),)), id="a voter less"),
-        pytest.param(state(1, 2, learners=(9,)), members(1, 2), Change((("remove", 9),)), id="a learner nobody wants"),
-        pytest.param(state(1, 2), members(2), HandOver(2), id="a leader that is to go hands over"),
         pytest.param(
-            state(1, learners=(2,)), members(2), Change((("add_voter", 2),)), id="but first its successor votes"
+            state(1, 2, 3), members(1, 2, learners=(3,)), MembershipChange((("add_learner", 3),)), id="a voter less"
         ),
-        pytest.param(state(1, 2), members(2, learners=(1,)), HandOver(2), id="a leader that is to follow hands over"),
-        pytest.param(state(1, 2, outgoing=(1, 3)), members(1, 2), Change(()), id="a joint phase is left"),
+        pytest.param(
+            state(1, 2, learners=(9,)), members(1, 2), MembershipChange((("remove", 9),)), id="a learner nobody wants"
+        ),
+        pytest.param(state(1, 2), members(2), LeaderTransfer(2), id="a leader that is to go hands over"),
+        pytest.param(
+            state(1, learners=(2,)),
+            members(2),
+            MembershipChange((("add_voter", 2),)),
+            id="but first its successor votes",
+        ),
+        pytest.param(
+            state(1, 2), members(2, learners=(1,)), LeaderTransfer(2), id="a leader that is to follow hands over"
+        ),
+        pytest.param(state(1, 2, outgoing=(1, 3)), members(1, 2), MembershipChange(()), id="a joint phase is left"),
         pytest.param(state(1, 2, 3), members(), None, id="a group without voters is nobody's wish"),
     ],
 )
-def test_the_next_step(now: themis_native.ConfState, desired: Members, expected: Change | HandOver | None) -> None:
+def test_the_next_step(
+    now: themis_native.ConfState, desired: Members, expected: MembershipChange | LeaderTransfer | None
+) -> None:
     assert step(now, desired) == expected
 
 
@@ -100,7 +115,9 @@ def test_an_answer_from_before_the_last_change_counts_for_nothing() -> None:
 
 
 def test_a_few_entries_are_no_lag() -> None:
-    assert step(state(1, learners=(2,)), members(1, 2), n2=Known(match=LAST - 10)) == Change((("add_voter", 2),))
+    assert step(state(1, learners=(2,)), members(1, 2), n2=Known(match=LAST - 10)) == MembershipChange(
+        (("add_voter", 2),)
+    )
 
 
 def test_leadership_goes_to_who_has_most_and_is_heard() -> None:
@@ -136,7 +153,7 @@ def test_step_by_step_every_wish_comes_true_and_the_group_always_has_voters(begi
         taken = step(state(*sorted(now.voters), learners=tuple(sorted(now.learners))), end, leader)
         if taken is None:
             break
-        if isinstance(taken, HandOver):
+        if isinstance(taken, LeaderTransfer):
             leader = taken.to
             continue
         voters, learners = set(now.voters), set(now.learners)

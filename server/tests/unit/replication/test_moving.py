@@ -11,7 +11,7 @@ from server.tests.unit.replication.network import Copy, Network, putting
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope
 from themis_server.replication.membership import Members
-from themis_server.replication.work import Arrived
+from themis_server.replication.work import ReceivedSnapshot
 
 
 def test_a_cluster_of_one_grows_to_three_under_writes() -> None:
@@ -127,13 +127,13 @@ def test_a_member_that_is_not_there_is_waited_for_and_nobody_goes_meanwhile() ->
 
     view = network.leader(1).driver.views[1]
     assert view.members == Members(frozenset({1, 2, 3}), frozenset({4}))
-    assert view.in_force == ((1, 2, 3), (4,))
+    assert view.interim_members == ((1, 2, 3), (4,))
     assert not view.settled
 
     network.restart(4)
     wish(network, voters(1, 2, 4))
     network.until(lambda: has_come_true(network, voters(1, 2, 4)))
-    assert [network[node].driver.views[1].in_force for node in (1, 2, 4)] == [None] * 3
+    assert [network[node].driver.views[1].interim_members for node in (1, 2, 4)] == [None] * 3
 
 
 def test_a_new_leader_goes_on_with_the_wish_of_the_old_one() -> None:
@@ -281,15 +281,15 @@ def test_a_member_that_was_restored_from_an_old_copy_notices_until_it_has_everyt
     network[restored].log, network[restored].state = copied
     network.restart(restored)
 
-    network.until(lambda: network[restored].driver.views[1].has_forgotten)
+    network.until(lambda: network[restored].driver.views[1].has_lost_entries)
     network.run(50)
-    assert [node for node in (1, 2, 3) if network[node].driver.views[1].has_forgotten] == [restored]
+    assert [node for node in (1, 2, 3) if network[node].driver.views[1].has_lost_entries] == [restored]
     assert not held(network[restored], 4)
 
     other = next(node for node in (1, 2, 3) if node not in (leader, restored))
     network[leader].driver.transfer_leader(1, other)  # the next one finds out anew what each has
     network.until(lambda: held(network[restored], *range(5)))
-    network.until(lambda: not network[restored].driver.views[1].has_forgotten)
+    network.until(lambda: not network[restored].driver.views[1].has_lost_entries)
 
 
 # Snapshots
@@ -379,7 +379,7 @@ def test_a_snapshot_that_another_node_brings_in_the_leader_s_name_is_refused() -
     network.until(lambda: bool(network[1].snapshots.sent))
     ((_, _, message, _),) = network[1].snapshots.sent
 
-    network[2].turn(Work(snapshots=[Arrived(1, 3, message, Copy([]))]))
+    network[2].turn(Work(snapshots=[ReceivedSnapshot(1, 3, message, Copy([]))]))
 
     assert (network[2].driver.counters.refused, network[2].snapshots.discarded) == (1, 1)
     assert network[2].driver.groups[1].is_waiting
@@ -395,7 +395,9 @@ def test_a_snapshot_that_is_of_no_use_is_discarded() -> None:
     network.until(lambda: has_come_true(network, voters(1, 2)))
 
     group, _, message, _ = kept[0]
-    network[2].turn(Work(snapshots=[Arrived(group, 1, message, Copy([])), Arrived(77, 1, message, Copy([]))]))
+    network[2].turn(
+        Work(snapshots=[ReceivedSnapshot(group, 1, message, Copy([])), ReceivedSnapshot(77, 1, message, Copy([]))])
+    )
 
     assert network[2].snapshots.discarded == 2
     assert held(network[2], *range(5))

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from themis_server.replication.outcome import NotLeader, OutcomeUnknown
-from themis_server.replication.proposals import Proposals
-from themis_server.statemachine.command import Mutated, Result
+from themis_server.replication.proposals import PendingProposals
+from themis_server.statemachine.command import MutateResult, Result
 
-DONE: Result = Mutated(())
+DONE: Result = MutateResult(())
 
 
 def test_an_entry_that_its_own_leader_has_overwritten_may_still_be_committed_by_another() -> None:
-    proposals = Proposals()
+    proposals = PendingProposals()
     proposals.expect(3, 1, [["old"]])
     proposals.expect(3, 3, [["new"]])  # after another leader of term 2 had cut the log, and this node was elected again
 
@@ -22,7 +22,7 @@ def test_an_entry_that_its_own_leader_has_overwritten_may_still_be_committed_by_
 
 
 def test_an_entry_of_a_later_term_decides_all_that_was_proposed_before_it() -> None:
-    proposals = Proposals()
+    proposals = PendingProposals()
     proposals.expect(5, 1, [[number] for number in range(10)])
 
     ended = proposals.applied(5, 2, [], 2)
@@ -32,11 +32,11 @@ def test_an_entry_of_a_later_term_decides_all_that_was_proposed_before_it() -> N
 
 
 def test_of_what_a_snapshot_goes_past_nothing_is_known_and_the_rest_goes_on_waiting() -> None:
-    proposals = Proposals()
+    proposals = PendingProposals()
     proposals.expect(8, 1, [["late"]])
     proposals.expect(4, 2, [["early"], ["next"]])
 
-    ((handle, why),) = proposals.jumped(4)
+    ((handle, why),) = proposals.skipped_by_snapshot(4)
 
     assert (handle, type(why)) == ("early", OutcomeUnknown)
     assert len(proposals) == 2

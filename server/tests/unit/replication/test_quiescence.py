@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.replication.network import Member, Network, putting
 from server.tests.unit.replication.turning import succeeded
 from themis_server.replication.driver import Work
-from themis_server.replication.envelope import BEAT, Envelope, decode
+from themis_server.replication.envelope import NODE_HEARTBEAT, Envelope, decode
 
 GROUPS = range(1, 9)
 
@@ -57,7 +57,7 @@ def test_nodes_whose_groups_sleep_say_nothing_but_that_they_are_there(network: N
 
     network.run(90)
 
-    leadership = [envelope for envelope in said if envelope != BEAT]
+    leadership = [envelope for envelope in said if envelope != NODE_HEARTBEAT]
     assert all(decode(envelope).led is not None for envelope in leadership)
     assert len(leadership) <= 6
     assert len(said) <= 6 + 6 * 90 / 2

@@ -138,7 +138,7 @@ def test_an_answer_to_an_earlier_run_of_a_node_proves_nothing(network: Network) 
     work = Work()
     work.add_envelope(reader.node_id, held)
     leader.turn(work)
-    (old,), (new,) = decode(held).asks, decode(reader.outbox.envelopes[-1][1]).asks
+    (old,), (new,) = decode(held).read_requests, decode(reader.outbox.envelopes[-1][1]).read_requests
 
     assert (old.token, old.groups) == (new.token, new.groups), "it is a hard case only if but the run tells them apart"
     assert old.incarnation != new.incarnation

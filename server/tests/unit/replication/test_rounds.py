@@ -6,7 +6,7 @@ import pytest
 
 from server.tests.unit.replication.network import TIMING, Member, Network, putting
 from themis_server.replication.driver import DriverLimits, Work
-from themis_server.replication.envelope import Asked, Envelope, Polled, Voted, decode, encode
+from themis_server.replication.envelope import Envelope, LeaderAck, LeaderCheck, ReadIndexRequest, decode, encode
 from themis_server.replication.group import NotLeader
 from themis_server.replication.membership import Members, halves_of
 
@@ -26,8 +26,8 @@ def led_by(network: Network, member: Member) -> list[int]:
     return [group for group in GROUPS if network.leader(group) is member]
 
 
-def polls_of(member: Member) -> list[tuple[int, Polled]]:
-    return [(to, poll) for to, envelope in member.outbox.envelopes for poll in decode(envelope).polls]
+def polls_of(member: Member) -> list[tuple[int, LeaderCheck]]:
+    return [(to, poll) for to, envelope in member.outbox.envelopes for poll in decode(envelope).leader_checks]
 
 
 def tell(member: Member, sender: int, envelope: Envelope) -> None:
@@ -36,7 +36,7 @@ def tell(member: Member, sender: int, envelope: Envelope) -> None:
     member.turn(work)
 
 
-def alone(network: Network, leader: Member, group: int = 1) -> tuple[object, Polled]:
+def alone(network: Network, leader: Member, group: int = 1) -> tuple[object, LeaderCheck]:
     """Have a leader begin a round that nobody hears of; return the barrier and the round."""
     network.isolate(leader.node_id)
     leader.outbox.envelopes.clear()
@@ -67,7 +67,7 @@ def test_a_follower_asks_for_all_groups_of_a_leader_at_once(network: Network) ->
 
     reader.turn(Work(barriers=[(group, group) for group in led]))
 
-    asks = [ask for to, envelope in reader.outbox.envelopes for ask in decode(envelope).asks]
+    asks = [ask for to, envelope in reader.outbox.envelopes for ask in decode(envelope).read_requests]
     assert [ask.groups for ask in asks] == [led]
 
 
@@ -107,10 +107,10 @@ def test_a_leader_that_was_replaced_in_its_sleep_proves_nothing_and_finds_out(ne
 @pytest.mark.parametrize(
     "answer",
     [
-        lambda poll: Voted(poll.incarnation, poll.number - 1, []),
-        lambda poll: Voted(poll.incarnation, poll.number + 1, []),
-        lambda poll: Voted(poll.incarnation + 1, poll.number, []),
-        lambda poll: Voted(poll.incarnation, poll.number, [1]),
+        lambda poll: LeaderAck(poll.incarnation, poll.number - 1, []),
+        lambda poll: LeaderAck(poll.incarnation, poll.number + 1, []),
+        lambda poll: LeaderAck(poll.incarnation + 1, poll.number, []),
+        lambda poll: LeaderAck(poll.incarnation, poll.number, [1]),
     ],
     ids=["an earlier round", "a later round", "another run", "against it"],
 )
@@ -119,7 +119,7 @@ def test_an_answer_to_anything_else_confirms_nothing(network: Network, answer: o
     read, poll = alone(network, leader)
 
     for peer in {1, 2, 3} - {leader.node_id}:
-        tell(leader, peer, Envelope(votes=[answer(poll)]))  # type: ignore[operator]
+        tell(leader, peer, Envelope(leader_acks=[answer(poll)]))  # type: ignore[operator]
 
     assert read not in leader.answers
 
@@ -130,7 +130,7 @@ def test_the_answer_of_one_peer_counts_once_and_a_strangers_not_at_all() -> None
     network.run(5)
     read, poll = alone(network, leader)
     one, other = (to for to, _ in polls_of(leader))
-    agreed = Envelope(votes=[Voted(poll.incarnation, poll.number, [])])
+    agreed = Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])])
 
     for sender in (one, one, 9, leader.node_id):
         tell(leader, sender, agreed)
@@ -151,10 +151,14 @@ def test_a_voter_agrees_to_the_leader_that_it_follows_in_its_own_term(
     voter.outbox.envelopes.clear()
     sender = leader if sender_leads else stranger
 
-    tell(voter, sender.node_id, Envelope(polls=[Polled(7, 1, False, [(1, leader.driver.views[1].term + term)])]))
+    tell(
+        voter,
+        sender.node_id,
+        Envelope(leader_checks=[LeaderCheck(7, 1, False, [(1, leader.driver.views[1].term + term)])]),
+    )
 
-    (vote,) = [vote for _, envelope in voter.outbox.envelopes for vote in decode(envelope).votes]
-    assert vote == Voted(7, 1, [] if agrees else [1])
+    (vote,) = [vote for _, envelope in voter.outbox.envelopes for vote in decode(envelope).leader_acks]
+    assert vote == LeaderAck(7, 1, [] if agrees else [1])
 
 
 def test_a_node_without_a_replica_or_with_one_that_waits_does_not_agree() -> None:
@@ -162,9 +166,13 @@ def test_a_node_without_a_replica_or_with_one_that_waits_does_not_agree() -> Non
     network[2].driver.add_group(network[2].replica(1))
     for node in (2, 3):
         network[node].outbox.envelopes.clear()
-        tell(network[node], 1, Envelope(polls=[Polled(7, 1, False, [(1, network[1].driver.views[1].term), (1, 0)])]))
-        (vote,) = [vote for _, envelope in network[node].outbox.envelopes for vote in decode(envelope).votes]
-        assert vote.against == [1, 1]
+        tell(
+            network[node],
+            1,
+            Envelope(leader_checks=[LeaderCheck(7, 1, False, [(1, network[1].driver.views[1].term), (1, 0)])]),
+        )
+        (vote,) = [vote for _, envelope in network[node].outbox.envelopes for vote in decode(envelope).leader_acks]
+        assert vote.rejected == [1, 1]
 
 
 def test_in_a_joint_phase_a_quorum_of_either_half_has_to_agree() -> None:
@@ -180,7 +188,7 @@ def test_in_a_joint_phase_a_quorum_of_either_half_has_to_agree() -> None:
     network.until(lambda: len(group.halves) == 2)
     assert set(group.halves) == {frozenset({1, 2, 3}), frozenset({leader.node_id, 4, 5})}
     read, poll = alone(network, leader)
-    agreed = Envelope(votes=[Voted(poll.incarnation, poll.number, [])])
+    agreed = Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])])
 
     for voter in old:
         tell(leader, voter, agreed)
@@ -197,7 +205,7 @@ def test_a_round_that_the_membership_changed_under_proves_nothing(network: Netwo
 
     group.members_changed()
     for peer in {1, 2, 3} - {leader.node_id}:
-        tell(leader, peer, Envelope(votes=[Voted(poll.incarnation, poll.number, [])]))
+        tell(leader, peer, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])]))
     assert read not in leader.answers
 
     network.heal()
@@ -220,8 +228,8 @@ def test_an_index_that_was_asked_for_before_a_barrier_does_not_prove_it(network:
 
     for to, envelope in held:
         if to == leader.node_id:
-            for ask in decode(envelope).asks:
-                tell(leader, reader.node_id, Envelope(asks=[ask]))
+            for ask in decode(envelope).read_requests:
+                tell(leader, reader.node_id, Envelope(read_requests=[ask]))
     network.step(turns=4)
 
     assert late not in reader.answers
@@ -232,10 +240,10 @@ def test_who_leads_a_group_no_more_says_so(network: Network) -> None:
     follower, asker = (member for member in network.members.values() if member is not leader)
     follower.outbox.envelopes.clear()
 
-    tell(follower, asker.node_id, Envelope(asks=[Asked(7, 3, [1, 99])]))
+    tell(follower, asker.node_id, Envelope(read_requests=[ReadIndexRequest(7, 3, [1, 99])]))
 
-    (answer,) = [answer for _, envelope in follower.outbox.envelopes for answer in decode(envelope).proofs]
-    assert (answer.token, answer.indexes, answer.refused) == (3, [], [1, 99])
+    (answer,) = [answer for _, envelope in follower.outbox.envelopes for answer in decode(envelope).read_responses]
+    assert (answer.token, answer.indexes, answer.rejected) == (3, [], [1, 99])
 
 
 def test_a_group_without_a_quorum_does_not_slow_down_the_others() -> None:
@@ -287,7 +295,7 @@ def test_only_with_leases_a_voter_that_agrees_waits_anew_for_its_leader(leases: 
     polls = [poll for to, poll in polls_of(leader) if to == voter.node_id]
     assert read not in leader.answers
 
-    tell(voter, leader.node_id, Envelope(polls=polls))
+    tell(voter, leader.node_id, Envelope(leader_checks=polls))
 
     assert raft.status().election_elapsed_ticks == (0 if leases else waited)
 
@@ -316,11 +324,11 @@ def test_when_one_does_not_agree_the_others_are_asked_at_once_in_the_same_round(
     read, poll = alone(network, leader)
     leader.outbox.envelopes.clear()
 
-    tell(leader, relied_on, Envelope(votes=[Voted(poll.incarnation, poll.number, [1])]))
+    tell(leader, relied_on, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [1])]))
 
     assert polls_of(leader) == [(spared, poll)]
     assert read not in leader.answers
-    tell(leader, spared, Envelope(votes=[Voted(poll.incarnation, poll.number, [])]))
+    tell(leader, spared, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])]))
     assert leader.answers[read] is None
 
 
@@ -329,7 +337,7 @@ def test_who_was_not_asked_has_no_say(network: Network) -> None:
     _, spared = others_of(leader)
     read, poll = alone(network, leader)
 
-    tell(leader, spared, Envelope(votes=[Voted(poll.incarnation, poll.number, [])]))
+    tell(leader, spared, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])]))
 
     assert read not in leader.answers
 
@@ -342,8 +350,8 @@ def test_a_quorum_is_one_of_the_voters_and_not_of_those_who_were_asked() -> None
     one, other = (to for to, _ in polls_of(leader))
     leader.outbox.envelopes.clear()
 
-    tell(leader, one, Envelope(votes=[Voted(poll.incarnation, poll.number, [])]))
-    tell(leader, other, Envelope(votes=[Voted(poll.incarnation, poll.number, [1])]))
+    tell(leader, one, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [])]))
+    tell(leader, other, Envelope(leader_acks=[LeaderAck(poll.incarnation, poll.number, [1])]))
 
     assert read not in leader.answers, "all who were asked have answered, and most of them agreed"
     assert {to for to, _ in polls_of(leader)} == {1, 2, 3, 4, 5} - {leader.node_id, one, other}
@@ -375,7 +383,7 @@ def test_a_trial_that_is_answered_late_is_not_passed(network: Network) -> None:
     leader.turn(Work(disconnected=[relied_on]))
     network.run(10 * TIMING.heartbeat_ticks)
     assert asked_by(leader) == sorted((relied_on, spared))
-    agreed = Envelope(votes=[Voted(polls_of(leader)[0][1].incarnation, polls_of(leader)[0][1].number, [])])
+    agreed = Envelope(leader_acks=[LeaderAck(polls_of(leader)[0][1].incarnation, polls_of(leader)[0][1].number, [])])
     leader.outbox.envelopes.clear()
     tell(leader, spared, agreed)
     network.run(TIMING.heartbeat_ticks)

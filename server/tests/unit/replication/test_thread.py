@@ -128,17 +128,17 @@ def test_who_leads_is_told_when_a_full_disk_makes_it_doubtful(start: Start) -> N
     running.group.is_sole_voter = False  # as if others could elect a leader meanwhile
     moved: queue.SimpleQueue[int] = queue.SimpleQueue()
     running.thread.leaders_moved = lambda: moved.put(running.thread.driver.leaders_version)
-    known = running.thread.ask(Driver.known_leaders).result(DEADLINE_S)
+    known = running.thread.inspect(Driver.known_leaders).result(DEADLINE_S)
     assert GROUP in known
 
     running.log.full = True
     running.put(1)
 
     moved.get(timeout=DEADLINE_S)
-    assert running.thread.ask(Driver.known_leaders).result(DEADLINE_S) == {}
+    assert running.thread.inspect(Driver.known_leaders).result(DEADLINE_S) == {}
     running.log.full = False
     moved.get(timeout=DEADLINE_S)
-    assert running.thread.ask(Driver.known_leaders).result(DEADLINE_S) == known
+    assert running.thread.inspect(Driver.known_leaders).result(DEADLINE_S) == known
 
 
 def test_the_only_voter_leads_when_start_returns(start: Start) -> None:
@@ -211,10 +211,10 @@ def test_followers_are_told_what_is_committed_without_waiting_for_a_tick(
     start: Start, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told = threading.Event()
-    turn = Driver.turn
+    turn = Driver.run_once
 
     def watched(driver: Driver, work: Work) -> list[Completion]:
-        if work.tell_commits:
+        if work.notify_commits:
             told.set()
         return turn(driver, work)
 
@@ -232,7 +232,7 @@ def test_a_chore_goes_on_when_nothing_else_happens_and_leaves_time_in_between(
 ) -> None:
     turns_s: list[float] = []
     enough = threading.Event()
-    turn = Driver.turn
+    turn = Driver.run_once
 
     def watched(driver: Driver, work: Work) -> list[Completion]:
         turns_s.append(time.monotonic())
@@ -240,7 +240,7 @@ def test_a_chore_goes_on_when_nothing_else_happens_and_leaves_time_in_between(
             enough.set()
         return turn(driver, work)
 
-    monkeypatch.setattr(thread_module, "_CHORE_S", 0.01)
+    monkeypatch.setattr(thread_module, "_TASK_STEP_S", 0.01)
     monkeypatch.setattr(Driver, "turn", watched)
     monkeypatch.setattr(Driver, "has_chores", property(lambda _driver: not enough.is_set()))
     running = start(tick_ms=60_000)

@@ -11,7 +11,7 @@ from themis_server.clock import ManualClock
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming
 from themis_server.replication.log import Log
-from themis_server.statemachine.command import Mutate, Mutated, Write, WriteOp, encode_command
+from themis_server.statemachine.command import Mutate, MutateResult, Write, WriteOp, encode_command
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
@@ -49,7 +49,7 @@ def by_handle(completions: Iterable[Completion]) -> dict[object, object]:
 
 def succeeded(result: object) -> bool:
     """Whether a completion acknowledges a write."""
-    return isinstance(result, Mutated)
+    return isinstance(result, MutateResult)
 
 
 class Notes:
@@ -149,7 +149,7 @@ class Turned:
 
     def turn(self, work: Work | None = None) -> list[Completion]:
         """Turn once, and keep the completions."""
-        done = self.driver.turn(Work() if work is None else work)
+        done = self.driver.run_once(Work() if work is None else work)
         self.completions += done
         return done
 

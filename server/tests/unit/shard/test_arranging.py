@@ -13,7 +13,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.shard.arranging import Arranging
 from themis_server.shard.read_guard import STRONG
-from themis_server.statemachine.command import Arrangement, encode_arrangement
+from themis_server.statemachine.command import CollectionDescriptor, encode_descriptor
 from themis_server.storage import keys
 
 
@@ -40,8 +40,8 @@ async def test_every_shard_learns_of_new_collections() -> None:
         await arranging.look()
 
         known = {
-            users.id: encode_arrangement(Arrangement(users.id, "app", "users")),
-            orders.id: encode_arrangement(Arrangement(orders.id, "app", "orders")),
+            users.id: encode_descriptor(CollectionDescriptor(users.id, "app", "users")),
+            orders.id: encode_descriptor(CollectionDescriptor(orders.id, "app", "orders")),
         }
         assert list(told(node)) == [known] * SHARDS
 

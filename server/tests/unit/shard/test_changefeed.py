@@ -9,7 +9,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, leads
 from server.tests.unit.statemachine.feeding import NOW_MS, SHARD, Fed, put
 from themis_server.shard import changefeed
 from themis_server.statemachine import version
-from themis_server.statemachine.command import Trim
+from themis_server.statemachine.command import TrimEvents
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 
@@ -26,7 +26,7 @@ def test_events_go_by_the_time_of_their_write_and_nothing_else_does(oldest_ms: i
         fed.one(put(number))
     others = {key: value for key, value in fed.content().items() if key[:1] not in (b"F", b"M", b"G")}
 
-    fed.entry(Trim(version.from_unix_ms(oldest_ms)))
+    fed.entry(TrimEvents(version.from_unix_ms(oldest_ms)))
 
     assert events(fed.engine) == left
     assert {key: value for key, value in fed.content().items() if key[:1] not in (b"F", b"M", b"G")} == others
@@ -36,8 +36,8 @@ def test_what_was_forgotten_is_remembered_and_never_more_than_there_was() -> Non
     fed = Fed()
     _, last = fed.one(put(1))
 
-    fed.entry(Trim(last + 999))
-    fed.entry(Trim(last - 5))
+    fed.entry(TrimEvents(last + 999))
+    fed.entry(TrimEvents(last - 5))
 
     assert int.from_bytes(fed.engine.get(keys.horizon(SHARD)) or b"") == last + 1
 

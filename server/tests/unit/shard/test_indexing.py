@@ -13,8 +13,8 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NOTHING, IndexRecord
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.step_sizes import StepSizes
-from themis_server.statemachine.command import Fill
-from themis_server.statemachine.indexes import Filled
+from themis_server.statemachine.command import BackfillIndex
+from themis_server.statemachine.indexes import BackfillProgress
 
 _DOCUMENTS = 8000
 _DOCUMENT = b'{"a":1,"b":2,"ten":[0,1,2,3,4,5,6,7,8,9]}'
@@ -32,7 +32,7 @@ class _Builder:
         self.node = InProcess()
         self.node.stepping = lambda command, step: self.sizes.timed(command, lambda: self._spend(step))
 
-    def _spend(self, step: Callable[[], Filled]) -> Filled:
+    def _spend(self, step: Callable[[], BackfillProgress]) -> BackfillProgress:
         filled = step()
         self._taken.append(filled.entities)
         self._cpu_s += _ANY_STEP_S + filled.entities * self._document_s
@@ -101,8 +101,8 @@ async def test_nothing_is_kept_of_a_build_that_has_ended(builder: _Builder) -> N
 
 def test_the_few_documents_that_a_shard_ends_with_do_not_shrink_the_steps_of_others() -> None:
     sizes = StepSizes(lambda: 0.0)
-    sizes.timed(Fill(1, 1, 1000), lambda: Filled(1000, 1000))
+    sizes.timed(BackfillIndex(1, 1, 1000), lambda: BackfillProgress(1000, 1000))
 
-    sizes.timed(Fill(1, 1, 1000), lambda: Filled(3, 3))
+    sizes.timed(BackfillIndex(1, 1, 1000), lambda: BackfillProgress(3, 3))
 
-    assert sizes.next_step(1, 1) == Fill(1, 1, 1000)
+    assert sizes.next_step(1, 1) == BackfillIndex(1, 1, 1000)

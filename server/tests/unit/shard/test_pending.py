@@ -14,12 +14,12 @@ from themis_server.statemachine.command import (
     LeaseGrant,
     MetadataOp,
     MetadataTransaction,
-    Mutated,
+    MutateResult,
     encode_command,
 )
 from themis_server.storage.keys import METADATA_GROUP
 
-RESULT = Mutated(())
+RESULT = MutateResult(())
 
 
 class Queue:

@@ -5,7 +5,7 @@ from math import inf
 
 import pytest
 
-from themis_server.replication.membership import NOBODY, Members
+from themis_server.replication.membership import NO_MEMBERS, Members
 from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, judge, lag_between
 
 ME = 1
@@ -110,7 +110,7 @@ def test_a_replica_that_was_removed_answers_nothing() -> None:
 
 @pytest.mark.parametrize("need", [Need(Level.BOUNDED, 1000), EVENTUAL])
 def test_a_new_replica_that_was_sent_no_state_yet_answers_nothing(need: Need) -> None:
-    assert judged(View(members=NOBODY), need, proven=True, fresh_at_s=NOW_S) is Verdict.NO_STATE
+    assert judged(View(members=NO_MEMBERS), need, proven=True, fresh_at_s=NOW_S) is Verdict.NO_STATE
 
 
 def test_a_learner_says_that_it_is_one() -> None:

@@ -2,8 +2,8 @@ from __future__ import annotations
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import Mutate, Mutated, Status, Write, WriteOp
-from themis_server.statemachine.tallies import Tally
+from themis_server.statemachine.collection_stats import CollectionStats
+from themis_server.statemachine.command import Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.storage import values
 
 COLLECTION = 7
@@ -21,7 +21,7 @@ async def test_what_is_written_is_read_where_it_was_written() -> None:
     async with InProcess() as node:
         mutated = await replica(node).mutate(put(1, document=b'{"a":1}'))
 
-        assert isinstance(mutated, Mutated)
+        assert isinstance(mutated, MutateResult)
         stored = replica(node).get(COLLECTION, (1).to_bytes(16))
         assert stored is not None
         assert (values.version_of(stored), values.document_of(stored)) == (mutated.outcomes[0].version, b'{"a":1}')
@@ -68,7 +68,7 @@ async def test_a_dropped_collection_is_empty_and_takes_no_more() -> None:
         await replica(node).drop_collection(COLLECTION)
         late = await replica(node).mutate(put(3))
 
-        assert isinstance(late, Mutated)
+        assert isinstance(late, MutateResult)
         assert late.outcomes[0].status == Status.COLLECTION_DROPPED
-        assert replica(node).tally(COLLECTION) == Tally(0, late.version)
+        assert replica(node).tally(COLLECTION) == CollectionStats(0, late.version)
         assert replica(node).page(COLLECTION, None, 10, 1000) == ([], False)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
-    BeginRules,
+    ActivateRules,
     Command,
     Mutate,
-    Mutated,
+    MutateResult,
     Result,
     Write,
     WriteOp,
@@ -35,7 +35,7 @@ class Fed:
         self.machine = DataMachine(SHARD, self.engine) if machine is None else machine
         self.now_ms = NOW_MS
         if machine is None and self.machine.state.rules < by_rules:
-            self.entry(BeginRules(by_rules))
+            self.entry(ActivateRules(by_rules))
 
     def apply_into(self, overlay: Overlay, *commands: Command) -> list[Result]:
         """Apply one entry, proposed at `now_ms`, into a write that the caller makes."""
@@ -49,10 +49,10 @@ class Fed:
         self.engine.write(overlay)
         return results
 
-    def mutate(self, *writes: Write, **idempotency: object) -> Mutated:
+    def mutate(self, *writes: Write, **idempotency: object) -> MutateResult:
         """Apply one `Mutate` in an entry of its own."""
         (result,) = self.entry(Mutate(writes, DOCUMENT_BYTES_MAX, **idempotency))  # type: ignore[arg-type]
-        assert isinstance(result, Mutated)
+        assert isinstance(result, MutateResult)
         return result
 
     def one(self, write: Write) -> tuple[int, int]:

@@ -6,23 +6,23 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.statemachine.command import (
-    Arrange,
-    Arrangement,
-    BeginRules,
+    ActivateRules,
+    CollectionDescriptor,
     Command,
     Compare,
     DropCollection,
     Entry,
     LeaseEnd,
     LeaseGrant,
-    Measured,
     MetadataOp,
     MetadataTransaction,
     Mutate,
-    Own,
     Ownership,
+    RegisterCollections,
+    SetInitialSize,
+    SetOwnership,
     Status,
-    Trim,
+    TrimEvents,
     UnreadableEntry,
     Write,
     WriteOp,
@@ -54,11 +54,14 @@ commands: st.SearchStrategy[Command] = st.one_of(
         atomic=st.booleans(),
     ),
     st.builds(DropCollection, numbers),
-    st.builds(BeginRules, numbers),
-    st.builds(Measured, numbers, numbers),
-    st.builds(Trim, numbers),
-    st.builds(Own, st.builds(Ownership, numbers, numbers, st.tuples(st.tuples(numbers, numbers)))),
-    st.builds(Arrange, st.tuples(st.builds(Arrangement, numbers, st.text(max_size=3), st.text(max_size=3)))),
+    st.builds(ActivateRules, numbers),
+    st.builds(SetInitialSize, numbers, numbers),
+    st.builds(TrimEvents, numbers),
+    st.builds(SetOwnership, st.builds(Ownership, numbers, numbers, st.tuples(st.tuples(numbers, numbers)))),
+    st.builds(
+        RegisterCollections,
+        st.tuples(st.builds(CollectionDescriptor, numbers, st.text(max_size=3), st.text(max_size=3))),
+    ),
     st.builds(
         MetadataTransaction,
         st.lists(st.builds(Compare, st.text(max_size=5), numbers), max_size=2).map(tuple),
@@ -94,7 +97,7 @@ def test_a_cut_entry_is_refused(commands: list[Command], data: st.DataObject) ->
 
 
 def test_an_entry_of_a_newer_format_names_both_formats() -> None:
-    with pytest.raises(UnreadableEntry, match="has format 02, this program reads 01"):
+    with pytest.raises(UnreadableEntry, match="format 02; this release reads format 01"):
         decode_entry(b"\x02" + encode_entry(1, [])[1:])
 
 
@@ -124,8 +127,8 @@ def test_numbers_that_are_stored_never_change() -> None:
         ("COLLECTION_DROPPED", 5),
         ("DOCUMENT_TOO_LARGE", 6),
         ("CHECKED", 7),
-        ("NOT_MADE", 8),
-        ("RULES_LACKING", 9),
+        ("ABORTED", 8),
+        ("RULES_TOO_OLD", 9),
         ("APPENDED", 10),
-        ("SERIES_LACKING", 11),
+        ("SERIES_MISSING", 11),
     ]

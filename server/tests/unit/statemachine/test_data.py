@@ -3,20 +3,20 @@ from __future__ import annotations
 import pytest
 
 from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
-from themis_server.statemachine import events, rules, tallies, version
+from themis_server.statemachine import collection_stats, events, rules, version
+from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
     DropCollection,
     LeaseGrant,
     Mutate,
-    Mutated,
+    MutateResult,
     Status,
     UnreadableEntry,
     Write,
     WriteOp,
 )
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.events import Changed, Dropped
-from themis_server.statemachine.tallies import Tally
+from themis_server.statemachine.events import ChangeEvent, DropEvent
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 
@@ -27,10 +27,10 @@ def stored(fed: Fed, uuid: int, collection: int = 1) -> tuple[int, bytes] | None
 
 
 def count(fed: Fed, collection: int = 1) -> int:
-    return tallies.decode(fed.engine.get(keys.count(SHARD, collection))).entities
+    return collection_stats.decode(fed.engine.get(keys.count(SHARD, collection))).entities
 
 
-def happened(fed: Fed) -> list[tuple[int, Changed | Dropped]]:
+def happened(fed: Fed) -> list[tuple[int, ChangeEvent | DropEvent]]:
     pairs = fed.engine.scan(keys.event(SHARD, 0), keys.event(SHARD, 2**64 - 1))
     return [(int.from_bytes(key[-8:]), events.decode(raw)) for key, raw in pairs]
 
@@ -114,8 +114,8 @@ def test_commands_of_one_entry_see_each_other() -> None:
 
     first, second = fed.entry(Mutate((put(1),), 100), Mutate((put(1),), 100))
 
-    assert isinstance(first, Mutated)
-    assert isinstance(second, Mutated)
+    assert isinstance(first, MutateResult)
+    assert isinstance(second, MutateResult)
     assert (first.outcomes[0].status, second.outcomes[0].status) == (Status.CREATED, Status.REPLACED)
     assert count(fed) == 1
 
@@ -230,9 +230,9 @@ def test_each_write_is_an_event_at_its_version() -> None:
     created, patched, deleted = fed.mutate(put(1), patch(1, b"{}"), delete(1)).outcomes
 
     assert happened(fed) == [
-        (created.version, Changed(WriteOp.PUT, b"E", 1, (1).to_bytes(16), 0)),
-        (patched.version, Changed(WriteOp.PATCH, b"E", 1, (1).to_bytes(16), created.version)),
-        (deleted.version, Changed(WriteOp.DELETE, b"E", 1, (1).to_bytes(16), patched.version)),
+        (created.version, ChangeEvent(WriteOp.PUT, b"E", 1, (1).to_bytes(16), 0)),
+        (patched.version, ChangeEvent(WriteOp.PATCH, b"E", 1, (1).to_bytes(16), created.version)),
+        (deleted.version, ChangeEvent(WriteOp.DELETE, b"E", 1, (1).to_bytes(16), patched.version)),
     ]
 
 
@@ -241,7 +241,7 @@ def test_events_of_a_collection_without_a_change_feed_are_kept_and_not_shown() -
 
     _, version = fed.one(Write(WriteOp.PUT, 1, (1).to_bytes(16), b"{}", emit_event=False))
 
-    assert happened(fed) == [(version, Changed(WriteOp.PUT, b"E", 1, (1).to_bytes(16), 0, is_shown=False))]
+    assert happened(fed) == [(version, ChangeEvent(WriteOp.PUT, b"E", 1, (1).to_bytes(16), 0, in_feed=False))]
 
 
 def test_a_drop_is_one_event_at_a_version_of_its_own() -> None:
@@ -250,8 +250,8 @@ def test_a_drop_is_one_event_at_a_version_of_its_own() -> None:
 
     fed.entry(DropCollection(1))
 
-    assert happened(fed)[1:] == [(put_at + 1, Dropped(1))]
-    assert tallies.decode(fed.engine.get(keys.count(SHARD, 1))) == Tally(0, put_at + 1)
+    assert happened(fed)[1:] == [(put_at + 1, DropEvent(1))]
+    assert collection_stats.decode(fed.engine.get(keys.count(SHARD, 1))) == CollectionStats(0, put_at + 1)
 
 
 def test_a_drop_removes_every_entity_of_its_collection_and_no_other() -> None:
@@ -311,5 +311,5 @@ def test_the_applied_index_is_in_the_write_that_carries_the_effects() -> None:
 
 
 def test_an_entry_that_is_not_for_data_stops_the_machine() -> None:
-    with pytest.raises(UnreadableEntry, match="shard 1 was given a LeaseGrant"):
+    with pytest.raises(UnreadableEntry, match="shard 1 received a LeaseGrant"):
         Fed().entry(LeaseGrant(0, 1))

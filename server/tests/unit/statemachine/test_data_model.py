@@ -11,8 +11,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
-from themis_server.statemachine import tallies
-from themis_server.statemachine.command import DropCollection, Mutate, Mutated, Status, Write, WriteOp
+from themis_server.statemachine import collection_stats
+from themis_server.statemachine.command import DropCollection, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.statemachine.patch import merge
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Engine, Overlay
@@ -98,7 +98,7 @@ def test_the_machine_behaves_as_the_model(
 
     assert entities(fed.engine) == model.entities
     for collection in (1, 2):
-        tally = tallies.decode(fed.engine.get(keys.count(SHARD, collection)))
+        tally = collection_stats.decode(fed.engine.get(keys.count(SHARD, collection)))
         stored = [value for _, value in fed.engine.scan(*keys.entity_range(SHARD, collection))]
         assert (tally.entities, tally.size_bytes, tally.is_complete) == (len(stored), sum(map(len, stored)), True)
         if collection not in model.dropped:
@@ -173,7 +173,7 @@ def test_the_model_notices_a_version_that_does_not_rise() -> None:
 def test_outcomes_are_answered_in_the_order_of_the_writes() -> None:
     result = Fed().mutate(*[Write(WriteOp.PUT, 1, n.to_bytes(16), b"{}") for n in (3, 1, 2)])
 
-    assert isinstance(result, Mutated)
+    assert isinstance(result, MutateResult)
     assert [outcome.version for outcome in result.outcomes] == sorted(outcome.version for outcome in result.outcomes)
 
 

@@ -5,25 +5,25 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.statemachine.events import Changed, Dropped, UnreadableEvent, decode
+from themis_server.statemachine.events import ChangeEvent, DropEvent, UnreadableEvent, decode
 
 
 def test_the_forms_of_events_never_change() -> None:
     # Written into data directories.
     uuid = b"u" * 16
     head = b"\x01\x81" + (258).to_bytes(8)
-    assert decode(head + b"E" + (7).to_bytes(4) + uuid) == Changed(1, b"E", 7, uuid, 258)
-    assert decode(b"\x01\x02" + bytes(8) + b"V" + (7).to_bytes(4) + uuid) == Changed(
-        2, b"V", 7, uuid, 0, is_shown=False
+    assert decode(head + b"E" + (7).to_bytes(4) + uuid) == ChangeEvent(1, b"E", 7, uuid, 258)
+    assert decode(b"\x01\x02" + bytes(8) + b"V" + (7).to_bytes(4) + uuid) == ChangeEvent(
+        2, b"V", 7, uuid, 0, in_feed=False
     )
-    assert decode(b"\x02" + (7).to_bytes(4)) == Dropped(7)
+    assert decode(b"\x02" + (7).to_bytes(4)) == DropEvent(7)
 
 
 def test_an_event_of_release_0_1_is_read() -> None:
     event = msgspec.msgpack.encode([2, 7, b"u" * 16, 258])
 
     assert event[0] == 0x94
-    assert decode(event) == Changed(2, b"E", 7, b"u" * 16, 258)
+    assert decode(event) == ChangeEvent(2, b"E", 7, b"u" * 16, 258)
 
 
 @given(st.binary(max_size=40))

@@ -8,7 +8,16 @@ from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, Fed, delete, put
 from themis_server.statemachine import idempotency
-from themis_server.statemachine.command import KeyReused, Mutate, Mutated, Result, Status, Swap, Write, WriteOp
+from themis_server.statemachine.command import (
+    CompareAndSwap,
+    KeyReused,
+    Mutate,
+    MutateResult,
+    Result,
+    Status,
+    Write,
+    WriteOp,
+)
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.memory import MemoryEngine
@@ -45,7 +54,7 @@ def test_a_repeated_request_is_answered_as_the_first_and_writes_nothing() -> Non
 
     again = send(fed, put(1), delete(2))
 
-    assert isinstance(first, Mutated)
+    assert isinstance(first, MutateResult)
     assert again == first._replace(replayed=True)
     ignored = keys.machine_state(SHARD)
     assert {**fed.content(), ignored: b""} == {**before, ignored: b""}
@@ -58,7 +67,7 @@ def test_a_request_that_failed_fails_the_same_way_again() -> None:
 
     again = send(fed, delete(1))
 
-    assert isinstance(again, Mutated)
+    assert isinstance(again, MutateResult)
     assert (again.replayed, again.outcomes[0].status) == (True, Status.NOT_FOUND)
 
 
@@ -78,7 +87,7 @@ def test_a_retry_in_the_very_same_entry_is_a_retry() -> None:
 
     first, again = fed.entry(command, command)
 
-    assert isinstance(first, Mutated)
+    assert isinstance(first, MutateResult)
     assert again == first._replace(replayed=True)
 
 
@@ -88,7 +97,7 @@ def test_a_restart_forgets_no_request() -> None:
 
     again = send(Fed(fed.engine), put(1))
 
-    assert isinstance(again, Mutated)
+    assert isinstance(again, MutateResult)
     assert again.replayed
 
 
@@ -101,8 +110,8 @@ def test_a_record_is_kept_until_it_expires_and_not_longer() -> None:
     fed.now_ms = NOW_MS + 10
     after = send(fed, put(1), expires_ms=NOW_MS + 20)
 
-    assert isinstance(before, Mutated)
-    assert isinstance(after, Mutated)
+    assert isinstance(before, MutateResult)
+    assert isinstance(after, MutateResult)
     assert (before.replayed, after.replayed) == (True, False)
     assert after.outcomes[0].status == Status.REPLACED
     assert records(fed) == {DIGEST}
@@ -165,7 +174,7 @@ def test_records_that_make_room_are_not_searched_for_each_time() -> None:
     assert records(fed) == {number.to_bytes(16) for number in range(2900, 3000)}
 
 
-class Searching(idempotency.Expiries):
+class Searching(idempotency.ExpiryQueue):
     """What `Expiries` stands for: a search from the beginning, each time."""
 
     def first(self, overlay: Overlay, count: int) -> list[bytes]:
@@ -179,7 +188,7 @@ class Searching(idempotency.Expiries):
 def test_the_records_that_expire_next_are_the_same_as_by_a_search(
     history: list[tuple[int, int, int, int]], restart_at: int
 ) -> None:
-    with mock.patch.object(idempotency, "_KNOWN", 3):
+    with mock.patch.object(idempotency, "_PREFETCH", 3):
         feds = Fed(), Fed()
         feds[1].machine._expiries = Searching(SHARD)  # type: ignore[attr-defined]
         for at, (number, kept_ms, passed_ms, records_max) in enumerate(history):
@@ -212,17 +221,17 @@ requests = st.tuples(
 @given(st.lists(requests, max_size=25))
 def test_requests_are_answered_as_by_a_dictionary_with_expiry(history: list[tuple[bytes, bytes, int, int]]) -> None:
     fed = Fed()
-    model: dict[bytes, tuple[bytes, int, Mutated]] = {}
+    model: dict[bytes, tuple[bytes, int, MutateResult]] = {}
 
     for digest, fingerprint, kept_ms, passed_ms in history:
         fed.now_ms += passed_ms
         result = send(fed, put(1), digest=digest, fingerprint=fingerprint, expires_ms=fed.now_ms + kept_ms)
         known = model.get(digest)
         if known is not None and known[1] > fed.now_ms:
-            replay = Mutated(known[2].outcomes, True, fed.machine.state.last_version)
+            replay = MutateResult(known[2].outcomes, True, fed.machine.state.last_version)
             assert result == (replay if known[0] == fingerprint else KeyReused())
         else:
-            assert isinstance(result, Mutated)
+            assert isinstance(result, MutateResult)
             assert not result.replayed
             model[digest] = (fingerprint, fed.now_ms + kept_ms, result)
         living = {digest for digest, (_, expires_ms, _) in model.items() if expires_ms > fed.now_ms}
@@ -240,9 +249,9 @@ def test_there_are_never_more_records_than_allowed(history: list[tuple[int, int]
 
 
 def swap(fed: Fed, expected: bytes, value: bytes, fingerprint: bytes = b"same") -> tuple[int, bytes] | KeyReused:
-    check, change = Write(WriteOp.CHECK, 0, DIGEST, b""), Swap(idempotency.checksum(expected), value)
+    check, change = Write(WriteOp.CHECK, 0, DIGEST, b""), CompareAndSwap(idempotency.checksum(expected), value)
     (result,) = fed.entry(Mutate((check,), DOCUMENT_BYTES_MAX, DIGEST, fingerprint, NOW_MS + HOUR_MS, swap=change))
-    assert isinstance(result, Mutated | KeyReused)
+    assert isinstance(result, MutateResult | KeyReused)
     return result if isinstance(result, KeyReused) else (result.outcomes[0].status, result.value)
 
 
@@ -260,5 +269,5 @@ def test_a_record_is_swapped_only_from_the_value_that_it_has() -> None:
 
 def test_no_record_is_swapped_while_replicas_may_be_of_the_release_before() -> None:
     fed = Fed(by_rules=2)
-    assert swap(fed, b"", b"one") == (Status.RULES_LACKING, b"")
+    assert swap(fed, b"", b"one") == (Status.RULES_TOO_OLD, b"")
     assert records(fed) == set()

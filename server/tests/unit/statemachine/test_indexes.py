@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import OVERFLOW_ENTRY, EntryExtractor, Index
-from themis_server.statemachine.command import Command, DropCollection, Fill, Mutate, SetIndexes, Write
+from themis_server.statemachine.command import BackfillIndex, Command, DropCollection, Mutate, SetIndexes, Write
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
 
@@ -81,7 +81,7 @@ def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int,
             fed.entry(SetIndexes(1, 5, "app", indexes))
         elif turn == 1:
             for index in indexes:
-                fed.entry(Fill(1, index.number, 10))
+                fed.entry(BackfillIndex(1, index.number, 10))
         is_exact(fed)
     assert all(built.is_complete for built in layout(fed).built)
 
@@ -119,12 +119,12 @@ def test_an_older_revision_changes_nothing_and_a_dropped_index_leaves_nothing() 
 
     assert entries(fed, 1) == []
     assert [built.cursor for built in layout(fed).built] == [b""]
-    fed.entry(Fill(1, 2, 10))
+    fed.entry(BackfillIndex(1, 2, 10))
     assert len(entries(fed, 2)) == 2
     fed.entry(DropCollection(1))
     assert entries(fed, 2) == []
     assert layout(fed) == layouts.IndexLayout()
-    fed.entry(SetIndexes(1, 7, "app", (BY_TAG,)), Fill(1, 2, 10))
+    fed.entry(SetIndexes(1, 7, "app", (BY_TAG,)), BackfillIndex(1, 2, 10))
     assert layout(fed) == layouts.IndexLayout(), "a collection that is gone has no indexes any more"
 
 
@@ -150,7 +150,7 @@ def test_a_document_with_too_many_members_has_one_entry() -> None:
 def test_a_build_makes_the_entries_that_a_write_removes(document: bytes) -> None:
     fed = Fed()
     fed.mutate(put(1, document))
-    fed.entry(SetIndexes(1, 5, "app", (BY_A, BY_TAG)), Fill(1, 1, 10), Fill(1, 2, 10))
+    fed.entry(SetIndexes(1, 5, "app", (BY_A, BY_TAG)), BackfillIndex(1, 1, 10), BackfillIndex(1, 2, 10))
     assert entries(fed, 1)
     is_exact(fed)
 
@@ -179,7 +179,7 @@ def test_it_is_exact_after_every_step_of_a_build(seed: int) -> None:
                 revision += 1
                 commands.append(SetIndexes(1, revision, "app", random.choice(((BY_A,), (BY_TAG,), (BY_A, BY_TAG)))))
             elif what < 0.5:
-                commands.append(Fill(1, random.choice((1, 2)), random.randrange(1, 12)))
+                commands.append(BackfillIndex(1, random.choice((1, 2)), random.randrange(1, 12)))
             else:
                 commands.append(Mutate((write(), write()), DOCUMENT_BYTES_MAX, atomic=random.random() < 0.5))
         fed.entry(*commands)

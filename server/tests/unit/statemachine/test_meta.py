@@ -14,7 +14,7 @@ from themis_server.statemachine.command import (
     LeaseGrant,
     MetadataOp,
     MetadataTransaction,
-    Transacted,
+    TransactionResult,
     UnreadableEntry,
 )
 from themis_server.storage.engine import Engine
@@ -29,12 +29,12 @@ class Metadata(Fed):
         self.metadata = meta.MetadataMachine(engine)
         super().__init__(engine, self.metadata)
 
-    def change(self, command: Command) -> Transacted:
+    def change(self, command: Command) -> TransactionResult:
         (result,) = self.entry(command)
-        assert isinstance(result, Transacted)
+        assert isinstance(result, TransactionResult)
         return result
 
-    def put(self, key: str, value: bytes | None, lease: int = 0, **compares: int) -> Transacted:
+    def put(self, key: str, value: bytes | None, lease: int = 0, **compares: int) -> TransactionResult:
         conditions = tuple(Compare(f"/{name}", revision) for name, revision in compares.items())
         return self.change(MetadataTransaction(conditions, (MetadataOp(key, value, lease),)))
 
@@ -46,8 +46,8 @@ class Metadata(Fed):
 def test_each_change_raises_the_revision_by_one_and_marks_its_key() -> None:
     metadata = Metadata()
 
-    assert metadata.put("/a", b"1") == Transacted(True, 1)
-    assert metadata.put("/b", b"2") == Transacted(True, 2)
+    assert metadata.put("/a", b"1") == TransactionResult(True, 1)
+    assert metadata.put("/b", b"2") == TransactionResult(True, 2)
 
     assert (metadata.get("/a"), metadata.get("/b")) == ((b"1", 1), (b"2", 2))
     assert meta.read_revision(metadata.engine) == 2
@@ -86,7 +86,7 @@ def test_if_one_condition_fails_nothing_happens() -> None:
     metadata.put("/a", b"1")
     metadata.metadata.collect_changes()
 
-    assert metadata.put("/c", b"", a=1, b=7) == Transacted(False, 1)
+    assert metadata.put("/c", b"", a=1, b=7) == TransactionResult(False, 1)
 
     assert (metadata.get("/c"), metadata.metadata.collect_changes()) == (None, [])
 
@@ -96,7 +96,10 @@ def test_changes_are_collected_once_and_in_order() -> None:
     metadata.put("/a", b"1")
     metadata.put("/a", None)
 
-    assert metadata.metadata.collect_changes() == [meta.Change("/a", b"1", 1), meta.Change("/a", None, 2)]
+    assert metadata.metadata.collect_changes() == [
+        meta.MetadataChange("/a", b"1", 1),
+        meta.MetadataChange("/a", None, 2),
+    ]
     assert metadata.metadata.collect_changes() == []
 
 
@@ -118,7 +121,7 @@ def test_a_lease_takes_its_keys_with_it_when_it_ends() -> None:
     assert metadata.change(LeaseEnd(lease)).succeeded
 
     assert (metadata.get("/node"), metadata.get("/other")) == (None, (b"up", 3))
-    assert metadata.metadata.collect_changes()[0] == meta.Change("/node", None, 4)
+    assert metadata.metadata.collect_changes()[0] == meta.MetadataChange("/node", None, 4)
 
 
 def test_a_key_that_is_written_without_the_lease_no_longer_hangs_on_it() -> None:
@@ -172,7 +175,7 @@ def test_a_lease_that_is_kept_alive_lives_on() -> None:
     lease = metadata.change(LeaseGrant(0, 100)).lease
     metadata.now_ms += 90
 
-    assert metadata.change(LeaseGrant(lease, 100)) == Transacted(True, 2, lease)
+    assert metadata.change(LeaseGrant(lease, 100)) == TransactionResult(True, 2, lease)
 
     metadata.now_ms += 90
     assert not metadata.change(LeaseEnd(lease, only_if_expired=True)).succeeded
@@ -206,12 +209,12 @@ def test_a_restart_keeps_revision_and_leases() -> None:
 
     again = Metadata(metadata.engine)
 
-    assert again.put("/x", b"") == Transacted(True, 3)
+    assert again.put("/x", b"") == TransactionResult(True, 3)
     assert again.change(LeaseEnd(lease)).succeeded
 
 
 def test_an_entry_that_is_not_for_metadata_stops_the_machine() -> None:
-    with pytest.raises(UnreadableEntry, match="was given a DropCollection"):
+    with pytest.raises(UnreadableEntry, match="received a DropCollection"):
         Metadata().entry(DropCollection(1))
 
 

@@ -11,7 +11,15 @@ from hypothesis import strategies as st
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, put
 from themis_server._generated.placement import HASH_MAX, TokenTable, build_token_table, key_hash
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.statemachine.command import Moved, Mutate, Mutated, Own, Ownership, Result, Transacted
+from themis_server.statemachine.command import (
+    Mutate,
+    MutateResult,
+    Ownership,
+    Result,
+    SetOwnership,
+    TransactionResult,
+    WrongShard,
+)
 from themis_server.storage import keys
 
 ALL = ((0, HASH_MAX),)
@@ -37,23 +45,23 @@ def test_exactly_the_owner_by_the_token_table_takes_a_key(shards: list[str], uui
     takes = []
     for shard in shards:
         fed = Fed()
-        fed.entry(Own(Ownership(1, 1, tuple(table.ranges(shard)))))
-        takes.append(isinstance(write(fed, uuid), Mutated))
+        fed.entry(SetOwnership(Ownership(1, 1, tuple(table.ranges(shard)))))
+        takes.append(isinstance(write(fed, uuid), MutateResult))
 
     assert takes == [shard == table.shard_for_hash(hash_of(uuid)) for shard in shards]
 
 
 def test_a_command_with_a_key_that_has_moved_is_refused_whole_and_forgotten() -> None:
     fed = Fed()
-    fed.entry(Own(Ownership(1, 5, without(2))))
+    fed.entry(SetOwnership(Ownership(1, 5, without(2))))
     before = fed.machine.state.last_version
     known: dict[str, Any] = {"digest": b"k" * 16, "fingerprint": b"f", "expires_ms": fed.now_ms + 9000}
 
-    assert write(fed, 1, 2, 3, **known) == Moved(5)
+    assert write(fed, 1, 2, 3, **known) == WrongShard(5)
 
     assert (fed.machine.state.last_version, fed.machine.state.records) == (before, 0)
     again = write(fed, 1, 3, **known)
-    assert isinstance(again, Mutated)
+    assert isinstance(again, MutateResult)
     assert not again.replayed
 
 
@@ -62,45 +70,45 @@ def test_a_retry_hears_what_was_written_before_the_key_moved() -> None:
     known: dict[str, Any] = {"digest": b"k" * 16, "fingerprint": b"f", "expires_ms": fed.now_ms + 9000}
     write(fed, 2, **known)
 
-    fed.entry(Own(Ownership(1, 5, without(2))))
+    fed.entry(SetOwnership(Ownership(1, 5, without(2))))
 
     again = write(fed, 2, **known)
-    assert isinstance(again, Mutated)
+    assert isinstance(again, MutateResult)
     assert again.replayed
 
 
 def test_who_has_placed_a_key_by_a_table_as_new_as_the_ranges_is_believed() -> None:
     fed = Fed()
-    fed.entry(Own(Ownership(1, 5, without(2))))
+    fed.entry(SetOwnership(Ownership(1, 5, without(2))))
 
-    assert isinstance(write(fed, 2, table_epoch=4), Moved)
-    assert isinstance(write(fed, 1, table_epoch=4), Mutated)
-    assert isinstance(write(fed, 2, table_epoch=5), Mutated)
+    assert isinstance(write(fed, 2, table_epoch=4), WrongShard)
+    assert isinstance(write(fed, 1, table_epoch=4), MutateResult)
+    assert isinstance(write(fed, 2, table_epoch=5), MutateResult)
 
 
 @pytest.mark.parametrize("revision", [0, 1, 3])
 def test_a_change_that_comes_late_twice_or_too_early_changes_nothing(revision: int) -> None:
     fed = Fed()
-    fed.entry(Own(Ownership(1, 5, without(2))))
+    fed.entry(SetOwnership(Ownership(1, 5, without(2))))
     before = fed.content()
 
-    (result,) = fed.entry(Own(Ownership(revision, 6, ALL)))
+    (result,) = fed.entry(SetOwnership(Ownership(revision, 6, ALL)))
 
-    assert result == Transacted(False, 0)
+    assert result == TransactionResult(False, 0)
     applied = keys.machine_state(SHARD)
     assert {**fed.content(), applied: b""} == {**before, applied: b""}
-    assert isinstance(write(fed, 2), Moved)
+    assert isinstance(write(fed, 2), WrongShard)
 
 
 def test_ranges_hold_after_a_restart() -> None:
     fed = Fed()
-    fed.entry(Own(Ownership(1, 5, without(2))), Own(Ownership(2, 6, without(3))))
+    fed.entry(SetOwnership(Ownership(1, 5, without(2))), SetOwnership(Ownership(2, 6, without(3))))
 
     again = Fed(fed.engine)
 
-    assert isinstance(write(again, 2), Mutated)
-    assert write(again, 3) == Moved(6)
+    assert isinstance(write(again, 2), MutateResult)
+    assert write(again, 3) == WrongShard(6)
 
 
 def test_a_shard_that_was_never_told_takes_every_key() -> None:
-    assert isinstance(write(Fed(), 1, 2, 3), Mutated)
+    assert isinstance(write(Fed(), 1, 2, 3), MutateResult)

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from themis_server.api.codec import DocumentRules, check_document
 from themis_server.config import Limits
-from themis_server.statemachine.patch import merge, merge_anew
-from themis_server.statemachine.splicing import splice
+from themis_server.statemachine.patch import merge, merge_reencoding
+from themis_server.statemachine.text_patch import splice
 
 # The table of RFC 7396, appendix A, whole. Ours takes an object for the patch only; rows that are not reach the same
 # rule one level down, so each row is tried as the value of a member.
@@ -126,7 +126,7 @@ def test_texts_are_spliced_to_what_they_would_be_written_anew(document: dict[str
     # Which way a replica goes depends on what its orjson writes, so both must lead to the same bytes.
     target, changes = orjson.dumps(document), orjson.dumps(patch)
 
-    assert splice(target, changes) == merge_anew(target, changes) == merge(target, changes)
+    assert splice(target, changes) == merge_reencoding(target, changes) == merge(target, changes)
 
 
 @given(documents, documents)
@@ -141,7 +141,7 @@ def test_by_the_first_rules_numbers_are_written_as_ever() -> None:
     # version of orjson is pinned for it (docs/internals/versions.md).
     document = b'{"a":1e16,"b":1.5e300,"c":1e-7,"d":0.1,"e":-0.0,"f":123456789012345680.0,"g":5e-324}'
 
-    merged = merge_anew(document, b'{"z":1}')
+    merged = merge_reencoding(document, b'{"z":1}')
 
     assert merged == b'{"a":1e+16,"b":1.5e+300,"c":1e-7,"d":0.1,"e":-0.0,"f":1.2345678901234568e+17,"g":5e-324,"z":1}'
 

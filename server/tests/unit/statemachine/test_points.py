@@ -6,14 +6,14 @@ from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fe
 from themis_server.shard import points
 from themis_server.shard.wire import PointsPart
 from themis_server.statemachine.command import (
+    CompactPoints,
     DropCollection,
-    ForgetPoints,
+    ExpirePoints,
     Mutate,
-    Mutated,
-    Own,
+    MutateResult,
     Ownership,
-    Pack,
     PointRow,
+    SetOwnership,
     Status,
     Write,
 )
@@ -32,9 +32,9 @@ def rows(*series: int, bucket: int = DAY) -> tuple[PointRow, ...]:
     return tuple([PointRow(1, bucket, row) for _, row in gathered.rows()])
 
 
-def append(fed: Fed, *writes: Write, to: tuple[int, ...] = (1,), bucket: int = DAY) -> Mutated:
+def append(fed: Fed, *writes: Write, to: tuple[int, ...] = (1,), bucket: int = DAY) -> MutateResult:
     (result,) = fed.entry(Mutate(writes, DOCUMENT_BYTES_MAX, points=rows(*to, bucket=bucket)))
-    assert isinstance(result, Mutated)
+    assert isinstance(result, MutateResult)
     return result
 
 
@@ -45,8 +45,8 @@ def there(fed: Fed) -> int:
 def test_points_need_their_series() -> None:
     fed = Fed()
 
-    assert append(fed).outcomes == ((Status.SERIES_LACKING, 0),)
-    assert append(fed, put(2, expect=(0,))).outcomes[-1].status == Status.SERIES_LACKING
+    assert append(fed).outcomes == ((Status.SERIES_MISSING, 0),)
+    assert append(fed, put(2, expect=(0,))).outcomes[-1].status == Status.SERIES_MISSING
     assert there(fed) == 0
     assert fed.one(delete(2))[0] == Status.NOT_FOUND, "nothing at all was written"
 
@@ -57,7 +57,7 @@ def test_points_need_their_series() -> None:
 
 def test_replicas_of_older_rules_take_no_points() -> None:
     fed = Fed(by_rules=1)
-    assert append(fed, put(1)).outcomes == ((Status.RULES_LACKING, 0),) * 2
+    assert append(fed, put(1)).outcomes == ((Status.RULES_TOO_OLD, 0),) * 2
 
 
 def test_a_deleted_series_is_noted_where_there_are_points() -> None:
@@ -70,7 +70,7 @@ def test_a_deleted_series_is_noted_where_there_are_points() -> None:
     _, version = fed.one(delete(1))
 
     assert points.read(fed.engine, ALL).deleted == [((1).to_bytes(16), version)]
-    assert append(fed).outcomes[0].status == Status.SERIES_LACKING
+    assert append(fed).outcomes[0].status == Status.SERIES_MISSING
 
 
 def test_a_dropped_collection_has_no_points() -> None:
@@ -88,7 +88,7 @@ def test_old_buckets_are_forgotten() -> None:
     append(fed, put(1))
     append(fed, bucket=DAY + 1)
 
-    fed.entry(ForgetPoints(1, DAY + 1))
+    fed.entry(ExpirePoints(1, DAY + 1))
 
     assert [place[:4] for place, _ in points.read(fed.engine, ALL).rows] == [(DAY + 1).to_bytes(4)]
 
@@ -99,18 +99,18 @@ def test_rows_are_replaced_together_or_not_at_all() -> None:
     second = append(fed).version
     many, series = bytes(16), (1).to_bytes(16)
 
-    fed.entry(Pack(1, DAY, ((many, first), (many, second + 1)), ((series, second, b"new"),)))
+    fed.entry(CompactPoints(1, DAY, ((many, first), (many, second + 1)), ((series, second, b"new"),)))
     assert there(fed) == 2
 
-    fed.entry(Pack(1, DAY, ((many, first), (many, second)), ((series, second, b"new"),)))
+    fed.entry(CompactPoints(1, DAY, ((many, first), (many, second)), ((series, second, b"new"),)))
     assert points.read(fed.engine, ALL).rows == [(DAY.to_bytes(4) + series + second.to_bytes(8), b"new")]
 
 
 def test_a_shard_takes_no_points_of_series_that_are_another_s() -> None:
     fed = Fed()
     append(fed, put(1))
-    fed.entry(Own(Ownership(1, 7, ((5, 5),))))
-    assert type(fed.entry(Mutate((), DOCUMENT_BYTES_MAX, points=rows(1)))[0]).__name__ == "Moved"
+    fed.entry(SetOwnership(Ownership(1, 7, ((5, 5),))))
+    assert type(fed.entry(Mutate((), DOCUMENT_BYTES_MAX, points=rows(1)))[0]).__name__ == "WrongShard"
 
 
 def test_reading_goes_on_where_it_ended_and_takes_only_what_is_asked() -> None:
@@ -119,7 +119,7 @@ def test_reading_goes_on_where_it_ended_and_takes_only_what_is_asked() -> None:
     for bucket in (DAY, DAY + 3):
         version = append(fed, to=(1, 2), bucket=bucket).version
         blocks = tuple([(one.to_bytes(16), version, b"%d" % one) for one in (1, 2, 3)])
-        fed.entry(Pack(1, bucket, ((bytes(16), version),), blocks))
+        fed.entry(CompactPoints(1, bucket, ((bytes(16), version),), blocks))
 
     for wanted in ((), (1, 3), (2,)):
         series = b"".join([one.to_bytes(16) for one in wanted])

@@ -19,20 +19,20 @@ from server.tests.unit.statemachine.test_points import DAY, rows
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
-    Arrange,
-    Arrangement,
-    BeginRules,
+    ActivateRules,
+    BackfillIndex,
+    CollectionDescriptor,
     Command,
     DropCollection,
-    Fill,
-    ForgetPoints,
-    Measured,
+    ExpirePoints,
     Mutate,
-    Own,
     Ownership,
+    RegisterCollections,
     SetIndexes,
+    SetInitialSize,
+    SetOwnership,
     SetSchema,
-    Trim,
+    TrimEvents,
     Write,
     WriteOp,
     encode_command,
@@ -103,15 +103,15 @@ def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(t
     written.pending.update(_applied_before(_log(Random(7), 2), tmp_path))
     engine.write(written)
     fed = Fed(engine, by_rules=2)
-    fed.entry(*[Fill(1, index.number, 100) for index in _INDEXES])
+    fed.entry(*[BackfillIndex(1, index.number, 100) for index in _INDEXES])
     before = [entries(fed, index.number) for index in _INDEXES]
 
-    fed.entry(BeginRules(rules.GEO_SHAPES))
+    fed.entry(ActivateRules(rules.GEO_SHAPES))
 
     assert [built.is_complete for built in layout(fed).built] == [False, True, True, True, True]
     assert [entries(fed, index.number) for index in _INDEXES] == [[], *before[1:]]
     for number in range(40):
-        fed.entry(Fill(1, 1, 2), BeginRules(rules.GEO_SHAPES))
+        fed.entry(BackfillIndex(1, 1, 2), ActivateRules(rules.GEO_SHAPES))
         fed.mutate(put(number, msgspec.json.encode({"at": _CLOCKWISE})), delete(39 - number), schema=3)
         is_exact(fed)
         fed = Fed(engine) if number % 7 == 3 else fed  # a restart
@@ -174,20 +174,20 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
             return random.choice(
                 (
                     SetIndexes(number, revision, "app", _INDEXES[random.randrange(number) :]),
-                    Fill(number, random.choice(_INDEXES).number, 30),
-                    Fill(number, 1, 30),
+                    BackfillIndex(number, random.choice(_INDEXES).number, 30),
+                    BackfillIndex(number, 1, 30),
                     SetSchema(number, random.randrange(1, 4)),
                     Mutate((), 100, points=rows(random.randrange(40), bucket=DAY + random.randrange(3))),
-                    ForgetPoints(1, DAY + 1),
+                    ExpirePoints(1, DAY + 1),
                 )
             )
         if by_rules and random.random() < 0.1:
             number = random.randrange(1, 5)
             return random.choice(
                 (
-                    Arrange((Arrangement(number, "app", "x"),)),
-                    Measured(number, 7),
-                    Trim(version.from_unix_ms(now_ms - 9000)),
+                    RegisterCollections((CollectionDescriptor(number, "app", "x"),)),
+                    SetInitialSize(number, 7),
+                    TrimEvents(version.from_unix_ms(now_ms - 9000)),
                 )
             )
         digest = random.randrange(99).to_bytes(16) if random.random() < 0.5 else b""
@@ -199,7 +199,7 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
     payloads = []
     now_ms = NOW_MS
     if by_rules:
-        begun: tuple[Command, ...] = BeginRules(by_rules), Own(Ownership(1, 3, ((0, (1 << 64) - 1),)))
+        begun: tuple[Command, ...] = ActivateRules(by_rules), SetOwnership(Ownership(1, 3, ((0, (1 << 64) - 1),)))
         payloads.append(encode_entry(version.from_unix_ms(now_ms), list(map(encode_command, begun))))
     for _ in range(_ENTRIES):
         now_ms += random.randrange(-50, 200)

@@ -6,21 +6,21 @@ import msgspec
 import pytest
 
 from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
-from themis_server.statemachine import rules, tallies, version
+from themis_server.statemachine import collection_stats, rules, version
+from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
-    Arrange,
-    Arrangement,
-    BeginRules,
+    ActivateRules,
+    CollectionDescriptor,
     DropCollection,
     Mutate,
-    Mutated,
+    MutateResult,
+    RegisterCollections,
     Status,
     UnreadableEntry,
     Write,
     WriteOp,
-    encode_arrangement,
+    encode_descriptor,
 )
-from themis_server.statemachine.tallies import Tally
 from themis_server.storage import keys, values
 
 FIRST = rules.FIRST
@@ -34,7 +34,7 @@ def check(uuid: int, *expect: int) -> Write:
     return Write(WriteOp.CHECK, 1, uuid.to_bytes(16), b"", expect)
 
 
-def together(fed: Fed, *writes: Write, **idempotency: object) -> Mutated:
+def together(fed: Fed, *writes: Write, **idempotency: object) -> MutateResult:
     return fed.mutate(*writes, atomic=True, **idempotency)
 
 
@@ -104,7 +104,7 @@ def test_one_write_that_fails_undoes_all_and_is_the_one_that_is_told(failing: Wr
 
     result = together(fed, put(1, b'{"a":1}'), delete(2, expect=(-1,)), put(2), put(3), failing, put(4))
 
-    assert [outcome.status for outcome in result.outcomes] == [Status.NOT_MADE] * 4 + [status, Status.NOT_MADE]
+    assert [outcome.status for outcome in result.outcomes] == [Status.ABORTED] * 4 + [status, Status.ABORTED]
     machine = keys.machine_state(SHARD)
     assert {**fed.content(), machine: b""} == {**before, machine: b""}
 
@@ -143,25 +143,25 @@ def test_a_check_writes_nothing() -> None:
 # What is kept of collections
 
 
-def tally(fed: Fed, collection: int = 1) -> Tally:
-    return tallies.decode(fed.engine.get(keys.count(SHARD, collection)))
+def tally(fed: Fed, collection: int = 1) -> CollectionStats:
+    return collection_stats.decode(fed.engine.get(keys.count(SHARD, collection)))
 
 
 def test_a_collection_from_before_the_rules_has_a_count_and_what_changed_since() -> None:
     fed = Fed(by_rules=FIRST)
     fed.mutate(put(1), put(2))
-    assert tally(fed) == Tally(2, is_complete=False)
-    fed.entry(BeginRules(1))
+    assert tally(fed) == CollectionStats(2, is_complete=False)
+    fed.entry(ActivateRules(1))
 
     _, version = fed.one(put(2, b'{"a":1}'))
 
-    assert tally(fed) == Tally(2, version, len(b'{"a":1}') - len(b"{}"), is_complete=False)
+    assert tally(fed) == CollectionStats(2, version, len(b'{"a":1}') - len(b"{}"), is_complete=False)
 
 
 def test_the_bytes_of_a_collection_are_known_once_it_was_empty() -> None:
     fed = Fed(by_rules=FIRST)
     fed.mutate(put(1), put(2, collection=2), delete(2, collection=2))
-    fed.entry(BeginRules(1))
+    fed.entry(ActivateRules(1))
 
     fed.one(delete(1))
     fed.mutate(put(3), put(3, collection=2))
@@ -183,14 +183,14 @@ def test_a_tally_is_as_of_the_last_write_and_of_nothing_that_was_taken_back() ->
 
 def test_a_shard_keeps_what_it_was_told_of_a_collection_until_that_is_dropped() -> None:
     fed = Fed()
-    users = Arrangement(1, "app", "users")
+    users = CollectionDescriptor(1, "app", "users")
 
-    fed.entry(Arrange((users, Arrangement(2, "app", "orders"))))
+    fed.entry(RegisterCollections((users, CollectionDescriptor(2, "app", "orders"))))
     fed.entry(DropCollection(2))
-    fed.entry(Arrange((Arrangement(2, "app", "orders"),)))
+    fed.entry(RegisterCollections((CollectionDescriptor(2, "app", "orders"),)))
 
     found = fed.engine.scan(*keys.collections_range(SHARD))
-    assert list(found) == [(keys.collection(SHARD, 1), encode_arrangement(users))]
+    assert list(found) == [(keys.collection(SHARD, 1), encode_descriptor(users))]
 
 
 # How rules begin
@@ -200,18 +200,18 @@ def test_a_shard_keeps_what_it_was_told_of_a_collection_until_that_is_dropped() 
 def test_before_the_rules_begin_nothing_is_written_that_needs_them(new: Mutate) -> None:
     fed = Fed(by_rules=FIRST)
 
-    refused, _, made = fed.entry(new, BeginRules(1), new)
+    refused, _, made = fed.entry(new, ActivateRules(1), new)
 
-    assert isinstance(refused, Mutated)
-    assert isinstance(made, Mutated)
-    assert {outcome.status for outcome in refused.outcomes} == {Status.RULES_LACKING}
+    assert isinstance(refused, MutateResult)
+    assert isinstance(made, MutateResult)
+    assert {outcome.status for outcome in refused.outcomes} == {Status.RULES_TOO_OLD}
     assert {outcome.status for outcome in made.outcomes} == {Status.CREATED}
 
 
 def test_rules_hold_after_a_restart_and_never_go_back() -> None:
     fed = Fed(by_rules=1)
 
-    fed.entry(BeginRules(0))
+    fed.entry(ActivateRules(0))
 
     assert Fed(fed.engine, by_rules=FIRST).machine.state.rules == 1
 
@@ -221,14 +221,14 @@ def test_numbers_keep_their_digits_beside_a_patch_once_the_rules_have_begun() ->
     digits = b'{"n":0.12345678901234567890123}'
     fed.mutate(put(1, digits), put(2, digits))
 
-    fed.entry(Mutate((patch(1, b"{}"),), 100), BeginRules(1), Mutate((patch(2, b"{}"),), 100))
+    fed.entry(Mutate((patch(1, b"{}"),), 100), ActivateRules(1), Mutate((patch(2, b"{}"),), 100))
 
     assert [values.document_of(stored(fed, uuid)) for uuid in (1, 2)] == [b'{"n":0.12345678901234568}', digits]
 
 
 def test_rules_that_are_not_known_stop_the_machine() -> None:
-    with pytest.raises(UnreadableEntry, match=f"by rules {rules.NEWEST + 1}, this program knows {rules.NEWEST}"):
-        Fed().entry(BeginRules(rules.NEWEST + 1))
+    with pytest.raises(UnreadableEntry, match=f"version {rules.NEWEST + 1}; .* supports up to {rules.NEWEST}"):
+        Fed().entry(ActivateRules(rules.NEWEST + 1))
 
 
 # A clock that is far ahead
@@ -259,7 +259,7 @@ def test_versions_that_a_clock_has_used_up_are_left_behind_by_the_newer_rules() 
     assert fed.machine.state.last_version > version.VERSION_MAX
     fed.now_ms = right_ms
 
-    fed.entry(BeginRules(rules.NEWEST))
+    fed.entry(ActivateRules(rules.NEWEST))
     first = version.from_unix_ms(right_ms)
 
     assert fed.one(put(1)) == (Status.REPLACED, first)
@@ -275,7 +275,7 @@ def test_they_stay_as_long_as_the_clock_cannot_be_believed() -> None:
     fed = Fed(by_rules=FIRST)
     fed.now_ms = LATE_MS
     fed.one(put(1))
-    fed.entry(BeginRules(rules.NEWEST))
+    fed.entry(ActivateRules(rules.NEWEST))
     last = fed.machine.state.last_version
 
     assert fed.one(put(1)) == (Status.REPLACED, last + 1)

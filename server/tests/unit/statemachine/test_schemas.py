@@ -7,10 +7,10 @@ from themis_server.statemachine.command import (
     VIOLATED,
     DropCollection,
     Mutate,
-    Mutated,
+    MutateResult,
     SetSchema,
+    StaleSchema,
     Status,
-    Unchecked,
 )
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
@@ -21,9 +21,9 @@ def test_what_an_older_schema_let_pass_is_not_written() -> None:
     fed.mutate(put(1))
     fed.entry(SetSchema(1, 7))
 
-    assert fed.entry(Mutate((put(2),), DOCUMENT_BYTES_MAX)) == [Unchecked(7)]
-    assert fed.entry(Mutate((put(2),), DOCUMENT_BYTES_MAX, schema=6)) == [Unchecked(7)]
-    assert fed.entry(Mutate((delete(1), put(2)), DOCUMENT_BYTES_MAX, schema=6)) == [Unchecked(7)]
+    assert fed.entry(Mutate((put(2),), DOCUMENT_BYTES_MAX)) == [StaleSchema(7)]
+    assert fed.entry(Mutate((put(2),), DOCUMENT_BYTES_MAX, schema=6)) == [StaleSchema(7)]
+    assert fed.entry(Mutate((delete(1), put(2)), DOCUMENT_BYTES_MAX, schema=6)) == [StaleSchema(7)]
 
     assert fed.engine.get(keys.entity_prefix(SHARD, 1) + (2).to_bytes(16)) is None
     assert fed.mutate(put(2), schema=7).outcomes[0].status == Status.CREATED
@@ -39,7 +39,7 @@ def test_a_patch_is_made_only_of_the_version_that_it_was_checked_with() -> None:
     newer = fed.mutate(patch(1, b'{"b":1}'), schema=7, merged_with=version).outcomes[0].version
 
     assert fed.entry(Mutate((patch(1, b'{"c":1}'),), DOCUMENT_BYTES_MAX, schema=7, merged_with=version)) == [
-        Unchecked(7)
+        StaleSchema(7)
     ]
     assert fed.mutate(patch(1, b'{"c":1}'), schema=7, merged_with=newer).outcomes[0].status == Status.REPLACED
     assert fed.mutate(patch(9, b"{}"), schema=7, merged_with=0).outcomes[0].status == Status.NOT_FOUND
@@ -53,11 +53,11 @@ def test_a_write_that_was_made_is_answered_again_though_it_would_not_conform_any
 
     (again,) = fed.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX, schema=VIOLATED, **key))  # type: ignore[arg-type]
 
-    assert isinstance(again, Mutated)
+    assert isinstance(again, MutateResult)
     assert again.replayed
     assert again.outcomes == made.outcomes
     other = {**key, "digest": b"e" * 16}
-    assert fed.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX, schema=VIOLATED, **other)) == [Unchecked(7)]  # type: ignore[arg-type]
+    assert fed.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX, schema=VIOLATED, **other)) == [StaleSchema(7)]  # type: ignore[arg-type]
 
 
 def test_a_schema_is_known_after_a_start_and_goes_with_its_collection() -> None:
@@ -66,7 +66,7 @@ def test_a_schema_is_known_after_a_start_and_goes_with_its_collection() -> None:
 
     again = Fed(fed.engine, DataMachine(SHARD, fed.engine))
 
-    assert again.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX)) == [Unchecked(7)]
+    assert again.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX)) == [StaleSchema(7)]
     again.entry(DropCollection(1))
     assert again.mutate(put(1)).outcomes[0].status == Status.COLLECTION_DROPPED
     assert [key[-1] for key, _ in fed.engine.scan(*keys.schemas_range(SHARD))] == [2]

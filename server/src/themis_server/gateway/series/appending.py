@@ -21,7 +21,7 @@ from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.metrics import Counter
-from themis_server.statemachine.command import KeyReused, Mutate, Mutated, PointRow, Status, Write, WriteOp
+from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, PointRow, Status, Write, WriteOp
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.retention import retained, retained_from
@@ -174,7 +174,7 @@ class Appending:
             worst = {status for statuses in ended for status in statuses}
             if worst <= {Status.APPENDED}:
                 return sources
-            if Status.RULES_LACKING in worst:
+            if Status.RULES_TOO_OLD in worst:
                 raise rules_lacking()
             if Status.COLLECTION_DROPPED in worst:
                 if not await self._router.renewed(found):
@@ -285,7 +285,7 @@ class Appending:
                     failure = failure or result
                 continue
             mutated, node_id = result
-            assert isinstance(mutated, Mutated)
+            assert isinstance(mutated, MutateResult)
             status, version = mutated.outcomes[-1]
             ended.add(status)
             for known in wave[shard_id].series.values():
@@ -295,7 +295,7 @@ class Appending:
             raise failure
         return ended
 
-    async def _try(self, shard_id: str, command: Mutate) -> tuple[Mutated | KeyReused, str] | ThemisServerError:
+    async def _try(self, shard_id: str, command: Mutate) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
         try:
             return await self._shards.mutate(shard_id, command)
         except ThemisServerError as error:

@@ -1,29 +1,29 @@
-"""Whether a Raft message speaks of the content that came with it.
+"""Checks that a Raft snapshot message describes the content that arrived with it.
 
-What the core has taken it cannot give back: if that cannot be installed, the node cannot go on. So it is looked at
-before.
+The core cannot undo accepting a snapshot, and the node must stop if it then cannot be installed. So the message is
+checked first.
 """
 
 from __future__ import annotations
 
 import themis_native
-from themis_server.replication.snapshot.manifest import Malformed, Manifest, decode_manifest
+from themis_server.replication.snapshot.manifest import MalformedMessage, Manifest, decode_manifest
 
 
 def announces(message: bytes, manifest: Manifest) -> bool:
-    """Tell whether an encoded Raft message is about just this content. It is not if it cannot be read."""
+    """Whether an encoded Raft message describes exactly this content; False if it cannot be decoded."""
     try:
         snapshot = themis_native.message_snapshot(message)
     except themis_native.StepError:
         return False
-    return snapshot is not None and is_of(snapshot, manifest)
+    return snapshot is not None and matches_manifest(snapshot, manifest)
 
 
-def is_of(snapshot: themis_native.Snapshot, manifest: Manifest) -> bool:
-    """Tell whether a snapshot, as Raft has it, is this content."""
+def matches_manifest(snapshot: themis_native.Snapshot, manifest: Manifest) -> bool:
+    """Whether a Raft snapshot matches this manifest."""
     if (snapshot.index, snapshot.term) != (manifest.index, manifest.term):
         return False
     try:
         return decode_manifest(snapshot.data) == manifest
-    except Malformed:
+    except MalformedMessage:
         return False

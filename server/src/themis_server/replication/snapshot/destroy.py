@@ -1,10 +1,11 @@
-"""A group that leaves the node: its state and its log go, its hard state stays.
+"""Crash-safe removal of a replica: deletes its state and log, and retains its hard state.
 
-    1  raft/   X noted, H saved, N removed                synced: from here on it will be done
-    2  data/   the group's ranges emptied, one a slice; synced
-    3  raft/   the log, S and X removed                   synced
+    1  raft/   write X, save H, delete N                  synced: the removal is now certain to complete
+    2  data/   clear the group's ranges, one per step     synced
+    3  raft/   delete the log, S and X                    synced
 
-The hard state is a tombstone: if the replica comes back, the node still knows what it has voted for.
+The letters are key kinds (see `storage.keys`). The hard state is a tombstone: if the replica returns, the node still
+knows its term and vote.
 """
 
 from __future__ import annotations
@@ -17,13 +18,13 @@ from themis_server.storage.engine import Engine, Overlay
 
 
 def destroy(log: Engine, state: Engine, group: int, hard_state: HardState) -> Iterator[None]:
-    """Yield after each slice of a removal. May be repeated after `DiskFull`, and is, after a crash, by `redo`.
+    """Remove a replica, yielding after each step. May be repeated after `DiskFull`; `redo` resumes after a crash.
 
     Args:
         log: the raft/ database.
         state: the data/ database.
-        group: which group.
-        hard_state: its last one.
+        group: the group number.
+        hard_state: the replica's last hard state.
     """
     begun = Overlay(log)
     begun.put(keys.pending_removal(group), b"")
@@ -32,10 +33,10 @@ def destroy(log: Engine, state: Engine, group: int, hard_state: HardState) -> It
     log.write(begun)
     log.sync()
     yield
-    yield from _rest(log, state, group)
+    yield from _finish(log, state, group)
 
 
-def _rest(log: Engine, state: Engine, group: int) -> Iterator[None]:
+def _finish(log: Engine, state: Engine, group: int) -> Iterator[None]:
     for start, end in keys.group_ranges(group):
         emptied = Overlay(state)
         emptied.delete_range(start, end)
@@ -52,15 +53,15 @@ def _rest(log: Engine, state: Engine, group: int) -> Iterator[None]:
 
 
 def redo(log: Engine, state: Engine) -> list[int]:
-    """End the removals that a crash cut off; return their groups."""
+    """Complete the removals that a crash interrupted; return their groups."""
     groups = [int.from_bytes(key[1:]) for key, _ in log.scan(*keys.pending_removals())]
     for group in groups:
-        for _ in _rest(log, state, group):
+        for _ in _finish(log, state, group):
             pass
     return groups
 
 
 def reclaim(state: Engine, group: int) -> None:
-    """Give the space of a removed group back to the disk. Takes seconds, with the GIL released: not for a loop."""
+    """Reclaim the disk space of a removed group. Takes seconds (without the GIL): do not call on an event loop."""
     for start, end in keys.group_ranges(group):
         state.compact(start, end)

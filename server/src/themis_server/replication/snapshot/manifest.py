@@ -1,12 +1,12 @@
-"""What two nodes say to each other about a snapshot, and what its Raft message carries.
+"""The wire format of snapshot transfers, and the manifest that the Raft message carries.
 
-MessagePack, structs as arrays; a field is only ever appended, with a default. What cannot be read is `Malformed`,
-which ends a transfer and never a node.
+MessagePack, with structs as arrays; fields are only ever appended, with a default. Undecodable input raises
+`MalformedMessage`, which ends the transfer but never the node.
 
-    manifest    in the Raft message and in `begin`: which content
-    begin       manifest                          -> how many chunks are here already
-    chunk       number, checksum, pairs           -> how many chunks are here now
-    end         totals, the Raft message          -> the same; the content is verified, and stays until Raft decides
+    manifest    in the Raft message and in `begin`: identifies the content
+    begin       manifest                          -> the number of chunks already received
+    chunk       number, checksum, pairs           -> the number of chunks received now
+    end         totals, the Raft message          -> the same; the content is verified and held until Raft decides
 """
 
 from __future__ import annotations
@@ -17,19 +17,20 @@ import msgspec
 from msgspec import Meta
 
 FORMAT_MAX: Final = 2
-"""1: the state of a group that goes by the first rules, which every release reads. 2: of one that goes by newer ones,
-which release 0.1 does not take."""
+"""1: a state under rules version 0, which every release reads. 2: a state under later rules versions, which release 0.1
+rejects.
+"""
 
 Kind: TypeAlias = Literal["data", "metadata"]
-Refusal: TypeAlias = Literal[
+RejectReason: TypeAlias = Literal[
     "", "busy", "unknown", "superseded", "damaged", "no_space", "unwanted", "format", "mismatch"
 ]
-"""Why a receiver does not go on; empty: it does.
+"""Why a receiver rejects a request; empty if it accepts it.
 
-busy: as many snapshots as may be are being received. unknown: it has none of that name under way. superseded: it
-receives a newer one of the group. damaged: a checksum or the order was wrong. no_space: its disk is full. unwanted: it
-has no replica of that group. format: it does not know this form of snapshots. mismatch: the Raft message speaks of
-other content.
+busy: the limit of concurrent incoming snapshots is reached. unknown: no transfer of that name is in progress.
+superseded: a newer snapshot of the group is being received. damaged: a checksum or the order was wrong. no_space: the
+disk is full. unwanted: the node has no replica of that group. format: the snapshot format is unsupported. mismatch: the
+Raft message describes other content.
 """
 
 _Index: TypeAlias = Annotated[int, Meta(ge=0, le=(1 << 63) - 1)]
@@ -37,12 +38,12 @@ _Name: TypeAlias = Annotated[str, Meta(pattern="^[0-9a-z-]{1,64}$")]
 """Part of a directory name at the receiver."""
 
 
-class Malformed(Exception):
-    """Bytes that say nothing in this language."""
+class MalformedMessage(Exception):
+    """The bytes are not a valid snapshot message."""
 
 
 class Manifest(msgspec.Struct, array_like=True, frozen=True):
-    """Which state: of which group, as of which log entry, pinned as what."""
+    """Identifies a snapshot: its group, its log position and its unique name."""
 
     format: int
     group: Annotated[int, Meta(ge=0, lt=1 << 16)]
@@ -51,13 +52,13 @@ class Manifest(msgspec.Struct, array_like=True, frozen=True):
     term: _Index
     """The term of that entry."""
     kind: Kind
-    """Which machine it is the state of."""
+    """The kind of state machine."""
     name: _Name
-    """Tells it from every other content, also of the same entry: chunks of two are never mixed."""
+    """Unique even among snapshots at the same entry, so that their chunks are never mixed."""
 
 
 class Totals(msgspec.Struct, array_like=True, frozen=True):
-    """What a content amounts to; known when its last chunk was made."""
+    """The totals of a snapshot's content, known once its last chunk has been produced."""
 
     chunks: int = 0
     pairs: int = 0
@@ -68,7 +69,7 @@ class Totals(msgspec.Struct, array_like=True, frozen=True):
 
 
 class Begin(msgspec.Struct, array_like=True, frozen=True):
-    """The first thing said, and again after each break: what comes, or goes on."""
+    """Starts a transfer, or resumes it after an interruption."""
 
     manifest: bytes
 
@@ -85,7 +86,7 @@ class Chunk(msgspec.Struct, array_like=True, frozen=True):
 
 
 class End(msgspec.Struct, array_like=True, frozen=True):
-    """The last thing said."""
+    """Completes a transfer."""
 
     name: _Name
     totals: Totals
@@ -93,20 +94,20 @@ class End(msgspec.Struct, array_like=True, frozen=True):
     """The Raft message, to be stepped together with the content."""
 
 
-class Answer(msgspec.Struct, array_like=True, frozen=True):
-    """What the receiver says to each of them."""
+class Response(msgspec.Struct, array_like=True, frozen=True):
+    """The receiver's response to each request."""
 
     received: int = 0
-    """Chunks that it has: the number of the next one it needs."""
-    refusal: str = ""
-    """One of `Refusal`, or of a newer release."""
+    """The number of chunks received, which is also the number of the next chunk needed."""
+    rejection: str = ""
+    """A `RejectReason`, or a value from a newer release."""
 
 
 Request = Begin | Chunk | End
 
 _encoder = msgspec.msgpack.Encoder()
 _manifest_decoder = msgspec.msgpack.Decoder(Manifest)
-_answer_decoder = msgspec.msgpack.Decoder(Answer)
+_response_decoder = msgspec.msgpack.Decoder(Response)
 _pairs_decoder = msgspec.msgpack.Decoder(list[tuple[bytes, bytes]])
 _begin_decoder = msgspec.msgpack.Decoder(Begin)
 _chunk_decoder = msgspec.msgpack.Decoder(Chunk)
@@ -114,18 +115,18 @@ _end_decoder = msgspec.msgpack.Decoder(End)
 _Decoded = TypeVar("_Decoded")
 
 
-def encode(value: Manifest | Request | Answer | list[tuple[bytes, bytes]]) -> bytes:
-    """Return anything of this module as it stands on the wire."""
+def encode(value: Manifest | Request | Response | list[tuple[bytes, bytes]]) -> bytes:
+    """Encode any message of this module."""
     return _encoder.encode(value)
 
 
 def decode_manifest(raw: bytes) -> Manifest:
-    """Return a manifest; raises `Malformed`."""
+    """Return a manifest; raises `MalformedMessage`."""
     return _decoded(_manifest_decoder, raw)
 
 
 def decode_request(verb: str, raw: bytes) -> Request:
-    """Return what is said with `begin`, `chunk` or `end`; raises `Malformed`."""
+    """Decode a `begin`, `chunk` or `end` request; raises `MalformedMessage`."""
     match verb:
         case "begin":
             return _decoded(_begin_decoder, raw)
@@ -133,16 +134,16 @@ def decode_request(verb: str, raw: bytes) -> Request:
             return _decoded(_chunk_decoder, raw)
         case "end":
             return _decoded(_end_decoder, raw)
-    raise Malformed(f"{verb!r} is not said about snapshots")
+    raise MalformedMessage(f"unknown snapshot request {verb!r}")
 
 
-def decode_answer(raw: bytes) -> Answer:
-    """Return what a receiver said; raises `Malformed`."""
-    return _decoded(_answer_decoder, raw)
+def decode_response(raw: bytes) -> Response:
+    """Decode a receiver's response; raises `MalformedMessage`."""
+    return _decoded(_response_decoder, raw)
 
 
 def decode_pairs(raw: bytes) -> list[tuple[bytes, bytes]]:
-    """Return the pairs of a chunk; raises `Malformed`."""
+    """Return the pairs of a chunk; raises `MalformedMessage`."""
     return _decoded(_pairs_decoder, raw)
 
 
@@ -150,14 +151,14 @@ def _decoded(decoder: msgspec.msgpack.Decoder[_Decoded], raw: bytes) -> _Decoded
     try:
         return decoder.decode(raw)
     except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise Malformed(str(error)) from error
+        raise MalformedMessage(str(error)) from error
 
 
 def format_of(rules: int) -> int:
-    """Return the form of a snapshot of a state that goes by `rules` (see `statemachine.rules`)."""
+    """Return the snapshot format for a state under this rules version (see `statemachine.rules`)."""
     return FORMAT_MAX if rules else 1
 
 
 def kind_of(group: int) -> Kind:
-    """Return which machine a group has."""
+    """Return the kind of a group's state machine."""
     return "metadata" if group == 0 else "data"

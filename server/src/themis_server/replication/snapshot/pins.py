@@ -1,7 +1,7 @@
-"""Views of the store that snapshots are sent from: taken at one entry, shared by all who need that state, let go of.
+"""Pinned storage snapshots from which Raft snapshots are sent, shared by all replicas that need the same state.
 
-A pinned view keeps RocksDB from reclaiming what was replaced since. So their number is bounded, and one that nobody
-sends from any more is released after a while, or at once when another group needs its place.
+A pin keeps RocksDB from reclaiming overwritten data. The number of pins is therefore bounded, and an unused pin is
+released after a while, or at once when another group needs its slot.
 """
 
 from __future__ import annotations
@@ -10,13 +10,13 @@ import threading
 from dataclasses import dataclass
 
 from themis_server.clock import Clock
-from themis_server.replication.ports import Provided
+from themis_server.replication.ports import SnapshotOffer
 from themis_server.replication.snapshot.manifest import Manifest, encode, format_of, kind_of
 from themis_server.statemachine.machine import load_state
 from themis_server.storage.engine import Engine, ReadView
 
 _UNUSED_S = 1.0
-"""How long a pin that was asked for and not used yet keeps its place: its Raft message comes in the same turn."""
+"""How long a new, still unused pin is safe from eviction; its Raft message follows in the same iteration."""
 
 
 @dataclass(eq=False, slots=True)
@@ -24,7 +24,7 @@ class Pin:
     """A state that can be sent."""
 
     manifest: Manifest
-    provided: Provided
+    provided: SnapshotOffer
     view: ReadView
     uses: int
     idle_since_s: float
@@ -32,19 +32,17 @@ class Pin:
 
 
 class Pins:
-    """The pinned states of a node, one a group. Thread-safe: the driver pins, transfers use and let go."""
+    """The pinned states of a node, one per group. Thread-safe: the driver pins, transfers acquire and release."""
 
     def __init__(self, engine: Engine, clock: Clock, *, prefix: str, pins_max: int, linger_s: float = 10.0) -> None:
-        """Pin nothing yet.
+        """Create an empty set of pins.
 
         Args:
             engine: the state.
-            clock: for the time that a pin is idle.
-            prefix: what names of contents made here begin with, other than those of any other node and run; of the
-                characters that `Manifest.name` takes.
-            pins_max: groups that are pinned at once.
-            linger_s: how long a pin that nobody uses is kept for the next replica that needs it, unless its place
-                is needed.
+            clock: measures how long a pin is idle.
+            prefix: the prefix of snapshot names, unique to this node and run; must be valid in `Manifest.name`.
+            pins_max: how many groups can be pinned at once.
+            linger_s: how long an idle pin is retained for another replica, unless its slot is needed.
         """
         self._engine = engine
         self._clock = clock
@@ -53,23 +51,23 @@ class Pins:
         self._linger_s = linger_s
         self._pins: dict[int, Pin] = {}
         self._outdated: list[Pin] = []
-        self._gave_way: list[tuple[int, bytes]] = []
+        self._evicted: list[tuple[int, bytes]] = []
         self._made = 0
         self._lock = threading.Lock()
 
-    def request(self, group: int, lowest_index: int, membership: bytes) -> Provided | None:
-        """Return a state of the group at `lowest_index` or later, pinned now if there is none; None: not now.
+    def request(self, group: int, lowest_index: int, membership: bytes) -> SnapshotOffer | None:
+        """Return a snapshot of the group at `lowest_index` or later, pinning one if needed; None if not possible now.
 
         Args:
-            group: whose state.
-            lowest_index: the first log entry after which the state is of use.
-            membership: the group's members, where the machine's state does not say.
+            group: the group number.
+            lowest_index: the lowest acceptable applied index.
+            membership: the group's members, used if the state machine records none.
         """
         with self._lock:
             pin = self._pins.get(group)
             if pin is not None and pin.provided.index >= lowest_index:
                 return pin.provided
-            if pin is None and not self._has_place():
+            if pin is None and not self._make_room():
                 return None
             view = self._engine.snapshot()
             state = load_state(view, group)
@@ -84,12 +82,12 @@ class Pins:
                 format_of(state.rules), group, state.applied_index, state.applied_term, kind_of(group), name
             )
             members = state.membership or membership
-            provided = Provided(state.applied_index, state.applied_term, members, encode(manifest))
+            provided = SnapshotOffer(state.applied_index, state.applied_term, members, encode(manifest))
             self._pins[group] = Pin(manifest, provided, view, 0, self._clock.monotonic_s())
             return provided
 
-    def _has_place(self) -> bool:
-        """Whether one more group may be pinned; one that lingers gives way."""
+    def _make_room(self) -> bool:
+        """Make room for another pin, evicting an idle one if necessary; return whether there is room."""
         if len(self._pins) < self._pins_max:
             return True
         now_s = self._clock.monotonic_s()
@@ -99,11 +97,11 @@ class Pins:
             if not pin.uses and (pin.used or now_s - pin.idle_since_s >= _UNUSED_S)
         ]
         if idle:
-            self._gave_way += self._release([min(idle)[1]])
+            self._evicted += self._release([min(idle)[1]])
         return bool(idle)
 
     def acquire(self, group: int, manifest: bytes) -> Pin | None:
-        """Return the pin that `manifest` names, to be given back with `done`; None if it is gone."""
+        """Return the pin for `manifest`, which must be returned with `done`; None if it was released."""
         with self._lock:
             pin = self._pins.get(group)
             if pin is None or pin.provided.manifest != manifest:
@@ -113,7 +111,7 @@ class Pins:
             return pin
 
     def offers(self, group: int, manifest: bytes) -> bool:
-        """Whether `manifest` names a state that can be had."""
+        """Whether the snapshot for `manifest` is still available."""
         with self._lock:
             pin = self._pins.get(group)
             return pin is not None and pin.provided.manifest == manifest
@@ -134,18 +132,18 @@ class Pins:
             pin.view.release()
 
     def expire(self) -> list[tuple[int, bytes]]:
-        """Release what was idle for too long.
+        """Release the pins that have been idle for too long.
 
-        Returns (group, manifest) of each, and of those that gave way since the last call: Raft must not offer them.
+        Returns (group, manifest) of each, and of those evicted since the last call: Raft must stop offering them.
         """
         with self._lock:
             due_s = self._clock.monotonic_s() - self._linger_s
             idle = [group for group, pin in self._pins.items() if not pin.uses and pin.idle_since_s <= due_s]
-            gave_way, self._gave_way = self._gave_way, []
-            return gave_way + self._release(idle)
+            evicted, self._evicted = self._evicted, []
+            return evicted + self._release(idle)
 
     def forget(self, group: int) -> list[tuple[int, bytes]]:
-        """Offer the state of a group no longer: its content was damaged on the way, or the group leaves this node."""
+        """Stop offering a group's snapshot: its content was damaged, or the group is leaving this node."""
         with self._lock:
             return self._release([group] if group in self._pins else [])
 

@@ -1,4 +1,4 @@
-"""What a start does before it reads any log: end what a crash cut off, and remove what nobody will ask for."""
+"""Startup recovery, before any log is read: completes interrupted installations and removals, deletes orphans."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_server.storage.engine import Engine
 
 @dataclass(frozen=True)
 class Recovery:
-    """What was done, for the log."""
+    """What recovery did, for logging."""
 
     installed: tuple[int, ...] = ()
     removed: tuple[int, ...] = ()
@@ -18,14 +18,14 @@ class Recovery:
 
 
 def recover(log: Engine, state: Engine) -> Recovery:
-    """End installations and removals, and discard what else was received: who sent it begins again.
+    """Complete installations and removals, and discard other received content, whose senders will start over.
 
     Args:
-        log: the raft/ database, before anything was read of it.
+        log: the raft/ database, before anything has been read from it.
         state: the data/ database, likewise.
 
     Raises:
-        CorruptionError: an installation was under way and its content is gone or damaged.
+        CorruptionError: the content of an interrupted installation is missing or damaged.
     """
     removed = destroy.redo(log, state)
     installed = install.redo(log, state)

@@ -1,49 +1,49 @@
-"""The sending end of one snapshot: what to say next, whatever was answered or lost. No wires, no clock.
+"""The sending side of the snapshot protocol, as a state machine without I/O or a clock.
 
 begin --> chunk 0 --> chunk 1 ... --> end --> done
   ^          |            |            |
-  +----------+------------+------------+   after a break or a setback: ask how far the receiver is, and go on there
+  +----------+------------+------------+   after a lost response or a retryable rejection: resume with `begin`
 """
 
 from __future__ import annotations
 
 from typing import Final
 
-from themis_server.replication.snapshot.manifest import Begin, End, Malformed, decode_answer, encode
+from themis_server.replication.snapshot.manifest import Begin, End, MalformedMessage, decode_response, encode
 from themis_server.replication.snapshot.source import Source
 
-_SETBACKS_MAX: Final = 5
+_RESTARTS_MAX: Final = 5
 
 
 class Sender:
-    """Leads a content to its end: `request`, then `answered` or `lost`, until `ended`."""
+    """Drives one transfer: call `request`, then `on_response` or `lost`, until `ended`."""
 
     def __init__(self, source: Source, message: bytes) -> None:
-        """Begin.
+        """Start a transfer.
 
         Args:
             source: the content.
-            message: the Raft message, said last.
+            message: the Raft message, sent last.
         """
         self._source = source
         self._message = message
         self._next: int | None = None
-        """The chunk that the receiver needs; None: it must be asked."""
+        """The next chunk that the receiver needs; None if `begin` must find out."""
         self._verb = "begin"
-        self._setbacks = 0
+        self._restarts = 0
         self.succeeded = False
         self.failure = ""
-        """Why it failed; empty while it did not."""
+        """The reason for the failure; empty if there is none."""
         self.progress = 0
-        """The most chunks that the receiver ever had: what a deadline watches."""
+        """The highest chunk count that the receiver has reported; the stall timeout watches it."""
 
     @property
     def ended(self) -> bool:
-        """Whether there is nothing more to say."""
+        """Whether the transfer has succeeded or failed."""
         return self.succeeded or self.failure != ""
 
     def request(self) -> tuple[str, bytes]:
-        """Return what to say now: `begin`, `chunk` or `end`, and its payload. Raises `ViewLost`."""
+        """Return the next request: `begin`, `chunk` or `end`, and its payload. Raises `ViewLost`."""
         if self._next is None:
             self._verb = "begin"
             return "begin", encode(Begin(encode(self._source.manifest)))
@@ -55,28 +55,28 @@ class Sender:
         return "end", encode(End(self._source.manifest.name, self._source.totals, self._message))
 
     def lost(self) -> None:
-        """No answer came: ask where to go on; an end is said again, as it may have been heard."""
+        """Handle a lost response: resume with `begin`, or repeat `end`, which may have been received."""
         if self._verb != "end":
             self._next = None
 
-    def answered(self, payload: bytes) -> str:
-        """Take the answer to the last request; return why to wait before the next one, empty: no reason."""
+    def on_response(self, payload: bytes) -> str:
+        """Handle the response to the last request; return a reason to back off, or "" to continue at once."""
         try:
-            answer = decode_answer(payload)
-        except Malformed as error:
-            self.failure = f"the answer does not decode: {error}"
+            response = decode_response(payload)
+        except MalformedMessage as error:
+            self.failure = f"cannot decode the response: {error}"
             return ""
-        if answer.refusal == "busy":
+        if response.rejection == "busy":
             self._next = None
-            return "the node receives as many snapshots as it may"
-        if answer.refusal in ("damaged", "unknown") and self._setbacks < _SETBACKS_MAX:
-            self._setbacks += 1
+            return "the receiver is at its limit of concurrent snapshots"
+        if response.rejection in ("damaged", "unknown") and self._restarts < _RESTARTS_MAX:
+            self._restarts += 1
             self._next = None
-        elif answer.refusal:
-            self.failure = answer.refusal
+        elif response.rejection:
+            self.failure = response.rejection
         elif self._verb == "end":
             self.succeeded = True
         else:
-            self._next = answer.received
-            self.progress = max(self.progress, answer.received)
+            self._next = response.received
+            self.progress = max(self.progress, response.received)
         return ""

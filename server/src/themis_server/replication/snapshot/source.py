@@ -11,9 +11,9 @@ from themis_server.storage.engine import ReadView
 
 
 class Source:
-    """Reads a view from begin to end, and again where a receiver has lost what it had.
+    """Reads a view sequentially, and rewinds if the receiver has lost chunks.
 
-    One consumer at a time. The view is not its own: who pinned it releases it.
+    Supports one consumer at a time. The caller that pinned the view releases it.
     """
 
     def __init__(self, view: ReadView, manifest: Manifest, chunk_bytes: int) -> None:
@@ -21,8 +21,8 @@ class Source:
 
         Args:
             view: the state of the group as of the manifest's entry.
-            manifest: says which.
-            chunk_bytes: keys and values in a chunk, at least, but for the last; one pair more may be in it.
+            manifest: identifies the snapshot.
+            chunk_bytes: a chunk ends with the pair that brings its keys and values to this size.
         """
         self.manifest = manifest
         self._view = view
@@ -33,16 +33,17 @@ class Source:
         self._pairs = self._all_pairs()
         self._current: Chunk | None = None
         self.totals = Totals()
-        """What was read so far; of all of it, once `chunk` returned None."""
+        """The totals read so far; final once `chunk` has returned None."""
 
     def _all_pairs(self) -> Iterator[tuple[bytes, bytes]]:
         for start, end in keys.group_ranges(self.manifest.group):
             yield from self._view.scan(start, end)
 
     def chunk(self, number: int) -> Chunk | None:
-        """Return chunk `number`, None behind the last one. The same number is the same chunk each time.
+        """Return chunk `number`, or None past the end. The same number always gives the same chunk.
 
-        The one made last is at hand, the next is read, and any other costs reading up to it. Raises `ViewLost`.
+        The latest chunk is cached and the next one is read directly; any other requires reading up to it. Raises
+        `ViewLost`.
         """
         if self._current is not None and self._current.number == number:
             return self._current

@@ -1,4 +1,4 @@
-"""How fast snapshots may leave a node, all of them together."""
+"""The rate limit shared by all outgoing snapshots of a node."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from themis_server.clock import Clock
 
 
 class Throttle:
-    """A token bucket that lends: whoever takes more than there is waits until it is earned.
+    """A token bucket that allows debt: a caller that takes more than is available waits for the refill.
 
-    First come, first served: what one has taken the next one waits behind. Belongs to one thread.
+    Callers are served in order of arrival. Not thread-safe.
     """
 
     def __init__(self, bytes_per_s: int, clock: Clock, burst_s: float = 0.05) -> None:
-        """Begin full.
+        """Start with a full bucket.
 
         Args:
-            bytes_per_s: what is earned in a second.
-            clock: the time.
-            burst_s: how long earnings are saved up while nobody takes any.
+            bytes_per_s: the refill rate.
+            clock: the time source.
+            burst_s: the capacity, in seconds of refill.
         """
         self._bytes_per_s = bytes_per_s
         self._clock = clock

@@ -1,12 +1,12 @@
-"""Snapshots over the wires of a node: a task for each that leaves, handlers for those that come, and what they share.
+"""Runs snapshot transfers over peer RPC: a task for each outgoing snapshot, and handlers for incoming ones.
 
-    Raft thread           main loop                       threads of its own
+    Raft thread           main loop                       worker threads
     request  -> Pins
     outgoing ------------> task: Sender -> throttle -> PeerCalls      reads chunks (one thread)
-                          handlers  <-  PeerCalls                     lays chunks down (one thread)
-    install, destroy      <- deliver                                  gives space back (one thread)
+                          handlers  <-  PeerCalls                     stages chunks (one thread)
+    install, destroy      <- deliver                                  reclaims space (one thread)
 
-The only part of the package with an event loop. What is said, and when, is `sender`'s and `receiver`'s.
+This is the only module of the package with an event loop. The protocol itself is in `sender` and `receiver`.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ from themis_server.observability.log import get_logger
 from themis_server.peer.errors import PeerFailed, PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import Provided, Staged
+from themis_server.replication.ports import SnapshotOffer, StagedContent
 from themis_server.replication.snapshot.destroy import destroy, reclaim
 from themis_server.replication.snapshot.install import install
-from themis_server.replication.snapshot.manifest import Malformed
+from themis_server.replication.snapshot.manifest import MalformedMessage
 from themis_server.replication.snapshot.pins import Pin, Pins
 from themis_server.replication.snapshot.receiver import Deliver, Receiver
 from themis_server.replication.snapshot.sender import Sender
@@ -56,29 +56,29 @@ class Calls(Protocol):
         timeout_s: float,
         lane: Literal["calls", "bulk"] = "calls",
     ) -> bytes:
-        """Return the answer; raises `PeerFailed` or `PeerRefused`."""
+        """Return the response; raises `PeerFailed` or `PeerRefused`."""
         ...
 
 
 @dataclass(frozen=True)
 class TransferLimits:
-    """How fast, how many, and how patient. The first three are settings of [raft]."""
+    """Sizes, rates and timeouts of snapshot transfers. The first three are settings of [raft]."""
 
     chunk_bytes: int = 1 << 20
     bytes_per_s: int = 64 << 20
     snapshots_max: int = 4
     call_timeout_s: float = 10.0
     stall_s: float = 30.0
-    """A transfer that got nowhere for so long has failed; so has one that waited so long for its turn."""
+    """A transfer fails if it makes no progress, or waits for a slot, for this long."""
     linger_s: float = 10.0
-    """How long a state is kept pinned for a further replica that needs it."""
+    """How long a state stays pinned for another replica that may need it."""
     idle_s: float = 60.0
-    """A snapshot of which nothing came for so long is removed."""
+    """An incoming transfer that is idle for this long is removed."""
 
 
 @dataclass
 class TransferCounts:
-    """What was done since the start, for metrics."""
+    """Totals since startup, for metrics."""
 
     sent: int = 0
     sent_bytes: int = 0
@@ -89,7 +89,7 @@ class TransferCounts:
 
 
 class SnapshotTransfers:
-    """The `Snapshots` of a node's driver. Make it on the main loop; see each method for its thread."""
+    """The `SnapshotManager` of a node's driver. Create it on the main loop; methods are grouped by thread."""
 
     def __init__(
         self,
@@ -111,16 +111,16 @@ class SnapshotTransfers:
 
         Args:
             log: the raft/ database.
-            state: the data/ database, as the driver writes to it (so that caches hear of it).
-            calls: to other nodes.
-            address: where the node with a Raft id is; None: not known.
-            clock: the time.
-            limits: bounds.
-            name_prefix: of the contents made here: `Pins`.
-            sent: takes (group, to, whether it arrived): `Driver.snapshot_sent`, by way of its thread.
-            released: takes (group, manifest) of a state that cannot be sent any more: `Driver.snapshot_released`.
-            deliver: takes what arrived whole: `DriverThread.snapshot`. Called on a thread of this class.
-            wanted: whether this node has a replica of a group. Called on a thread of this class.
+            state: the data/ database, as the driver writes to it (so that caches are invalidated).
+            calls: the RPC client.
+            address: resolves a Raft id; None if unknown.
+            clock: the time source.
+            limits: sizes, rates and timeouts.
+            name_prefix: the prefix of snapshot names; see `Pins`.
+            sent: receives (group, to, succeeded), for `Driver.snapshot_sent` on its thread.
+            released: receives (group, manifest) of a snapshot that is no longer available: `Driver.snapshot_released`.
+            deliver: receives each complete snapshot: `DriverThread.snapshot`. Called on a worker thread.
+            wanted: whether this node has a replica of a group. Called on a worker thread.
             room: whether the disk has space for more. Likewise.
         """
         self.counts = TransferCounts()
@@ -155,12 +155,12 @@ class SnapshotTransfers:
 
     # For the driver, on its thread
 
-    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> Provided | None:
+    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> SnapshotOffer | None:
         """Pin the group's state for replica `to`, or return the one that is pinned; None: not now."""
         return None if self._closed else self._pins.request(group, lowest_index, membership)
 
     def outgoing(self, group: int, to: int, message: bytes, manifest: bytes) -> None:
-        """Send a content to replica `to`, and the Raft message last; `sent` is told how that ended."""
+        """Send a snapshot to replica `to`, with the Raft message last; the outcome goes to `sent`."""
         pin = self._pins.acquire(group, manifest)
         if pin is None or self._closed:
             self._released(group, manifest)
@@ -169,10 +169,10 @@ class SnapshotTransfers:
             self._loop.call_soon_threadsafe(self._start, to, message, pin)
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         """Return the slices of an installation; see `install.install`."""
-        assert isinstance(staged, StagedSnapshot), "only what was received here is installed here"
+        assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be installed"
         slices = install(self._log, self._state, group, staged, snapshot, hard_state)
         return self._counted(staged, slices)
 
@@ -189,29 +189,29 @@ class SnapshotTransfers:
         )
 
     def destroy(self, group: int, hard_state: HardState) -> Iterator[None]:
-        """Return the slices of a removal; see `destroy.destroy`. The disk gets the space back some time after."""
-        self._offer_no_more(group)
+        """Return the steps of a removal; see `destroy.destroy`. Disk space is reclaimed later."""
+        self._withdraw(group)
         self._later(self._receiving, partial(self._receiver.forget, group))
         yield from destroy(self._log, self._state, group, hard_state)
         self._later(self._reclaiming, partial(reclaim, self._state, group))
 
-    def _offer_no_more(self, group: int) -> None:
+    def _withdraw(self, group: int) -> None:
         for released in self._pins.forget(group):
             self._released(*released)
 
-    def discard(self, staged: Staged) -> None:
-        """Remove a content that Raft had no use for."""
-        assert isinstance(staged, StagedSnapshot), "only what was received here is discarded here"
+    def discard(self, staged: StagedContent) -> None:
+        """Delete staged content that Raft did not use."""
+        assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be discarded"
         self._later(self._receiving, partial(self._state.discard_load, staged.load))
 
-    def _later(self, executor: ThreadPoolExecutor, tidy: Callable[[], None]) -> None:
+    def _later(self, executor: ThreadPoolExecutor, cleanup: Callable[[], None]) -> None:
         if not self._closed:
-            executor.submit(tidy).add_done_callback(_complain)
+            executor.submit(cleanup).add_done_callback(_log_cleanup_failure)
 
     # On the main loop
 
     def start(self) -> None:
-        """Begin to look after what is abandoned."""
+        """Start expiring idle pins and abandoned transfers."""
         self._expiring = asyncio.create_task(self._expire(), name="snapshots-expire")
 
     async def close(self) -> None:
@@ -240,7 +240,7 @@ class SnapshotTransfers:
 
     @property
     def mismatched(self) -> int:
-        """How many snapshots were dropped here because their Raft message spoke of another one."""
+        """How many incoming snapshots were dropped because their Raft message described other content."""
         return self._receiver.mismatched
 
     def handlers(self) -> Mapping[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
@@ -252,8 +252,8 @@ class SnapshotTransfers:
             raise shutting_down()
         try:
             return await self._loop.run_in_executor(self._receiving, self._receiver.handle, verb, peer.raft_id, payload)
-        except Malformed as error:
-            raise ThemisServerError(ErrorCode.INVALID_BODY, f"snap.{verb} does not decode: {error}") from error
+        except MalformedMessage as error:
+            raise ThemisServerError(ErrorCode.INVALID_BODY, f"cannot decode snap.{verb}: {error}") from error
 
     def _arrived(self, group: int, sender: int, message: bytes, staged: StagedSnapshot) -> None:
         self.counts.received += 1
@@ -276,16 +276,16 @@ class SnapshotTransfers:
         task.add_done_callback(lambda ended: self._ended(ended, to, sender, pin))
 
     async def _run(self, sender: Sender, group: int, to: int) -> str:
-        """Wait for a turn and bring a content to its end; return why it failed, empty where it did not."""
+        """Wait for a slot and run a transfer; return the reason for its failure, or "" on success."""
         try:
             async with asyncio.timeout(self._limits.stall_s):
                 await self._slots.acquire()
         except TimeoutError:
-            return "other snapshots took too long"
+            return "timed out waiting for other snapshot transfers"
         try:
-            return await self._lead(sender, to)
+            return await self._transfer(sender, to)
         except ViewLost as error:
-            self._offer_no_more(group)  # or Raft would ask for the same view again, and for ever
+            self._withdraw(group)  # otherwise Raft would request the same view forever
             return str(error)
         finally:
             self._slots.release()
@@ -294,27 +294,27 @@ class SnapshotTransfers:
         self._pins.done(pin)
         group, manifest = pin.manifest.group, pin.provided.manifest
         if self._tasks.get((group, to)) is not task:
-            return  # another one took its place, which will be told of
+            return  # superseded by another transfer, which reports its own outcome
         del self._tasks[group, to]
         if sender.succeeded:
             self.counts.sent += 1
             _log.info("snapshot.sent", group=group, index=pin.manifest.index, to=to, chunks=sender.progress)
         else:
             self.counts.failed += 1
-            why = "the node stops" if task.cancelled() else str(task.exception() or task.result())
+            why = "the node is stopping" if task.cancelled() else str(task.exception() or task.result())
             _log.warning("snapshot.failed", group=group, index=pin.manifest.index, to=to, why=why)
             if not self._pins.offers(group, manifest):
                 self._released(group, manifest)
         self._sent(group, to, sender.succeeded)
 
-    async def _lead(self, sender: Sender, to: int) -> str:
-        """Bring a content to its end; return why it failed, empty where it did not."""
+    async def _transfer(self, sender: Sender, to: int) -> str:
+        """Run a transfer to its end; return the reason for its failure, or "" on success."""
         retry_s = _RETRY_FIRST_S
         progress, give_up_s = 0, self._clock.monotonic_s() + self._limits.stall_s
         while True:
             verb, payload = await self._loop.run_in_executor(self._reading, sender.request)
             await asyncio.sleep(self._throttle.take(len(payload)))
-            why = await self._say(sender, to, verb, payload)
+            why = await self._call(sender, to, verb, payload)
             if sender.ended:
                 return sender.failure
             now_s = self._clock.monotonic_s()
@@ -322,26 +322,26 @@ class SnapshotTransfers:
                 progress, give_up_s = sender.progress, now_s + self._limits.stall_s
                 retry_s = _RETRY_FIRST_S
             elif now_s >= give_up_s:
-                return why or "no chunk arrived for too long"
+                return why or "the transfer stalled: no chunk was acknowledged in time"
             if why:
                 await asyncio.sleep(retry_s)
                 retry_s = min(2 * retry_s, _RETRY_MAX_S)
 
-    async def _say(self, sender: Sender, to: int, verb: str, payload: bytes) -> str:
-        """Make one call; return what went wrong with it."""
+    async def _call(self, sender: Sender, to: int, verb: str, payload: bytes) -> str:
+        """Make one call; return the reason to back off, or ""."""
         address = self._address(to)
         if address is None:
             sender.lost()
-            return "it is not known where the node is"
+            return "the node's address is unknown"
         try:
-            answer = await self._calls.call(
+            response = await self._calls.call(
                 address, _METHOD + verb, payload, timeout_s=self._limits.call_timeout_s, lane="bulk"
             )
         except (PeerFailed, PeerRefused) as error:
             sender.lost()
             return str(error)
         self.counts.sent_bytes += len(payload)
-        return sender.answered(answer)
+        return sender.on_response(response)
 
     async def _expire(self) -> None:
         while True:
@@ -351,7 +351,7 @@ class SnapshotTransfers:
             await self._loop.run_in_executor(self._receiving, self._receiver.expire)
 
 
-def _complain(tidied: Future[None]) -> None:
-    error = None if tidied.cancelled() else tidied.exception()
+def _log_cleanup_failure(cleanup: Future[None]) -> None:
+    error = None if cleanup.cancelled() else cleanup.exception()
     if error is not None:
         _log.warning("snapshot.tidy_failed", why=str(error))

@@ -9,7 +9,7 @@ from server.tests.unit.replication.network import Member, Network
 from themis_server.clock import ManualClock
 from themis_server.replication.driver import Work
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import Provided, Staged
+from themis_server.replication.ports import SnapshotOffer, StagedContent
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.pins import Pin, Pins
@@ -18,7 +18,7 @@ from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
-from themis_server.replication.work import Arrived
+from themis_server.replication.work import ReceivedSnapshot
 from themis_server.storage.engine import ViewLost
 from themis_server.storage.memory import MemoryEngine
 
@@ -32,14 +32,14 @@ class Carried:
         self.log, self.state = log, state
         self.sent: list[tuple[int, int, bytes, bytes]] = []  # for `Network`, which finds nothing in it
         self.pins = Pins(state, ManualClock(), prefix=f"{id(self):x}", pins_max=4)
-        self.arrived: list[Arrived] = []
+        self.arrived: list[ReceivedSnapshot] = []
         self.receiver = Receiver(
-            state, ManualClock(), lambda *arrived: self.arrived.append(Arrived(*arrived)), incoming_max=4
+            state, ManualClock(), lambda *arrived: self.arrived.append(ReceivedSnapshot(*arrived)), incoming_max=4
         )
         self.senders: dict[tuple[int, int], tuple[Sender, Pin]] = {}
         self.installed = 0
 
-    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> Provided | None:
+    def request(self, group: int, to: int, lowest_index: int, membership: bytes) -> SnapshotOffer | None:
         return self.pins.request(group, lowest_index, membership)
 
     def outgoing(self, group: int, to: int, message: bytes, manifest: bytes) -> None:
@@ -51,7 +51,7 @@ class Carried:
         self.senders[group, to] = Sender(Source(pin.view, pin.manifest, CHUNK_BYTES), message), pin
 
     def install(
-        self, group: int, staged: Staged, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         assert isinstance(staged, StagedSnapshot)
         yield from install(self.log, self.state, group, staged, snapshot, hard_state)
@@ -62,7 +62,7 @@ class Carried:
         self.receiver.forget(group)
         yield from destroy(self.log, self.state, group, hard_state)
 
-    def discard(self, staged: Staged) -> None:
+    def discard(self, staged: StagedContent) -> None:
         assert isinstance(staged, StagedSnapshot)
         self.state.discard_load(staged.load)
 
@@ -82,7 +82,7 @@ class Carrying(Network):
                 leading.failure = "lost"
             else:
                 if self.reaches(sender, to) and not self.lose(sender, to, payload):
-                    leading.answered(carried(self[to]).receiver.handle(verb, sender, payload))
+                    leading.on_response(carried(self[to]).receiver.handle(verb, sender, payload))
                 else:
                     leading.lost()
             if leading.ended:

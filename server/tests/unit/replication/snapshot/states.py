@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import themis_native
 from themis_server.clock import ManualClock
-from themis_server.replication.envelope import Kind, parties
+from themis_server.replication.envelope import Kind, address_fields
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.snapshot.manifest import Manifest, decode_manifest, encode
 from themis_server.replication.snapshot.pins import Pin, Pins
@@ -85,7 +85,7 @@ def announcement(manifest: Manifest, *, index: int | None = None, data: bytes | 
     entry = _field(2, manifest.index if index is None else index) + _field(3, manifest.term)
     metadata = _field(1, MEMBERS) + entry
     snapshot = _field(1, encode(manifest) if data is None else data) + _field(2, metadata)
-    return _field(1, Kind.SNAPSHOT) + parties(1, 2) + _field(4, manifest.term) + _field(9, snapshot)
+    return _field(1, Kind.SNAPSHOT) + address_fields(1, 2) + _field(4, manifest.term) + _field(9, snapshot)
 
 
 def _field(number: int, value: int | bytes) -> bytes:

@@ -21,7 +21,7 @@ from server.tests.unit.replication.snapshot.states import (
     said,
     staged,
 )
-from themis_server.replication.log import HardState, Log, LogStart, Recovered
+from themis_server.replication.log import HardState, Log, LogStart, RecoveredLog
 from themis_server.replication.snapshot import install as install_module
 from themis_server.replication.snapshot.install import SnapshotMismatch, install, pending
 from themis_server.replication.snapshot.pins import Pin
@@ -35,7 +35,7 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
 HARD_STATE = HardState(3, 2, 14)
-AFTER = Recovered(LogStart(INDEX, TERM, MEMBERS), HardState(3, 2, INDEX), [])
+AFTER = RecoveredLog(LogStart(INDEX, TERM, MEMBERS), HardState(3, 2, INDEX), [])
 
 
 def sent() -> tuple[MemoryEngine, Pin]:
@@ -127,7 +127,7 @@ def test_a_crash_during_the_redo_is_made_good_too(steps: int) -> None:
         assert isinstance(at.state, MemoryEngine)
         (note,) = install_module._pending(at.log).values()
         slices = at.state.replace(keys.group_ranges(GROUP), note.load, verify=True)
-        rest = install_module._rest(at.log, at.state, GROUP, note, slices)
+        rest = install_module._finish(at.log, at.state, GROUP, note, slices)
         for _ in range(redo_steps):
             next(rest, None)
         at.log.crash()

@@ -14,13 +14,13 @@ from hypothesis import strategies as st
 from server.tests.unit.replication.snapshot.states import GROUP, INDEX, announcement, fill, pinned
 from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.manifest import (
-    Answer,
     Begin,
     Chunk,
     End,
-    Malformed,
+    MalformedMessage,
     Manifest,
-    decode_answer,
+    Response,
+    decode_response,
     encode,
 )
 from themis_server.replication.snapshot.pins import Pin
@@ -47,13 +47,13 @@ class Fixture:
             room=lambda: self.has_room,
         )
 
-    def begin(self, pin: Pin, sender: int = 1, **change: Any) -> Answer:
+    def begin(self, pin: Pin, sender: int = 1, **change: Any) -> Response:
         manifest = msgspec.structs.replace(pin.manifest, **change)
-        return decode_answer(self.receiver.handle("begin", sender, encode(Begin(encode(manifest)))))
+        return decode_response(self.receiver.handle("begin", sender, encode(Begin(encode(manifest)))))
 
-    def say(self, request: Chunk | End, sender: int = 1) -> Answer:
+    def say(self, request: Chunk | End, sender: int = 1) -> Response:
         verb = "chunk" if isinstance(request, Chunk) else "end"
-        return decode_answer(self.receiver.handle(verb, sender, encode(request)))
+        return decode_response(self.receiver.handle(verb, sender, encode(request)))
 
 
 def sending(group: int = GROUP, *, index: int = INDEX, term: int = 2, name: str = "n1") -> tuple[Pin, Source]:
@@ -73,11 +73,11 @@ def end_of(source: Source) -> End:
     return End(source.manifest.name, source.totals, announcement(source.manifest))
 
 
-def send_all(at: Fixture, source: Source, sender: int = 1) -> Answer:
+def send_all(at: Fixture, source: Source, sender: int = 1) -> Response:
     number = 0
     while (chunk := source.chunk(number)) is not None:
         number += 1
-        assert at.say(chunk, sender) == Answer(number)
+        assert at.say(chunk, sender) == Response(number)
     return at.say(end_of(source), sender)
 
 
@@ -85,13 +85,13 @@ def test_what_arrived_whole_is_delivered_with_its_raft_message() -> None:
     at = Fixture()
     pin, source = sending()
 
-    assert at.begin(pin) == Answer(0)
+    assert at.begin(pin) == Response(0)
     answer = send_all(at, source)
 
     ((group, sender, message, staged),) = at.delivered
     assert (group, sender, message, staged.manifest) == (GROUP, 1, announcement(pin.manifest), pin.manifest)
-    assert answer == Answer(source.totals.chunks)
-    assert (at.receiver.under_way, at.engine.bulk_loads()) == (0, {staged.load: True})
+    assert answer == Response(source.totals.chunks)
+    assert (at.receiver.in_progress, at.engine.bulk_loads()) == (0, {staged.load: True})
 
 
 @pytest.mark.parametrize(
@@ -116,11 +116,11 @@ def test_a_content_whose_raft_message_is_about_another_one_is_dropped(said: Call
         at.say(chunk)
         number += 1
 
-    assert at.say(End(source.manifest.name, source.totals, said(source.manifest))).refusal == "mismatch"
+    assert at.say(End(source.manifest.name, source.totals, said(source.manifest))).rejection == "mismatch"
 
     assert (at.delivered, at.receiver.mismatched) == ([], 1)
-    assert (at.receiver.under_way, at.engine.bulk_loads()) == (0, {})
-    assert at.begin(pin) == Answer(0)
+    assert (at.receiver.in_progress, at.engine.bulk_loads()) == (0, {})
+    assert at.begin(pin) == Response(0)
     send_all(at, source)
     assert len(at.delivered) == 1
 
@@ -132,9 +132,9 @@ def test_after_a_break_the_sender_learns_where_to_go_on() -> None:
     for number in range(3):
         at.say(chunk_of(source, number))
 
-    assert at.begin(pin) == Answer(3)
+    assert at.begin(pin) == Response(3)
 
-    assert at.say(chunk_of(source, 3)) == Answer(4)
+    assert at.say(chunk_of(source, 3)) == Response(4)
 
 
 def test_an_end_whose_answer_was_lost_is_said_again_and_delivered_once() -> None:
@@ -153,8 +153,8 @@ def test_chunks_of_what_was_never_begun_are_refused() -> None:
     at = Fixture()
     _, source = sending()
 
-    assert at.say(chunk_of(source, 0)).refusal == "unknown"
-    assert at.say(End("n1-1", source.totals, b"")).refusal == "unknown"
+    assert at.say(chunk_of(source, 0)).rejection == "unknown"
+    assert at.say(End("n1-1", source.totals, b"")).rejection == "unknown"
 
 
 def test_nobody_goes_on_with_what_another_node_began() -> None:
@@ -162,8 +162,8 @@ def test_nobody_goes_on_with_what_another_node_began() -> None:
     pin, source = sending()
     at.begin(pin, sender=1)
 
-    assert at.say(chunk_of(source, 0), sender=2).refusal == "unknown"
-    assert at.say(chunk_of(source, 0), sender=1) == Answer(1)
+    assert at.say(chunk_of(source, 0), sender=2).rejection == "unknown"
+    assert at.say(chunk_of(source, 0), sender=1) == Response(1)
 
 
 @pytest.mark.parametrize(
@@ -183,10 +183,10 @@ def test_of_two_contents_of_a_group_the_later_state_wins(index: int, term: int, 
     at.say(chunk_of(source, 0))
     second, other = sending(index=index, term=term, name="n2")
 
-    assert at.begin(second, sender=2).refusal == refusal
+    assert at.begin(second, sender=2).rejection == refusal
 
-    assert at.say(chunk_of(source, 1)).refusal == ("" if refusal else "unknown")
-    assert at.say(chunk_of(other, 0), sender=2).refusal == ("unknown" if refusal else "")
+    assert at.say(chunk_of(source, 1)).rejection == ("" if refusal else "unknown")
+    assert at.say(chunk_of(other, 0), sender=2).rejection == ("unknown" if refusal else "")
     assert len(at.engine.bulk_loads()) == 1
 
 
@@ -194,10 +194,10 @@ def test_no_more_than_so_many_at_once() -> None:
     at = Fixture(incoming_max=2)
     pins = [sending(group) for group in (1, 2, 3)]
 
-    assert [at.begin(pin).refusal for pin, _ in pins] == ["", "", "busy"]
+    assert [at.begin(pin).rejection for pin, _ in pins] == ["", "", "busy"]
 
     send_all(at, pins[0][1])
-    assert at.begin(pins[2][0]) == Answer(0)
+    assert at.begin(pins[2][0]) == Response(0)
 
 
 def test_what_nothing_comes_of_any_more_is_removed() -> None:
@@ -211,8 +211,8 @@ def test_what_nothing_comes_of_any_more_is_removed() -> None:
 
     at.receiver.expire()
 
-    assert at.begin(first) == Answer(1)
-    assert at.receiver.under_way == 1
+    assert at.begin(first) == Response(1)
+    assert at.receiver.in_progress == 1
     assert len(at.engine.bulk_loads()) == 1
 
 
@@ -222,8 +222,8 @@ def test_a_content_that_is_sent_for_another_raft_message_is_received_again() -> 
     at.begin(pin)
     send_all(at, source)
 
-    assert at.say(End(source.manifest.name, source.totals, b"another message")).refusal == "unknown"
-    assert at.begin(pin) == Answer(0)
+    assert at.say(End(source.manifest.name, source.totals, b"another message")).rejection == "unknown"
+    assert at.begin(pin) == Response(0)
     send_all(at, source)
 
     assert len(at.delivered) == 2
@@ -237,8 +237,8 @@ def test_a_damaged_chunk_is_asked_for_again() -> None:
     at.begin(pin)
     chunk = chunk_of(source, 0)
 
-    assert at.say(msgspec.structs.replace(chunk, checksum=chunk.checksum ^ 1)) == Answer(0, "damaged")
-    assert at.say(chunk) == Answer(1)
+    assert at.say(msgspec.structs.replace(chunk, checksum=chunk.checksum ^ 1)) == Response(0, "damaged")
+    assert at.say(chunk) == Response(1)
 
 
 def test_an_end_that_does_not_fit_drops_everything() -> None:
@@ -248,9 +248,9 @@ def test_an_end_that_does_not_fit_drops_everything() -> None:
     at.say(chunk_of(source, 0))
     chunk_of(source, 1)
 
-    assert at.say(end_of(source)).refusal == "damaged"
+    assert at.say(end_of(source)).rejection == "damaged"
 
-    assert (at.delivered, at.receiver.under_way, at.engine.bulk_loads()) == ([], 0, {})
+    assert (at.delivered, at.receiver.in_progress, at.engine.bulk_loads()) == ([], 0, {})
 
 
 @pytest.mark.parametrize("change", [{"format": 3}, {"format": 0}, {"kind": "metadata"}])
@@ -258,7 +258,7 @@ def test_a_form_of_snapshot_that_is_not_known_is_refused(change: dict[str, Any])
     at = Fixture()
     pin, _ = sending()
 
-    assert at.begin(pin, **change).refusal == "format"
+    assert at.begin(pin, **change).rejection == "format"
 
 
 def test_a_group_that_has_no_replica_here_is_not_received() -> None:
@@ -266,7 +266,7 @@ def test_a_group_that_has_no_replica_here_is_not_received() -> None:
     at.wanted = False
     pin, _ = sending()
 
-    assert at.begin(pin).refusal == "unwanted"
+    assert at.begin(pin).rejection == "unwanted"
     assert at.engine.bulk_loads() == {}
 
 
@@ -281,21 +281,21 @@ def test_a_full_disk_ends_a_transfer_and_leaves_nothing(when: str, how: str) -> 
 
     if when == "begin":
         at.has_room = False
-        assert at.begin(pin).refusal == "no_space"
+        assert at.begin(pin).rejection == "no_space"
     else:
         at.begin(pin)
         if when == "chunk":
             fill_disk()
-            assert at.say(chunk_of(source, 0)).refusal == "no_space"
+            assert at.say(chunk_of(source, 0)).rejection == "no_space"
         else:
             number = 0
             while (chunk := source.chunk(number)) is not None:
                 at.say(chunk)
                 number += 1
             fill_disk()
-            assert at.say(end_of(source)).refusal == "no_space"
+            assert at.say(end_of(source)).rejection == "no_space"
 
-    assert (at.delivered, at.receiver.under_way, at.engine.bulk_loads()) == ([], 0, {})
+    assert (at.delivered, at.receiver.in_progress, at.engine.bulk_loads()) == ([], 0, {})
 
 
 def test_a_group_that_leaves_takes_what_was_coming_for_it() -> None:
@@ -306,7 +306,7 @@ def test_a_group_that_leaves_takes_what_was_coming_for_it() -> None:
     at.receiver.forget(GROUP)
     at.receiver.forget(99)
 
-    assert (at.receiver.under_way, at.engine.bulk_loads()) == (0, {})
+    assert (at.receiver.in_progress, at.engine.bulk_loads()) == (0, {})
 
 
 def test_a_node_that_stops_leaves_nothing_half_received() -> None:
@@ -324,7 +324,7 @@ def test_a_name_that_could_lead_out_of_its_directory_is_none(name: str) -> None:
     at = Fixture()
     manifest = encode(Manifest(1, GROUP, 5, 1, "data", name))
 
-    with pytest.raises(Malformed):
+    with pytest.raises(MalformedMessage):
         at.receiver.handle("begin", 1, encode(Begin(manifest)))
 
 
@@ -332,7 +332,7 @@ def test_a_name_that_could_lead_out_of_its_directory_is_none(name: str) -> None:
 def test_bytes_that_say_nothing_are_malformed_and_change_nothing(verb: str, payload: bytes) -> None:
     at = Fixture()
 
-    with contextlib.suppress(Malformed):
+    with contextlib.suppress(MalformedMessage):
         at.receiver.handle(verb, 1, payload)
 
-    assert at.receiver.under_way == 0
+    assert at.receiver.in_progress == 0

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.replication.snapshot.states import GROUP, announcement, content, fill, pinned
 from themis_server.clock import ManualClock
-from themis_server.replication.snapshot.manifest import Answer, encode
+from themis_server.replication.snapshot.manifest import Response, encode
 from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.snapshot.sender import Sender
@@ -61,7 +61,7 @@ class Wires:
         if fate == "answer lost":
             self.sender.lost()
         else:
-            self.sender.answered(answer)
+            self.sender.on_response(answer)
 
     def run(self) -> None:
         for _ in range(1000):
@@ -164,7 +164,7 @@ def test_who_must_wait_asks_again_and_has_not_failed() -> None:
     wires = Wires(incoming_max=0)
     verb, payload = wires.sender.request()
 
-    why = wires.sender.answered(wires.receiver.handle(verb, 1, payload))
+    why = wires.sender.on_response(wires.receiver.handle(verb, 1, payload))
 
     assert why
     assert not wires.sender.ended
@@ -188,7 +188,7 @@ def test_any_other_refusal_is_final(refusal: str) -> None:
     wires.step()
     wires.sender.request()
 
-    wires.sender.answered(encode(Answer(0, refusal)))
+    wires.sender.on_response(encode(Response(0, refusal)))
 
     assert (wires.sender.failure, wires.sender.ended, wires.sender.succeeded) == (refusal, True, False)
 
@@ -197,7 +197,7 @@ def test_an_answer_that_makes_no_sense_is_a_failure() -> None:
     wires = Wires()
     wires.sender.request()
 
-    wires.sender.answered(b"\xc1")
+    wires.sender.on_response(b"\xc1")
 
     assert "does not decode" in wires.sender.failure
 
@@ -206,12 +206,12 @@ def test_a_receiver_that_claims_too_much_gets_an_end_that_does_not_fit() -> None
     wires = Wires()
     wires.step()
     wires.sender.request()
-    wires.sender.answered(encode(Answer(1 << 40)))
+    wires.sender.on_response(encode(Response(1 << 40)))
 
     verb, payload = wires.sender.request()
 
     assert verb == "end"
-    wires.sender.answered(wires.receiver.handle(verb, 1, payload))
+    wires.sender.on_response(wires.receiver.handle(verb, 1, payload))
     assert wires.delivered == []
 
 

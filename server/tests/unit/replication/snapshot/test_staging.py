@@ -12,7 +12,7 @@ from server.tests.unit.replication.snapshot.states import GROUP, INDEX, content,
 from themis_server.replication.snapshot.manifest import Chunk, Totals, decode_pairs, encode
 from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.source import Source
-from themis_server.replication.snapshot.staging import Damaged, Staging
+from themis_server.replication.snapshot.staging import CorruptSnapshot, Staging
 from themis_server.storage import keys
 from themis_server.storage.memory import MemoryEngine
 
@@ -76,7 +76,7 @@ def test_a_chunk_out_of_turn_is_refused() -> None:
     at = Fixture()
     at.staging.add(at.chunk(0))
 
-    with pytest.raises(Damaged, match="chunk 2 came where chunk 1 is needed"):
+    with pytest.raises(CorruptSnapshot, match="chunk 2 came where chunk 1 is needed"):
         at.staging.add(at.chunk(2))
 
 
@@ -88,7 +88,7 @@ def test_a_flipped_bit_is_noticed_and_the_chunk_can_be_sent_again(position: int)
     damaged = bytearray(chunk.pairs)
     damaged[position] ^= 1
 
-    with pytest.raises(Damaged, match="checksum"):
+    with pytest.raises(CorruptSnapshot, match="checksum"):
         at.staging.add(msgspec.structs.replace(chunk, pairs=bytes(damaged)))
 
     at.add_all()
@@ -105,7 +105,7 @@ def test_without_the_checksum_of_a_chunk_that_of_the_whole_still_notices() -> No
 
     at.add_all(flipped)
 
-    with pytest.raises(Damaged):
+    with pytest.raises(CorruptSnapshot):
         at.staging.end(at.source.totals)
 
 
@@ -115,7 +115,7 @@ def test_totals_that_differ_are_refused(field: str) -> None:
     at.add_all()
     totals = at.source.totals
 
-    with pytest.raises(Damaged):
+    with pytest.raises(CorruptSnapshot):
         at.staging.end(msgspec.structs.replace(totals, **{field: getattr(totals, field) + 1}))
 
     assert at.engine.bulk_loads() == {at.staging._name: False}
@@ -129,7 +129,7 @@ def test_the_last_chunk_is_missed() -> None:
 
     at.add_all(lambda chunk: chunk if chunk.number < last else None)
 
-    with pytest.raises(Damaged):
+    with pytest.raises(CorruptSnapshot):
         at.staging.end(at.source.totals)
 
 
@@ -137,22 +137,22 @@ def test_keys_of_another_group_are_refused_whoever_sends_them() -> None:
     for group in (GROUP - 1, GROUP + 1, 0):
         for key in (keys.entity_prefix(group, 1) + bytes(16), keys.machine_state(group), keys.event(group, 1)):
             at = Fixture()
-            with pytest.raises(Damaged, match="none of group"):
+            with pytest.raises(CorruptSnapshot, match="none of group"):
                 at.staging.add(sealed(at.chunk(0), [(key, b"")]))
     at = Fixture()
     for key in (keys.TOPOLOGY_KEY, keys.metadata("topology"), b"", b"\xff\xff"):
-        with pytest.raises(Damaged):
+        with pytest.raises(CorruptSnapshot):
             at.staging.add(sealed(at.chunk(0), [(key, b"")]))
 
 
 def test_keys_out_of_order_are_refused_within_a_chunk_and_across() -> None:
     at = Fixture()
     pairs = decode_pairs(at.chunk(0).pairs)
-    with pytest.raises(Damaged, match="order"):
+    with pytest.raises(CorruptSnapshot, match="order"):
         at.staging.add(sealed(at.chunk(0), pairs[::-1]))
     at.staging.add(at.chunk(0))
 
-    with pytest.raises(Damaged, match="order"):
+    with pytest.raises(CorruptSnapshot, match="order"):
         at.staging.add(sealed(at.chunk(1), pairs[-1:]))
 
 
@@ -160,14 +160,14 @@ def test_keys_out_of_order_are_refused_within_a_chunk_and_across() -> None:
 def test_pairs_that_do_not_decode_are_refused(pairs: bytes) -> None:
     at = Fixture()
 
-    with pytest.raises(Damaged):
+    with pytest.raises(CorruptSnapshot):
         at.staging.add(Chunk(at.pin.manifest.name, 0, zlib.crc32(pairs), pairs))
 
 
 def test_an_empty_chunk_is_refused() -> None:
     at = Fixture()
 
-    with pytest.raises(Damaged, match="empty"):
+    with pytest.raises(CorruptSnapshot, match="empty"):
         at.staging.add(sealed(at.chunk(0), []))
 
 
@@ -177,7 +177,7 @@ def test_a_state_of_another_entry_than_announced_is_refused() -> None:
     older = pinned(at.sending)
     at.source = Source(older.view, at.pin.manifest, 500)
 
-    with pytest.raises(Damaged, match="the state is that of entry 39 in term 2, announced as that of entry 40"):
+    with pytest.raises(CorruptSnapshot, match="the state is that of entry 39 in term 2, announced as that of entry 40"):
         at.add_all()
 
 
@@ -192,7 +192,7 @@ def test_a_state_without_its_machine_is_refused() -> None:
     at.add_all(without)
     totals.append(at.staging.totals)
 
-    with pytest.raises(Damaged, match="machine is missing"):
+    with pytest.raises(CorruptSnapshot, match="machine is missing"):
         at.staging.end(totals[0])
 
 

@@ -15,7 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import Provided, Snapshots
+from themis_server.replication.ports import SnapshotManager, SnapshotOffer
 from themis_server.replication.snapshot.manifest import decode_manifest
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
@@ -48,12 +48,12 @@ class Node:
         self.transfers.start()
         wires.made.append(self)
 
-    def provide(self, group: int = GROUP, to: int = 2) -> Provided:
+    def provide(self, group: int = GROUP, to: int = 2) -> SnapshotOffer:
         provided = self.transfers.request(group, to, 1, MEMBERS)
         assert provided is not None
         return provided
 
-    def send(self, group: int = GROUP, to: int = 2) -> Provided:
+    def send(self, group: int = GROUP, to: int = 2) -> SnapshotOffer:
         """Do what the driver does, on another thread as it does."""
         provided = self.provide(group, to)
         message = announcement(decode_manifest(provided.manifest))
@@ -144,7 +144,7 @@ async def test_a_snapshot_goes_from_one_node_to_the_other_and_is_installed(wires
 
 
 async def test_it_is_what_the_driver_asks_for(wires: Wires) -> None:
-    transfers: Snapshots = wires.nodes[1].transfers
+    transfers: SnapshotManager = wires.nodes[1].transfers
 
     assert transfers.request(99, 2, 1, MEMBERS) is None
 

@@ -1,4 +1,4 @@
-"""JSON merge patch (RFC 7396) between texts: what a patch does not name stays as it was written, digit for digit."""
+"""JSON merge patch (RFC 7396) on JSON text, preserving the exact spelling of every member that is not patched."""
 
 from __future__ import annotations
 
@@ -7,27 +7,27 @@ import re
 from typing import Final, TypeAlias
 
 Changes: TypeAlias = "dict[str, Changes | str | None]"
-"""What a patch says of an object's members: an object merges, a text replaces, None removes."""
+"""A parsed patch, by member name: a dict merges, JSON text replaces, None removes."""
 
 _SPACE: Final = r"[ \t\n\r]*+"
 _STRING: Final = r'"[^"\\]*+(?:\\.[^"\\]*+)*+"'
 _MEMBER: Final = re.compile(rf'(?:{_SPACE},)?({_SPACE}({_STRING}){_SPACE}:{_SPACE})(?:{_STRING}|[^][{{}}",\s]*+)')
-"""A member behind the brace or the member before: up to its value, its name; and the value, if that is no container."""
+"""Matches the next member. Group 1 is the text before the value, group 2 the name; a scalar value is consumed too."""
 _skip: Final = json.JSONDecoder(parse_int=float).raw_decode
 """Finds the end of an array or object. (Python refuses to make an int of thousands of digits.)"""
 
 
 def splice(document: bytes, patch: bytes) -> bytes:
-    """Return `document` with `patch` merged in. Of a member that an object has twice the last one counts, and stays."""
+    """Return `document` with `patch` merged in. Of duplicate members, only the last is kept."""
     text, changes = document.decode(), patch.decode()
     begin = text.index("{")
-    merged, end = _merged(text, begin + 1, _read(changes, changes.index("{") + 1)[0])
+    merged, end = _merged(text, begin + 1, _parse_patch(changes, changes.index("{") + 1)[0])
     return f"{text[:begin]}{merged}{text[end:]}".encode()
 
 
 def _merged(text: str, at: int, changes: Changes) -> tuple[str, int]:
-    """Return the object whose first member is at `at`, changed, and where it ends in the text."""
-    # Recursion is bounded by the depth limit that both sides passed at the edge.
+    """Return the patched object whose first member is at `at`, and its end offset in `text`."""
+    # Recursion is bounded: the API enforced the depth limit on both inputs.
     members: dict[str, str] = {}
     while member := _MEMBER.match(text, at):
         begin, value = member.span(1)
@@ -35,8 +35,8 @@ def _merged(text: str, at: int, changes: Changes) -> tuple[str, int]:
         name = _name(member[2])
         change = changes.get(name, "")
         if change.__class__ is dict and text[at] == "{":
-            made, at = _merged(text, at + 1, change)
-            members[name] = text[begin:value] + made
+            merged, at = _merged(text, at + 1, change)
+            members[name] = text[begin:value] + merged
             continue
         if text[at] in "{[":
             at = _skip(text, at)[1]
@@ -52,27 +52,27 @@ def _merged(text: str, at: int, changes: Changes) -> tuple[str, int]:
 
 
 def _text(change: Changes | str) -> str:
-    """Return what a change makes of nothing."""
+    """Return the JSON text that a change produces for an absent member."""
     return change if isinstance(change, str) else _merged("}", 0, change)[0]
 
 
-def _read(text: str, at: int) -> tuple[Changes, int]:
-    """Return what a patch says, from its first member on, and where it ends."""
+def _parse_patch(text: str, at: int) -> tuple[Changes, int]:
+    """Parse a patch object from its first member on; return it and its end offset."""
     changes: Changes = {}
     while member := _MEMBER.match(text, at):
         value, at = member.end(1), member.end()
         name = _name(member[2])
         if text[at] == "{":
-            changes[name], at = _read(text, at + 1)
+            changes[name], at = _parse_patch(text, at + 1)
             continue
         if text[at] == "[":
             at = _skip(text, at)[1]
-        given = text[value:at]
-        changes[name] = None if given == "null" else given
+        raw = text[value:at]
+        changes[name] = None if raw == "null" else raw
     return changes, text.index("}", at) + 1
 
 
 def _name(text: str) -> str:
-    """Return the name that a string says."""
+    """Decode a member name from its JSON string."""
     name: str = json.loads(text) if "\\" in text else text[1:-1]
     return name
