@@ -11,14 +11,14 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import duties
+from themis_server.metadata import assignments
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.store import Put
-from themis_server.metadata.telling import Telling
 from themis_server.metadata.topology import KEY, NODES, Node, NodeReport, Topology, TopologyView
+from themis_server.metadata.topology_gossip import TopologyGossip
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
@@ -44,7 +44,7 @@ _EVENTS_MS = 1500
 
 
 class _OnDisk:
-    """What a node has seen of the metadata, kept in its state (`metadata.lastknown.LastKnown`)."""
+    """What a node has seen of the metadata, kept in its state (`metadata.local_cache.LocalCache`)."""
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
@@ -76,13 +76,13 @@ class Agent:
         self._store = process.loop.inside(
             lambda: EmbeddedStore(node.state, self._change, self._linearize, catch_up_s=2.0)
         )
-        self.keeper = TopologyKeeper(self._store, self.view, self._fence, self.me)
+        self.keeper = TopologyManager(self._store, self.view, self._fence, self.me)
         self._told: Topology | None = None
         self._known_of: Topology | None = None
         self._known: frozenset[int] = frozenset()
         self._acted_on: Topology | None = None
         self._reported: NodeReport | None = None
-        self._telling = Telling(
+        self._telling = TopologyGossip(
             self.me().node_id,
             self.view,
             self._leads_metadata,
@@ -119,7 +119,7 @@ class Agent:
 
     def replaced(self) -> None:
         """Take note that a snapshot took the place of the metadata."""
-        self._store.replaced()
+        self._store.on_snapshot_installed()
 
     def knows(self, raft_id: int) -> bool:
         """Whether a node is one of the cluster, as far as this one knows: else it has no address to send to."""
@@ -146,14 +146,14 @@ class Agent:
         for group in list(driver.groups):
             if driver.views[group].released:
                 process.remove_group(group)  # also if it shall come back: then with a replica of its own
-        mine = duties.memberships_of(topology, self.me().node_id)
+        mine = assignments.memberships_of(topology, self.me().node_id)
         for group in mine:
             if group not in driver.groups and not driver.is_removing(group):
                 process.add_group(group)
-        for group, wanted in duties.memberships(topology).items():
+        for group, wanted in assignments.memberships(topology).items():
             if group in driver.groups:
                 driver.set_members(group, Members(wanted.voters, wanted.learners), wanted.epoch)
-        for group in duties.retired(topology, self.reports(), self.me().node_id, list(driver.groups)):
+        for group in assignments.removable_groups(topology, self.reports(), self.me().node_id, list(driver.groups)):
             process.remove_group(group)
         process.wake()
 

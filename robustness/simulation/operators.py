@@ -16,8 +16,8 @@ from msgspec import structs
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.process import Process
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import duties, transitions
-from themis_server.metadata.topology import ReplicaPlace, Role, Topology
+from themis_server.metadata import assignments, transitions
+from themis_server.metadata.topology import ReplicaPlacement, Role, Topology
 
 if TYPE_CHECKING:
     from robustness.simulation.world import World
@@ -137,10 +137,10 @@ class Operator:
             random.shuffle(names)
             voters = random.randint(1, min(5, len(names)))
             learners = random.randint(0, len(names) - voters)
-            places = tuple(ReplicaPlace(name, "voter") for name in names[:voters])
-            places += tuple(ReplicaPlace(name, "learner") for name in names[voters : voters + learners])
+            places = tuple(ReplicaPlacement(name, "voter") for name in names[:voters])
+            places += tuple(ReplicaPlacement(name, "learner") for name in names[voters : voters + learners])
             if random.random() < 0.25 and not shards_only:
-                rest = tuple(ReplicaPlace(name, "learner") for name in names[len(places) :])
+                rest = tuple(ReplicaPlacement(name, "learner") for name in names[len(places) :])
                 return transitions.place(topology, {}, metadata=places + rest)
             return transitions.place(topology, {random.choice(topology.shards).group: places})
 
@@ -175,13 +175,13 @@ class Operator:
         for number, process in running.items():
             if number in members and process.agent.epoch != topology.epoch:
                 return f"n{number} knows the topology of epoch {process.agent.epoch}, it is {topology.epoch}"
-        for group, wanted in duties.memberships(topology).items():
+        for group, wanted in assignments.memberships(topology).items():
             missing = self._group_not_whole(group, wanted, running)
             if missing:
                 return f"group {group}: {missing}"
         return ""
 
-    def _group_not_whole(self, group: int, wanted: duties.Membership, running: dict[int, Process]) -> str:
+    def _group_not_whole(self, group: int, wanted: assignments.Membership, running: dict[int, Process]) -> str:
         chronicle = self._world.checks.chronicles[group]
         leaders = [
             process
@@ -214,6 +214,6 @@ def _with_metadata(topology: Topology, node_id: str) -> Topology:
     role: Role = "voter" if voters < _METADATA_VOTERS_MAX else "learner"
     return structs.replace(
         topology,
-        metadata=(*topology.metadata, ReplicaPlace(node_id, role)),
+        metadata=(*topology.metadata, ReplicaPlacement(node_id, role)),
         metadata_since=topology.epoch,
     )

@@ -26,7 +26,7 @@ from robustness.simulation.operators import Operator
 from robustness.simulation.plan import Plan
 from robustness.simulation.trace import Trace
 from themis_server._generated.placement import TokenTable
-from themis_server.metadata.topology import ReplicaPlace, Topology, initial
+from themis_server.metadata.topology import ReplicaPlacement, Topology, initial
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 _START_UNIX_MS = 1_767_225_600_000
@@ -191,7 +191,7 @@ class World:
 
 def genesis(voters: list[int], shards: int) -> Topology:
     """Return the topology of a cluster that begins with replicas of everything on all of `voters`."""
-    places = tuple(ReplicaPlace(f"n{number}", "voter") for number in voters)
+    places = tuple(ReplicaPlacement(f"n{number}", "voter") for number in voters)
     first = initial(entry(voters[0]), shards, 1, replicas=len(voters), cluster="simulated")
     return structs.replace(
         first,

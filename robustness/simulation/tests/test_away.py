@@ -9,7 +9,7 @@ import pytest
 from robustness.simulation.plan import draw
 from robustness.simulation.world import World
 from themis_server.metadata import transitions
-from themis_server.metadata.topology import ReplicaPlace, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 pytestmark = pytest.mark.timeout(60)
@@ -25,7 +25,7 @@ def leads_metadata(world: World, number: int) -> bool:
 
 
 def everybody_votes(topology: Topology) -> Topology:
-    voters = tuple(ReplicaPlace(node.node_id, "voter") for node in topology.nodes)
+    voters = tuple(ReplicaPlacement(node.node_id, "voter") for node in topology.nodes)
     return transitions.place(topology, {}, metadata=voters)
 
 

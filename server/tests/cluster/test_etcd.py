@@ -228,7 +228,7 @@ def test_a_restored_etcd_is_given_what_the_nodes_know_and_nothing_is_lost(on_etc
     cluster.stop(second)
     alone = write_back(first, "--yes")
     assert alone.returncode == 1
-    assert "node-2 does not answer, and may know more" in alone.stderr
+    assert "node-2 is not responding and may have newer metadata" in alone.stderr
     cluster.start(second)
     shown = write_back(first)
     assert shown.returncode == 0, shown.stderr

@@ -251,8 +251,8 @@ def test_the_survivor_that_has_more_goes_on_and_the_other_begins_anew(tmp_path: 
 
         surveys = [surveyed(node, tmp_path) for node in (behind, ahead)]
         names = ",".join(node.id for node in lost)
-        assert f"{ahead.id} is neither surveyed nor called lost" in refused("plan", surveys[0], "--lost", names)
-        assert f"{ahead.id} is called lost" in refused("plan", *surveys, "--lost", f"{names},{ahead.id}")
+        assert f"{ahead.id} is neither surveyed nor listed as lost" in refused("plan", surveys[0], "--lost", names)
+        assert f"{ahead.id} is listed as lost" in refused("plan", *surveys, "--lost", f"{names},{ahead.id}")
         file = tmp_path / "plan.json"
         groups = planned(file, surveys, lost)
         assert {(group["action"], group["node"]) for group in groups.values()} == {("rebuilt", ahead.id)}

@@ -18,7 +18,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.store import Delete, Listing, Put, Value
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlace, Shard, Topology, TopologyView
+from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
 from themis_server.peer.errors import PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.views import GroupStatus, GroupView
@@ -38,7 +38,7 @@ def node(name: str, number: int, *, kind: Literal["data", "read_replica"] = "dat
 
 def topology_of_three() -> Topology:
     """Return three nodes with a read replica, and two shards on all of them."""
-    places = (*(ReplicaPlace(name, "voter") for name in NAMES), ReplicaPlace(READER, "learner"))
+    places = (*(ReplicaPlacement(name, "voter") for name in NAMES), ReplicaPlacement(READER, "learner"))
     return Topology(
         epoch=42,
         nodes=(*(node(name, number) for number, name in enumerate(NAMES, 1)), node(READER, 9, kind="read_replica")),

@@ -34,7 +34,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.keeper import load_or_create
+from themis_server.metadata.topology_manager import load_or_create
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming
 from themis_server.replication.log import Log

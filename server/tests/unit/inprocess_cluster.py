@@ -105,8 +105,8 @@ class InProcessCluster:
         )
         alone = topologies.initial(members[0], SHARDS, VIRTUAL_NODES)
 
-        def places(group: int) -> tuple[topologies.ReplicaPlace, ...]:
-            return tuple(topologies.ReplicaPlace(name, "voter") for name in names if hosted(name, group))
+        def places(group: int) -> tuple[topologies.ReplicaPlacement, ...]:
+            return tuple(topologies.ReplicaPlacement(name, "voter") for name in names if hosted(name, group))
 
         self.topology = topologies.Topology(
             5,

@@ -32,7 +32,7 @@ from themis_server.gateway.cluster_health import Health, Leader, NodeHealth, Sta
 from themis_server.gateway.node_calls import ASK_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing import METADATA
 from themis_server.metadata import transitions
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlace, Shard, Topology
+from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus
 from themis_server.statemachine.meta import GROUP
 
@@ -45,7 +45,7 @@ _SECOND_CHANCE_S: Final = 0.5
 
 
 class TopologyChanges(Protocol):
-    """Changes the topology in the metadata (see `metadata.keeper`)."""
+    """Changes the topology in the metadata (see `metadata.topology_manager`)."""
 
     async def change(self, transition: Callable[[Topology], Topology]) -> Topology:
         """Apply a transition to the newest topology, and return what it is then."""
@@ -331,7 +331,7 @@ class ClusterOperations:
         self,
         topology: Topology,
         shard_id: str,
-        places: Iterable[ReplicaPlace],
+        places: Iterable[ReplicaPlacement],
         leader: Leader | None,
         target: str | None,
     ) -> tuple[int, ...]:
@@ -409,7 +409,7 @@ class ClusterOperations:
         topology: Topology,
         shard_id: str,
         group: int,
-        places: tuple[ReplicaPlace, ...],
+        places: tuple[ReplicaPlacement, ...],
         statuses: Mapping[str, NodeStatus | None],
     ) -> ShardState:
         told = {node_id: None if status is None else status.by_group() for node_id, status in statuses.items()}
@@ -452,7 +452,7 @@ def _sorted(nodes: Iterable[Node]) -> list[Node]:
     return sorted(nodes, key=lambda node: node.node_id)
 
 
-def _group(topology: Topology, shard_id: str) -> tuple[int, tuple[ReplicaPlace, ...]]:
+def _group(topology: Topology, shard_id: str) -> tuple[int, tuple[ReplicaPlacement, ...]]:
     if shard_id == METADATA and topology.metadata:
         return GROUP, topology.metadata
     shard = topology.shard(shard_id)

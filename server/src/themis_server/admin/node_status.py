@@ -45,7 +45,7 @@ class MetadataSeen(msgspec.Struct, frozen=True):
     Args:
         revision: The revision of the store.
         last_change: That of the last change that a node of this cluster made.
-        catalog: Tells whether two nodes know the same catalogue (`lastknown.fingerprint`).
+        catalog: Tells whether two nodes know the same catalogue (`local_cache.fingerprint`).
     """
 
     revision: int = 0

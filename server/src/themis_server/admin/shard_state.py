@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from themis_server.gateway.cluster_health import Health, Leader
-from themis_server.metadata.topology import ReplicaPlace, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology
 from themis_server.replication.views import GroupStatus
 
 Role: TypeAlias = Literal["voter", "learner", "none"]
@@ -45,7 +45,7 @@ Told: TypeAlias = Mapping[str, Mapping[int, GroupStatus] | None]
 
 
 def assemble(
-    topology: Topology, shard_id: str, group: int, wanted: Sequence[ReplicaPlace], leader: Leader | None, told: Told
+    topology: Topology, shard_id: str, group: int, wanted: Sequence[ReplicaPlacement], leader: Leader | None, told: Told
 ) -> ShardState:
     """Put together what is known of a shard.
 

@@ -49,7 +49,7 @@ def plan(arguments: argparse.Namespace) -> int:
 
     try:
         surveys = [decisions.decode(_content(file), decisions.Survey, str(file)) for file in arguments.surveys]
-        made = decisions.make(surveys, _names(arguments.lost), _names(arguments.accept_empty_shards))
+        made = decisions.make_plan(surveys, _names(arguments.lost), _names(arguments.accept_empty_shards))
         if arguments.out is not None:
             _keep(arguments.out, decisions.encode(made))
     except decisions.RecoveryRefused as refused:

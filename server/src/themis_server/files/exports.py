@@ -72,7 +72,7 @@ def losses_of(collection: Collection, wanted: Wanted) -> list[str]:
     notes = []
     if model in ("relational", "vector"):
         notes.append(f"The file does not say that the collection is of model {model}: choose that when importing it.")
-    if collection.indexes or (collection.schema is not None and collection.schema.asks):
+    if collection.indexes or (collection.schema is not None and collection.schema.is_enforced):
         notes.append("The file has neither the schema nor the indexes of the collection; themis export keeps them.")
     if wanted.format == "csv" and model != "timeseries":
         notes.append("CSV writes null like a missing attribute; JSON keeps the difference.")

@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
 from themis_server.gateway.commands import digest, key_reused
 from themis_server.gateway.shards import Shards
-from themis_server.metadata.catalog import NOTHING, Alongside, Catalog
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
 _REMEMBERED = "/idempotency/"
@@ -49,7 +49,7 @@ class Done(NamedTuple):
     replayed: bool
 
 
-Remembered = Callable[[tuple[int, bytes]], Alongside]
+Remembered = Callable[[tuple[int, bytes]], TransactionExtras]
 """Given the answer of a change, what to write in its transaction so that a retry is given the same."""
 
 _decoder = msgspec.json.Decoder(_Record)
@@ -79,7 +79,7 @@ class CatalogChanges:
     ) -> Done:
         """Make a change; with an idempotency `key` at most once, told from other requests by the bytes of `request`."""
         if key is None:
-            status, body = await self._persistently(lambda: change(lambda answer: NOTHING))
+            status, body = await self._persistently(lambda: change(lambda answer: NO_EXTRAS))
             return Done(status, body, False)
         path = f"{_REMEMBERED}{digest(key).hex()}"
         fingerprint = digest(request.hex()).hex()
@@ -90,9 +90,9 @@ class CatalogChanges:
             return done
         unchanged = {path: 0 if known is None else known.revision}
 
-        def remembered(answer: tuple[int, bytes]) -> Alongside:
+        def remembered(answer: tuple[int, bytes]) -> TransactionExtras:
             record = _Record(fingerprint, now_ms + self._retention_ms, answer[0], answer[1].decode())
-            return Alongside(unchanged, (Put(path, msgspec.json.encode(record)),))
+            return TransactionExtras(unchanged, (Put(path, msgspec.json.encode(record)),))
 
         try:
             status, body = await self._persistently(lambda: change(remembered))
@@ -130,15 +130,13 @@ class CatalogChanges:
         if due:
             await self._store.transaction({}, [Delete(key) for key in due])
 
-    async def drop_collection(self, namespace: str, name: str, alongside: Alongside) -> None:
+    async def drop_collection(self, namespace: str, name: str, alongside: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""
         await self._remove_now_or_later(await self._catalog.begin_drop_collection(namespace, name, alongside))
 
-    async def drop_namespace(self, name: str, *, force: bool, alongside: Alongside) -> None:
+    async def drop_namespace(self, name: str, *, force: bool, alongside: TransactionExtras) -> None:
         """Drop a namespace, with `force` and its collections and their data."""
-        await self._remove_now_or_later(
-            await self._catalog.begin_drop_namespace(name, force=force, alongside=alongside)
-        )
+        await self._remove_now_or_later(await self._catalog.begin_drop_namespace(name, force=force, extras=alongside))
 
     async def finish_drops(self) -> None:
         """Remove the data of drops that a crash, or a shard that took no writes, interrupted."""

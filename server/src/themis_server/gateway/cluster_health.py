@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple, TypeAlias
 
-from themis_server.metadata.duties import group_is_settled, is_settled
+from themis_server.metadata.assignments import group_is_settled, is_settled
 from themis_server.metadata.topology import NodeReport, Shard, Topology, TopologyView
 from themis_server.statemachine.meta import GROUP
 

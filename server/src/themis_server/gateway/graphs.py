@@ -10,7 +10,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import Freshness
-from themis_server.metadata.catalog import Alongside, Catalog, CollectionOptions
+from themis_server.metadata.catalog import Catalog, CollectionOptions, TransactionExtras
 from themis_server.metadata.graphs import Graph, GraphRecord
 from themis_server.metadata.store import Delete, Put
 
@@ -33,7 +33,7 @@ class GraphChanges:
     def __init__(self, catalog: Catalog) -> None:
         self._catalog = catalog
 
-    async def create(self, namespace: str, name: str, record: GraphRecord, alongside: Alongside) -> None:
+    async def create(self, namespace: str, name: str, record: GraphRecord, alongside: TransactionExtras) -> None:
         """Create a graph, and the collections that it names and that are missing.
 
         Raises:
@@ -50,7 +50,7 @@ class GraphChanges:
         put = Put(key, msgspec.json.encode(record))
         await self._catalog.commit({key: 0}, [put], alongside, lambda: self._refuse(namespace, name))
 
-    async def drop(self, namespace: str, name: str, alongside: Alongside) -> None:
+    async def drop(self, namespace: str, name: str, alongside: TransactionExtras) -> None:
         """Drop a graph; its collections stay."""
         self._catalog.namespace(namespace)
         graph = self._catalog.graphs.get(namespace, name)
@@ -58,7 +58,7 @@ class GraphChanges:
         await self._catalog.commit({key: graph.revision}, [Delete(key)], alongside)
 
     def _refuse(self, namespace: str, name: str) -> None:
-        if name in self._catalog.graphs.of(namespace):
+        if name in self._catalog.graphs.in_namespace(namespace):
             raise ThemisServerError(ErrorCode.GRAPH_EXISTS, f"the graph {name!r} already exists")
 
     async def _ensure(self, prefix: UrnPrefix, now_ms: int) -> None:

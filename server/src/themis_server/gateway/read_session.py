@@ -209,11 +209,11 @@ class Reads:
 
 def _key(found: catalog.Collection) -> tuple[str, ...]:
     """Return what keys are made of, if that is for the query to do."""
-    return () if found.schema is None or found.schema.makes_keys else found.schema.primary_key
+    return () if found.schema is None or found.schema.generates_keys else found.schema.primary_key
 
 
 def as_known(found: catalog.Collection, *, finds_rows: bool = True) -> Collection:
     """Return a collection as queries know it; `finds_rows`: by its primary key, where that leads to all rows."""
     schema = found.schema
-    row = schema.primary_key if finds_rows and schema is not None and schema.holds_for_all else ()
+    row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()
     return _collection(found.id, found.name, found.namespace, found.record.model, found.indexes, _key(found), row)

@@ -106,7 +106,7 @@ class Router:
         """Wait until this node knows the schema by which a shard wants documents to be checked."""
         revision = refusal.fields.get("revision")
         if isinstance(revision, int):
-            await self._catalog.reached(revision)
+            await self._catalog.wait_for_revision(revision)
 
     @property
     def table(self) -> TokenTable:

@@ -56,12 +56,17 @@ async def standing_of(shards: Shards, collection: Collection) -> Standing:
 async def learn(shards: Shards, collection: Collection, now_s: float) -> None:
     """Find out whether every row is under its primary key, unless that is known or was asked a moment ago."""
     schema = collection.schema
-    if schema is None or not schema.primary_key or schema.holds_for_all or now_s < schema.looked_s + _LEARN_EVERY_S:
+    if (
+        schema is None
+        or not schema.primary_key
+        or schema.all_conform
+        or now_s < schema.conformance_checked_s + _LEARN_EVERY_S
+    ):
         return
-    schema.looked_s = now_s
+    schema.conformance_checked_s = now_s
     with suppress(ThemisServerError):  # whoever reads the collection will be told
         standing = await standing_of(shards, collection)
-        schema.holds_for_all = standing.in_force and standing.is_checked and not standing.violations
+        schema.all_conform = standing.in_force and standing.is_checked and not standing.violations
 
 
 async def in_force(shards: Shards, collection: Collection) -> Standing:

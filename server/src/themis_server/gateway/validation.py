@@ -44,10 +44,12 @@ def conforming(collection: Collection, write: Write, now_ms: int, bytes_max: int
         ThemisServerError: schema_violation; document_too_large, if that makes it larger than `bytes_max`.
     """
     schema = collection.schema
-    if schema is None or not schema.asks or write.op != WriteOp.PUT:
+    if schema is None or not schema.is_enforced or write.op != WriteOp.PUT:
         return write
     try:
-        document, name, violations = schema.judged(write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max)
+        document, name, violations = schema.prepare_document(
+            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max
+        )
     except TooLarge:
         raise _too_large(bytes_max) from None
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
@@ -65,13 +67,13 @@ def check_patched(collection: Collection, write: Write, stored: bytes | None, by
         ThemisServerError: schema_violation, document_too_large.
     """
     schema = collection.schema
-    if schema is None or not schema.asks:
+    if schema is None or not schema.is_enforced:
         return write, Checked(revision_of(collection))
     if stored is None:
         return write, Checked(schema.revision, 0)
     uuid = uuid_from_bytes(write.uuid)
     try:
-        changes, violations = schema.patched(values.document_of(stored), write.document, uuid, bytes_max)
+        changes, violations = schema.prepare_patch(values.document_of(stored), write.document, uuid, bytes_max)
     except TooLarge:
         raise _too_large(bytes_max) from None
     _refuse(violations)

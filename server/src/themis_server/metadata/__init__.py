@@ -1,13 +1,13 @@
-"""What the cluster knows of itself: topology and catalog, kept in a small transactional store.
+"""Cluster metadata: the topology and the catalog, held in a small transactional key-value store.
 
-Its one job: answer "who holds which hashes" and "which collections are there" from memory, change both atomically, and
-look after the nodes: who is there, who joins, which replica belongs where. Invariant: the epoch grows by one with every
-change of the topology, and a node never acts on less than it has seen; a collection's id is never used twice. Must not
-know: entities.
+Answers from memory which shard owns a hash and which collections exist, changes both atomically, and manages node
+liveness, joins and replica placement. Invariants: every topology change increments the epoch, a node never acts on an
+older epoch than it has seen, and collection ids are never reused. This package knows nothing about entities.
 
-    store (the protocol): embedded, etcd/ | lastknown: a copy on the node's own disk
-    topology -> transitions (pure) -> keeper (compare-and-swap, following) behind fencing
-    releases (pure): which of them work together, and how far all nodes have come
-    nodes (leased reports) -> coordinator -> placer/ (pure) | duties (what one node has to do) | joining
-    catalog
+    store (protocol): embedded (with leases), etcd/ | local_cache: a copy on the node's own disk
+    topology -> transitions (pure) -> topology_manager (compare-and-swap, watch), guarded by fencing
+    nodes (leased reports) -> controller -> placer/ (pure) | assignments: the replicas of one node
+    join, address_change, topology_gossip: how nodes enter the cluster and find each other
+    catalog: indexes, schemas, graphs, saved_queries, registry
+    releases: version compatibility | recovery, writeback: disaster recovery
 """

@@ -1,16 +1,16 @@
-"""Namespaces and collections: the schema registry, as it is stored and as this node holds it in memory.
+"""The catalog of namespaces and collections: its stored layout, its in-memory copy and the DDL operations on it.
 
     /catalog/namespaces/{namespace}               NamespaceRecord
     /catalog/collections/{namespace}/{name}       CollectionRecord
     /catalog/indexes/{id}                         the indexes of the collection with that id (see metadata.indexes)
     /catalog/schemas/{id}                         the schema of the collection with that id (see metadata.schemas)
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
-    /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved)
+    /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
     /catalog/dropping/{id}                        a dropped collection whose data is still being removed
     /catalog/next_id                              the id for the next collection
 
-A collection's id stands in the keys of its entities. A drop removes the name at once and the data after it; ids are
-never used again, so a new collection of the same name never sees the old one's entities.
+Entity keys contain the collection id. A drop removes the name immediately and the data later; ids are never reused, so
+a new collection with the same name never sees the old one's entities.
 """
 
 from __future__ import annotations
@@ -25,8 +25,8 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Index
-from themis_server.metadata.graphs import graphs
-from themis_server.metadata.saved import queries
+from themis_server.metadata.graphs import graph_registry
+from themis_server.metadata.saved_queries import query_registry
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
@@ -38,27 +38,27 @@ _INDEXES = "/catalog/indexes/"
 _DROPPING = "/catalog/dropping/"
 NEXT_ID = "/catalog/next_id"
 _DAY_MS = 86_400_000
-_SETTLE_S = 5.0
-_CONFLICT_SETTLE_S = 1.0
+_CATCH_UP_S = 5.0
+_CONFLICT_CATCH_UP_S = 1.0
 _RETRY_S = 0.5
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class NamespaceOptions(msgspec.Struct, frozen=True):
-    """What can be set of a namespace."""
+    """The configurable options of a namespace."""
 
     auto_create_collections: bool = True
 
 
 class CollectionOptions(msgspec.Struct, frozen=True):
-    """What can be set of a collection."""
+    """The configurable options of a collection."""
 
     description: str = ""
     cache_max_age_s: int = 0
     change_feed: bool = True
     points_retention_days: int = 0
-    """After so many days the points of its series go; 0: never."""
+    """Time-series points expire after this many days; 0 keeps them forever."""
 
 
 class NamespaceRecord(msgspec.Struct, frozen=True):
@@ -76,11 +76,11 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     options: CollectionOptions
     created_ms: int
     points_expired_ms: int | None = None
-    """Up to when a retention that it had earlier may have removed points."""
+    """The latest cutoff up to which an earlier retention setting may have removed points."""
 
 
 class Namespace(NamedTuple):
-    """A namespace as this node knows it; `revision` is what a change of it compares with."""
+    """A cached namespace; `revision` is used for compare-and-swap."""
 
     name: str
     record: NamespaceRecord
@@ -88,7 +88,7 @@ class Namespace(NamedTuple):
 
 
 class Collection(NamedTuple):
-    """A collection as this node knows it."""
+    """A cached collection with its indexes and schema."""
 
     namespace: str
     name: str
@@ -102,16 +102,16 @@ class Collection(NamedTuple):
 
     @property
     def prefix(self) -> UrnPrefix:
-        """What its entities' URNs begin with."""
+        """The common prefix of its entities' URNs."""
         return UrnPrefix(self.record.model, self.namespace, self.name)
 
 
 GEO = "geo"
-"""The type of an index that says where documents are."""
+"""The type name of a geospatial index."""
 
 
 class IndexRecord(msgspec.Struct, frozen=True):
-    """An index as stored. Its number is never used again in its collection."""
+    """An index as stored. Its number is never reused within the collection."""
 
     number: int
     name: str
@@ -124,7 +124,7 @@ class IndexRecord(msgspec.Struct, frozen=True):
 
     @property
     def index(self) -> Index:
-        """The index as shards and queries know it."""
+        """The index definition used by shards and queries."""
         return Index(self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored)
 
 
@@ -136,20 +136,20 @@ class IndexesRecord(msgspec.Struct, frozen=True):
 
 
 class Indexes(NamedTuple):
-    """The indexes of a collection as this node knows them."""
+    """The cached indexes of a collection."""
 
     record: IndexesRecord
     revision: int
 
 
-class Alongside(NamedTuple):
-    """What a change checks and writes beside itself, in its transaction: how an idempotent request is remembered."""
+class TransactionExtras(NamedTuple):
+    """Extra comparisons and puts to include in a catalog transaction; used to store idempotency records."""
 
     compares: Mapping[str, int] = {}
     puts: tuple[Put, ...] = ()
 
 
-NOTHING = Alongside()
+NO_EXTRAS = TransactionExtras()
 
 _namespace_decoder = msgspec.json.Decoder(NamespaceRecord)
 _collection_decoder = msgspec.json.Decoder(CollectionRecord)
@@ -157,7 +157,7 @@ _indexes_decoder = msgspec.json.Decoder(IndexesRecord)
 
 
 class Catalog:
-    """The catalog in memory, kept current by a watch, and its changes. Belongs to the event loop."""
+    """The in-memory catalog, kept current by a watch, and its DDL operations. Event loop only."""
 
     def __init__(self, store: MetadataStore, *, auto_create_namespaces: bool, auto_create_collections: bool) -> None:
         self._store = store
@@ -168,35 +168,36 @@ class Catalog:
         self.namespaces: dict[str, Namespace] = {}
         self.collections: dict[str, dict[str, Collection]] = {}
         self.by_prefix: dict[str, Collection] = {}
-        """From the normalised text of a URN up to its uuid to the collection: the look-up of every request."""
+        """Collections by normalized URN prefix (the URN without its UUID); used by every request."""
         self.by_id: dict[int, Collection] = {}
         self.indexes: dict[int, Indexes] = {}
-        """Of each collection that has any, by its id."""
+        """By collection id, for the collections that have indexes."""
         self.schemas: dict[int, Schema] = {}
-        self.graphs = graphs()
-        self.queries = queries()
+        self.graphs = graph_registry()
+        self.queries = query_registry()
 
     @property
     def revision(self) -> int:
-        """Rises with each change of what is known here."""
+        """The store revision of the latest change seen by this node."""
         return self._revision
 
     async def load(self) -> None:
-        """Read the whole catalog, as this node knows it: without asking others, where it has a replica or a copy."""
+        """Load the whole catalog, from the local replica or cache if there is one."""
         listing = await self._store.list(ROOT, stale=True)
         if listing.revision < self._revision:
             raise ThemisServerError(
-                ErrorCode.METADATA_UNAVAILABLE, "there is only a copy of the catalog that is older than what is known"
+                ErrorCode.METADATA_UNAVAILABLE,
+                "the only available copy of the catalog is older than the one this node has loaded",
             )
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas = {}
-        self.graphs, self.queries = graphs(), queries()
+        self.graphs, self.queries = graph_registry(), query_registry()
         for key, value in listing.values.items():
-            self._take(key, value.data, value.revision)
+            self._apply(key, value.data, value.revision)
         self._advance(listing.revision)
 
     async def follow(self) -> None:
-        """Keep the catalog current, without end; while the store cannot be reached it stays as it is."""
+        """Apply catalog changes until canceled; keep the last state while the store is unreachable."""
         stale = False
         while True:
             try:
@@ -204,7 +205,7 @@ class Catalog:
                     await self.load()
                     stale = False
                 async for event in self._store.watch(ROOT, self._revision):
-                    self._take(event.key, event.data, event.revision)
+                    self._apply(event.key, event.data, event.revision)
                     self._advance(event.revision)
             except Compacted:
                 stale = True
@@ -217,10 +218,10 @@ class Catalog:
         self._changed.set()
         self._changed = asyncio.Event()
 
-    async def reached(self, revision: int, timeout_s: float = _SETTLE_S) -> None:
-        """Wait until this node has seen what the store was like at `revision`; raises outcome_unknown if it takes long.
+    async def wait_for_revision(self, revision: int, timeout_s: float = _CATCH_UP_S) -> None:
+        """Wait until this node has seen `revision`; raises outcome_unknown on timeout.
 
-        A change is made by the leader of the metadata, and this node learns of it through its watch.
+        The metadata leader applies a change, and this node learns of it through its watch.
         """
         try:
             async with asyncio.timeout(timeout_s):
@@ -233,38 +234,38 @@ class Catalog:
             ) from None
 
     async def confirm(self, namespace: str, name: str = "") -> None:
-        """Make what is said here of a namespace, and of a collection of it, true as of this call.
+        """Read barrier: bring the cached namespace, and optionally one of its collections, up to date.
 
         Raises:
-            ThemisServerError: the store cannot be asked, or this node does not see what it says.
+            ThemisServerError: the store is unreachable, or this node does not catch up in time.
         """
         keys = [_NAMESPACES + namespace, *([f"{_COLLECTIONS}{namespace}/{name}"] if name else [])]
         values = await asyncio.gather(*[self._store.get(key) for key in keys])
         revisions = [None if value is None else value.revision for value in values]
-        await self._sees(dict(zip(keys, revisions, strict=True)))
+        await self._wait_for_keys(dict(zip(keys, revisions, strict=True)))
 
     async def confirm_all(self) -> None:
-        """Make everything that is said here true as of this call.
+        """Read barrier: bring the whole cached catalog up to date.
 
         Raises:
-            ThemisServerError: the store cannot be asked, or this node does not see what it says.
+            ThemisServerError: the store is unreachable, or this node does not catch up in time.
         """
         listing = await self._store.list(ROOT)
         known = [_NAMESPACES + name for name in self.namespaces]
         known += [f"{_COLLECTIONS}{space}/{name}" for space, names in self.collections.items() for name in names]
         known += [*self.graphs.keys(), *self.queries.keys()]
         stored: dict[str, int | None] = {key: value.revision for key, value in listing.values.items()}
-        await self._sees({**dict.fromkeys(known), **stored})
+        await self._wait_for_keys({**dict.fromkeys(known), **stored})
 
-    async def _sees(self, values: Mapping[str, int | None]) -> None:
-        """Wait until this node has seen the revisions of keys, or that they were removed (None)."""
-        gone = {key: self._revision_of(key) for key, revision in values.items() if revision is None}
+    async def _wait_for_keys(self, values: Mapping[str, int | None]) -> None:
+        """Wait until this node has seen each key at the given revision, or its deletion (None)."""
+        deleted = {key: self._revision_of(key) for key, revision in values.items() if revision is None}
         latest = max([revision for revision in values.values() if revision is not None], default=0)
         try:
-            async with asyncio.timeout(_SETTLE_S):
+            async with asyncio.timeout(_CATCH_UP_S):
                 while self._revision < latest:
                     await self._changed.wait()
-                while any(known is not None and self._revision_of(key) == known for key, known in gone.items()):
+                while any(known is not None and self._revision_of(key) == known for key, known in deleted.items()):
                     await self._changed.wait()
         except TimeoutError:
             raise ThemisServerError(
@@ -275,14 +276,14 @@ class Catalog:
         if key.startswith(_NAMESPACES):
             namespace = self.namespaces.get(key.removeprefix(_NAMESPACES))
             return namespace and namespace.revision
-        for named in (self.graphs, self.queries):
-            if key.startswith(named.root):
-                return named.revision_of(key)
+        for registry in (self.graphs, self.queries):
+            if key.startswith(registry.root):
+                return registry.revision_of(key)
         space, _, name = key.removeprefix(_COLLECTIONS).partition("/")
         collection = self.collections.get(space, {}).get(name)
         return collection and collection.revision
 
-    def _take(self, key: str, data: bytes | None, revision: int) -> None:
+    def _apply(self, key: str, data: bytes | None, revision: int) -> None:
         if key.startswith(_NAMESPACES):
             name = key.removeprefix(_NAMESPACES)
             if data is None:
@@ -291,16 +292,16 @@ class Catalog:
                 self.namespaces[name] = Namespace(name, _namespace_decoder.decode(data), revision)
         elif key.startswith(_COLLECTIONS):
             namespace, _, name = key.removeprefix(_COLLECTIONS).partition("/")
-            self._take_collection(namespace, name, data, revision)
+            self._apply_collection(namespace, name, data, revision)
         elif key.startswith(_INDEXES):
-            self._take_indexes(int(key.removeprefix(_INDEXES)), data, revision)
+            self._apply_indexes(int(key.removeprefix(_INDEXES)), data, revision)
         elif key.startswith(SCHEMAS):
-            self._take_schema(int(key.removeprefix(SCHEMAS)), data, revision)
-        for named in (self.graphs, self.queries):
-            if key.startswith(named.root):
-                named.take(key, data, revision)
+            self._apply_schema(int(key.removeprefix(SCHEMAS)), data, revision)
+        for registry in (self.graphs, self.queries):
+            if key.startswith(registry.root):
+                registry.apply(key, data, revision)
 
-    def _take_collection(self, namespace: str, name: str, data: bytes | None, revision: int) -> None:
+    def _apply_collection(self, namespace: str, name: str, data: bytes | None, revision: int) -> None:
         siblings = self.collections.setdefault(namespace, {})
         old = siblings.pop(name, None)
         if old is not None:
@@ -314,38 +315,38 @@ class Catalog:
         age_s = record.options.cache_max_age_s
         cache_control = f"private, max-age={age_s}" if age_s else "private, no-cache"
         indexes, schema = self._indexes_of(record.id), self.schemas.get(record.id)
-        self._keep(Collection(namespace, name, record, revision, record.id, cache_control, indexes, schema))
+        self._cache_collection(Collection(namespace, name, record, revision, record.id, cache_control, indexes, schema))
 
-    def _take_indexes(self, collection_id: int, data: bytes | None, revision: int) -> None:
+    def _apply_indexes(self, collection_id: int, data: bytes | None, revision: int) -> None:
         if data is None:
             self.indexes.pop(collection_id, None)
         else:
             self.indexes[collection_id] = Indexes(_indexes_decoder.decode(data), revision)
         collection = self.by_id.get(collection_id)
         if collection is not None:
-            self._keep(collection._replace(indexes=self._indexes_of(collection_id)))
+            self._cache_collection(collection._replace(indexes=self._indexes_of(collection_id)))
 
-    def _take_schema(self, collection_id: int, data: bytes | None, revision: int) -> None:
+    def _apply_schema(self, collection_id: int, data: bytes | None, revision: int) -> None:
         if data is None:
             self.schemas.pop(collection_id, None)
         else:
             self.schemas[collection_id] = decode(data, revision)
         collection = self.by_id.get(collection_id)
         if collection is not None:
-            self._keep(collection._replace(schema=self.schemas.get(collection_id)))
+            self._cache_collection(collection._replace(schema=self.schemas.get(collection_id)))
 
     def _indexes_of(self, collection_id: int) -> tuple[Index, ...]:
         found = self.indexes.get(collection_id)
         records = () if found is None else found.record.indexes
         return tuple([index.index for index in records])
 
-    def _keep(self, collection: Collection) -> None:
+    def _cache_collection(self, collection: Collection) -> None:
         if collection.schema is not None:
-            collection.schema.of_edges = collection.record.model == "graph"
+            collection.schema.is_edge_schema = collection.record.model == "graph"
         self.collections[collection.namespace][collection.name] = collection
         self.by_prefix[collection.prefix.text] = self.by_id[collection.id] = collection
 
-    # Looking up
+    # Lookups
 
     def namespace(self, name: str) -> Namespace:
         """Return a namespace, or raise namespace_not_found."""
@@ -371,7 +372,7 @@ class Catalog:
             raise _model_mismatch(collection, prefix.model)
         return collection
 
-    # Changing
+    # DDL
 
     async def ensure(self, prefix: UrnPrefix, now_ms: int) -> Collection:
         """Return the collection that a write's URN names; create it, and its namespace, where that is allowed."""
@@ -382,15 +383,15 @@ class Catalog:
                 if not self._may_create(prefix, error.code):
                     raise
             try:
-                await self._create(prefix, CollectionOptions(), now_ms, lambda record: NOTHING)
+                await self._create(prefix, CollectionOptions(), now_ms, lambda record: NO_EXTRAS)
             except ThemisServerError as error:
                 if error.code not in (ErrorCode.COLLECTION_EXISTS, ErrorCode.METADATA_CONFLICT):
                     raise
 
-    def _may_create(self, prefix: UrnPrefix, why: ErrorCode) -> bool:
-        if why == ErrorCode.NAMESPACE_NOT_FOUND:
+    def _may_create(self, prefix: UrnPrefix, code: ErrorCode) -> bool:
+        if code == ErrorCode.NAMESPACE_NOT_FOUND:
             return self._auto_create_namespaces and self._auto_create_collections
-        if why == ErrorCode.COLLECTION_NOT_FOUND:
+        if code == ErrorCode.COLLECTION_NOT_FOUND:
             return (
                 self._auto_create_collections
                 and self.namespaces[prefix.namespace].record.options.auto_create_collections
@@ -398,28 +399,30 @@ class Catalog:
         return False
 
     async def create_namespace(
-        self, name: str, options: NamespaceOptions, now_ms: int, alongside: Alongside = NOTHING
+        self, name: str, options: NamespaceOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS
     ) -> Namespace:
         """Create a namespace, or raise namespace_exists."""
         record = NamespaceRecord(options, now_ms)
         await self.commit(
             {_NAMESPACES + name: 0},
             [Put(_NAMESPACES + name, msgspec.json.encode(record))],
-            alongside,
-            lambda: self._refuse_namespace(name),
+            extras,
+            lambda: self._check_namespace_absent(name),
         )
         return self.namespace(name)
 
-    def _refuse_namespace(self, name: str) -> None:
+    def _check_namespace_absent(self, name: str) -> None:
         if name in self.namespaces:
             raise ThemisServerError(ErrorCode.NAMESPACE_EXISTS, f"the namespace {name!r} already exists")
 
-    async def alter_namespace(self, name: str, options: NamespaceOptions, alongside: Alongside = NOTHING) -> Namespace:
+    async def alter_namespace(
+        self, name: str, options: NamespaceOptions, extras: TransactionExtras = NO_EXTRAS
+    ) -> Namespace:
         """Replace a namespace's options."""
         old = self.namespace(name)
         record = msgspec.structs.replace(old.record, options=options)
         await self.commit(
-            {_NAMESPACES + name: old.revision}, [Put(_NAMESPACES + name, msgspec.json.encode(record))], alongside
+            {_NAMESPACES + name: old.revision}, [Put(_NAMESPACES + name, msgspec.json.encode(record))], extras
         )
         return self.namespace(name)
 
@@ -428,19 +431,19 @@ class Catalog:
         prefix: UrnPrefix,
         options: CollectionOptions,
         now_ms: int,
-        alongside: Callable[[CollectionRecord], Alongside] = lambda record: NOTHING,
+        extras: Callable[[CollectionRecord], TransactionExtras] = lambda record: NO_EXTRAS,
     ) -> Collection:
-        """Create a collection, and its namespace where that is allowed. `alongside` is given what will be stored."""
+        """Create a collection, and its namespace if allowed. `extras` is called with the record to be stored."""
         if prefix.namespace not in self.namespaces and not self._auto_create_namespaces:
             self.namespace(prefix.namespace)
-        return await self._create(prefix, options, now_ms, alongside)
+        return await self._create(prefix, options, now_ms, extras)
 
     async def _create(
         self,
         prefix: UrnPrefix,
         options: CollectionOptions,
         now_ms: int,
-        alongside: Callable[[CollectionRecord], Alongside],
+        extras: Callable[[CollectionRecord], TransactionExtras],
     ) -> Collection:
         counter = await self._store.get(NEXT_ID)
         collection_id = 1 if counter is None else int(counter.data)
@@ -457,10 +460,10 @@ class Catalog:
             ops.append(
                 Put(_NAMESPACES + prefix.namespace, msgspec.json.encode(NamespaceRecord(NamespaceOptions(), now_ms)))
             )
-        await self.commit(compares, ops, alongside(record), lambda: self._refuse_collection(prefix))
+        await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
 
-    def _refuse_collection(self, prefix: UrnPrefix) -> None:
+    def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)
         if existing is None:
             return
@@ -469,7 +472,7 @@ class Catalog:
         raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, f"the collection {prefix.collection!r} already exists")
 
     async def alter_collection(
-        self, namespace: str, name: str, options: CollectionOptions, now_ms: int, alongside: Alongside = NOTHING
+        self, namespace: str, name: str, options: CollectionOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS
     ) -> Collection:
         """Replace a collection's options."""
         old = self.collection(namespace, name)
@@ -479,22 +482,24 @@ class Catalog:
             cutoff_ms = now_ms - days * _DAY_MS
             expired_ms = cutoff_ms if expired_ms is None else max(expired_ms, cutoff_ms)
         record = msgspec.structs.replace(old.record, options=options, points_expired_ms=expired_ms)
-        await self.commit({key: old.revision}, [Put(key, msgspec.json.encode(record))], alongside)
+        await self.commit({key: old.revision}, [Put(key, msgspec.json.encode(record))], extras)
         return self.collection(namespace, name)
 
-    async def set_schema(self, collection: Collection, record: SchemaRecord, alongside: Alongside) -> None:
-        """Replace what the documents of a collection have to be like."""
+    async def set_schema(self, collection: Collection, record: SchemaRecord, extras: TransactionExtras) -> None:
+        """Replace the schema of a collection."""
         key, known = schema_key(collection), collection.schema
         compares = {key: 0 if known is None else known.revision, collection_key(collection): collection.revision}
-        await self.commit(compares, [Put(key, msgspec.json.encode(record))], alongside)
+        await self.commit(compares, [Put(key, msgspec.json.encode(record))], extras)
 
-    async def begin_drop_collection(self, namespace: str, name: str, alongside: Alongside = NOTHING) -> list[int]:
+    async def begin_drop_collection(
+        self, namespace: str, name: str, extras: TransactionExtras = NO_EXTRAS
+    ) -> list[int]:
         """Remove a collection's name; return the ids whose data is to be removed, then given to `end_drop`."""
         collection = self.collection(namespace, name)
-        await self.commit(*self._dropping([collection]), alongside)
+        await self.commit(*self._drop_ops([collection]), extras)
         return [collection.id]
 
-    async def begin_drop_namespace(self, name: str, *, force: bool, alongside: Alongside = NOTHING) -> list[int]:
+    async def begin_drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras = NO_EXTRAS) -> list[int]:
         """Remove a namespace, and with `force` its collections; return the ids whose data is to be removed."""
         namespace = self.namespace(name)
         collections = list(self.collections.get(name, {}).values())
@@ -503,18 +508,24 @@ class Catalog:
                 ErrorCode.NAMESPACE_NOT_EMPTY,
                 f"namespace {name!r} has {len(collections)} collections; drop them or use force=true",
             )
-        compares, ops = self._dropping(collections)
-        # Its revision is raised by nobody who creates a collection, so what must not change is the whole set of names.
+        compares, ops = self._drop_ops(collections)
+        # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[_NAMESPACES + name] = namespace.revision
         counter = await self._store.get(NEXT_ID)
         compares[NEXT_ID] = 0 if counter is None else counter.revision
         if list(self.collections.get(name, {}).values()) != collections:
-            raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "the namespace changed meanwhile; nothing was dropped")
-        ops += [Delete(named.key(name, one)) for named in (self.graphs, self.queries) for one in named.of(name)]
-        await self.commit(compares, [*ops, Delete(_NAMESPACES + name)], alongside)
+            raise ThemisServerError(
+                ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; nothing was dropped"
+            )
+        ops += [
+            Delete(registry.key(name, record_name))
+            for registry in (self.graphs, self.queries)
+            for record_name in registry.in_namespace(name)
+        ]
+        await self.commit(compares, [*ops, Delete(_NAMESPACES + name)], extras)
         return [collection.id for collection in collections]
 
-    def _dropping(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
+    def _drop_ops(self, collections: Sequence[Collection]) -> tuple[dict[str, int], list[Put | Delete]]:
         compares: dict[str, int] = {}
         ops: list[Put | Delete] = []
         for collection in collections:
@@ -528,11 +539,11 @@ class Catalog:
         return compares, ops
 
     async def end_drop(self, ids: Sequence[int]) -> None:
-        """Note that the data of dropped collections is gone from every shard."""
+        """Record that every shard has removed the data of these dropped collections."""
         await self._store.transaction({}, [Delete(f"{_DROPPING}{collection_id}") for collection_id in ids])
 
     async def unfinished_drops(self) -> list[int]:
-        """Return dropped collections whose data may not be gone: a node stopped half-way."""
+        """Return the ids of dropped collections whose data may remain because a node stopped during the drop."""
         listing = await self._store.list(_DROPPING)
         return [int(key.removeprefix(_DROPPING)) for key in listing.values]
 
@@ -540,38 +551,40 @@ class Catalog:
         self,
         compares: dict[str, int],
         ops: Sequence[Put | Delete],
-        alongside: Alongside,
-        refuse: Callable[[], None] = lambda: None,
+        extras: TransactionExtras,
+        precheck: Callable[[], None] = lambda: None,
     ) -> None:
-        """Make a change if keys are at these revisions (0: not there), and wait until this node has seen it.
+        """Commit a compare-and-swap transaction and wait until this node has seen it.
 
         Args:
-            compares: the keys with their revisions.
-            ops: the change.
-            alongside: what belongs to it.
-            refuse: raises what the change would break, by what this node knows; asked before it and when it has failed.
+            compares: The expected revision of each key; 0 if it must not exist.
+            ops: The puts and deletes.
+            extras: Additional comparisons and puts.
+            precheck: Raises if the cached catalog forbids the change; called first, and again after a conflict.
         """
-        refuse()
-        revision = await self._store.transaction({**compares, **alongside.compares}, [*ops, *alongside.puts])
+        precheck()
+        revision = await self._store.transaction({**compares, **extras.compares}, [*ops, *extras.puts])
         if revision is None:
-            # Somebody was faster. What they did may say it better than "conflict", once this node has seen it.
+            # A concurrent change won. Once it is visible here, the precheck may give a more specific error.
             await self._catch_up(compares)
-            refuse()
+            precheck()
             raise ThemisServerError(
-                ErrorCode.METADATA_CONFLICT, "the catalog changed meanwhile; nothing was done", retry_after_s=0
+                ErrorCode.METADATA_CONFLICT,
+                "the catalog was modified concurrently; nothing was changed",
+                retry_after_s=0,
             )
-        await self.reached(revision)
+        await self.wait_for_revision(revision)
 
     async def _catch_up(self, keys: Iterable[str]) -> None:
-        """Wait a moment until this node has seen the present values of the keys."""
+        """Wait briefly until this node has seen the current values of the keys."""
         values = await asyncio.gather(*[self._store.get(key) for key in keys])
         latest = max((value.revision for value in values if value is not None), default=0)
         with contextlib.suppress(ThemisServerError):
-            await self.reached(latest, _CONFLICT_SETTLE_S)
+            await self.wait_for_revision(latest, _CONFLICT_CATCH_UP_S)
 
 
 def collection_key(collection: Collection) -> str:
-    """Return the key of a collection: who changes what belongs to it compares its revision."""
+    """Return the key of a collection; changes to its indexes or schema compare this key's revision."""
     return f"{_COLLECTIONS}{collection.namespace}/{collection.name}"
 
 
@@ -585,10 +598,10 @@ def schema_key(collection: Collection) -> str:
     return f"{SCHEMAS}{collection.id}"
 
 
-def _model_mismatch(collection: Collection, asked: str) -> ThemisServerError:
+def _model_mismatch(collection: Collection, requested: str) -> ThemisServerError:
     return ThemisServerError(
         ErrorCode.COLLECTION_MODEL_MISMATCH,
         f"collection {collection.name!r} of namespace {collection.namespace!r} is of model "
-        f"{collection.record.model}, not {asked}",
+        f"{collection.record.model}, not {requested}",
         expected=collection.record.model,
     )

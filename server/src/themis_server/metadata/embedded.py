@@ -1,7 +1,7 @@
-"""The embedded metadata store: Raft group 0, with the same machinery as a shard.
+"""The embedded metadata store: Raft group 0, replicated in the same way as a shard.
 
-Every node has a replica of group 0 and answers listings and watches from it. What must be current first asks group 0
-for a read barrier; what changes goes through its leader, and has reached the local replica when it is answered.
+Every node has a replica of group 0 and serves listings and watches from it. Linearizable reads first wait for a read
+barrier. Writes go through the leader and return once the local replica has applied them.
 """
 
 from __future__ import annotations
@@ -26,33 +26,33 @@ from themis_server.statemachine.command import (
 )
 from themis_server.storage.engine import Reader
 
-_REMEMBERED_EVENTS = 4096
+_RETAINED_EVENTS = 4096
 _CATCH_UP_S = 5.0
 
 
-async def _current() -> None:
-    """Return at once: the barrier of a group of one voter, whose own state is the current one."""
+async def _no_barrier() -> None:
+    """The no-op read barrier of a single-voter group, whose local state is always current."""
 
 
 class EmbeddedStore:
-    """A `MetadataStore` on this node's replica of group 0. Belongs to the event loop.
+    """A `MetadataStore` on this node's replica of group 0. Event loop only.
 
     Args:
-        engine: Where the replica's state is.
-        change: Puts an encoded command through group 0, by way of its leader, wherever that is; returns its result or
-            raises a `ThemisServerError` (no_leader: nothing happened; outcome_unknown).
-        barrier: Returns when the replica has everything that was acknowledged before the call; raises likewise.
-        catch_up_s: How long a change that the leader has made may take to arrive here.
+        engine: Holds the replica's state.
+        change: Proposes an encoded command to the leader of group 0; returns its result or raises a
+            `ThemisServerError` (no_leader: nothing happened; outcome_unknown).
+        barrier: Returns once the replica has everything acknowledged before the call; raises likewise.
+        catch_up_s: How long to wait for a committed change to reach the local replica.
 
-    Changes reach watchers through `publish`, which the node calls with what the machine of group 0 applied, before
-    the proposer is answered; `replaced` is for a state that came as a snapshot.
+    The node calls `publish` with the changes applied by the state machine of group 0, before the proposer gets its
+    response, and `on_snapshot_installed` after a snapshot.
     """
 
     def __init__(
         self,
         engine: Reader,
         change: Callable[[bytes], Awaitable[Result | None]],
-        barrier: Callable[[], Awaitable[object]] = _current,
+        barrier: Callable[[], Awaitable[object]] = _no_barrier,
         *,
         catch_up_s: float = _CATCH_UP_S,
     ) -> None:
@@ -60,8 +60,8 @@ class EmbeddedStore:
         self._propose = change
         self._barrier = barrier
         self._catch_up_s = catch_up_s
-        self._events: deque[WatchEvent] = deque(maxlen=_REMEMBERED_EVENTS)
-        self._revision = self._forgotten_revision = meta.read_revision(engine)
+        self._events: deque[WatchEvent] = deque(maxlen=_RETAINED_EVENTS)
+        self._revision = self._compacted_revision = meta.read_revision(engine)
         self._published = asyncio.Event()
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
@@ -75,8 +75,8 @@ class EmbeddedStore:
         """Return everything under `prefix`, in key order; with `stale` as the local replica has it."""
         if not stale:
             await self._barrier()
-        # Another thread applies entries: the revision is read first, so that a watch from there repeats rather than
-        # misses what came in between.
+        # Another thread applies entries. Read the revision first, so that a watch from it repeats concurrent changes
+        # instead of missing them.
         revision = meta.read_revision(self._engine)
         values = {
             key: Value(stored.value, stored.revision) for key, stored in meta.read_prefix(self._engine, prefix).items()
@@ -84,14 +84,14 @@ class EmbeddedStore:
         return Listing(values, revision)
 
     async def put(self, key: str, data: bytes, *, lease: int = 0) -> int:
-        """Set `key` whatever it was; return the revision. Raises `LeaseLost`.
+        """Set `key` unconditionally and return the revision. Raises `LeaseLost`.
 
-        Under a lease it counts, as the lease does, when the leader has done it: see `keep_lease`.
+        A leased put returns as soon as the leader has applied it; see `keep_lease`.
         """
-        done = await self._change(MetadataTransaction((), (MetadataOp(key, data, lease),)), told=not lease)
-        if not done.succeeded:
+        result = await self._change(MetadataTransaction((), (MetadataOp(key, data, lease),)), wait_local=not lease)
+        if not result.succeeded:
             raise LeaseLost(f"lease {lease} has ended")
-        return done.revision
+        return result.revision
 
     async def delete(self, key: str) -> int:
         """Remove `key`; return the revision."""
@@ -102,19 +102,19 @@ class EmbeddedStore:
         changes = tuple(
             MetadataOp(op.key, op.data, op.lease) if isinstance(op, Put) else MetadataOp(op.key, None) for op in ops
         )
-        done = await self._change(
+        result = await self._change(
             MetadataTransaction(tuple(Compare(key, at) for key, at in compares.items()), changes),
-            told=bool(changes),
+            wait_local=bool(changes),
         )
-        return done.revision if done.succeeded else None
+        return result.revision if result.succeeded else None
 
     async def watch(self, prefix: str, after_revision: int) -> AsyncIterator[WatchEvent]:
-        """Yield the changes under `prefix` after a revision, in order, without end; raises `Compacted`."""
+        """Yield the changes under `prefix` after a revision, in order and indefinitely; raises `Compacted`."""
         seen = after_revision
         while True:
             published = self._published
-            if seen < self._forgotten_revision:
-                raise Compacted(f"changes up to revision {self._forgotten_revision} are no longer remembered")
+            if seen < self._compacted_revision:
+                raise Compacted(f"changes up to revision {self._compacted_revision} have been compacted")
             fresh = [event for event in self._events if event.revision > seen]
             for event in fresh:
                 if event.key.startswith(prefix):
@@ -125,15 +125,15 @@ class EmbeddedStore:
                 await published.wait()
 
     async def grant_lease(self, ttl_s: float) -> int:
-        """Start a lease that ends unless it is kept alive; it counts when the leader has done it: see `keep_lease`."""
-        return (await self._change(LeaseGrant(0, round(ttl_s * 1000)), told=False)).lease
+        """Grant a lease; returns as soon as the leader has applied it (see `keep_lease`)."""
+        return (await self._change(LeaseGrant(0, round(ttl_s * 1000)), wait_local=False)).lease
 
     async def keep_lease(self, lease: int, ttl_s: float) -> bool:
-        """Keep a lease alive for another `ttl_s`; False if it has ended.
+        """Renew a lease for another `ttl_s`; return False if it has ended.
 
-        It counts when the leader has done it: a node whose own replica cannot follow, its disk full, still lives.
+        Does not wait for the local replica: a node whose replica cannot keep up (a full disk) is still alive.
         """
-        return (await self._change(LeaseGrant(lease, round(ttl_s * 1000)), told=False)).succeeded
+        return (await self._change(LeaseGrant(lease, round(ttl_s * 1000)), wait_local=False)).succeeded
 
     async def end_lease(self, lease: int) -> None:
         """End a lease and remove its keys."""
@@ -154,36 +154,36 @@ class EmbeddedStore:
         if not fresh:
             return
         if fresh[0].revision > self._revision + 1:
-            self._forget(fresh[0].revision - 1)
+            self._compact(fresh[0].revision - 1)
         for change in fresh:
             if len(self._events) == self._events.maxlen:
-                self._forgotten_revision = self._events[0].revision
+                self._compacted_revision = self._events[0].revision
             self._events.append(WatchEvent(change.key, change.value, change.revision))
         self._revision = fresh[-1].revision
         self._wake()
 
-    def replaced(self) -> None:
-        """Note that a snapshot has taken the place of the replica's state: who watched lists again."""
-        self._forget(meta.read_revision(self._engine))
+    def on_snapshot_installed(self) -> None:
+        """Handle a snapshot that replaced the replica's state; watchers must list again."""
+        self._compact(meta.read_revision(self._engine))
         self._wake()
 
-    def _forget(self, revision: int) -> None:
+    def _compact(self, revision: int) -> None:
         self._events.clear()
-        self._revision = self._forgotten_revision = max(self._revision, revision)
+        self._revision = self._compacted_revision = max(self._revision, revision)
 
     def _wake(self) -> None:
         self._published.set()
         self._published = asyncio.Event()
 
-    async def _change(self, command: Command, *, told: bool = True) -> TransactionResult:
+    async def _change(self, command: Command, *, wait_local: bool = True) -> TransactionResult:
         result = await self._propose(encode_command(command))
         assert isinstance(result, TransactionResult)
-        if told:  # a transaction without changes raises the revision, and no watcher is told
-            await self._arrival(result.revision)
+        if wait_local:  # an empty transaction advances the revision but produces no watch event
+            await self._wait_for_revision(result.revision)
         return result
 
-    async def _arrival(self, revision: int) -> None:
-        """Wait until the local replica has what the leader has done."""
+    async def _wait_for_revision(self, revision: int) -> None:
+        """Wait until the local replica has applied `revision`."""
         if self._revision >= revision:
             return
         try:

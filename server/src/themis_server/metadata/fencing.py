@@ -1,9 +1,9 @@
-"""The fence: a metadata store that shows less than this node has seen before is not believed.
+"""Rollback protection: rejects a metadata store whose topology is older than one this node has already seen.
 
-A store goes back in time when it is restored from a backup, or when the wrong one is configured. Acting on what it
-says would give a shard to nodes that left it long ago. So the last topology seen is kept on the node's own disk, and
-an older epoch, the same epoch with other contents, another cluster or none at all is refused by name. The node is
-degraded then, changes of the topology are refused, and the data path goes on as before.
+A store rolls back when it is restored from a backup or when the wrong one is configured. Acting on it would assign
+shards to nodes that dropped them long ago. The node therefore persists the last topology it saw and rejects an older
+epoch, the same epoch with different contents, another cluster's topology, or a missing one. It then reports itself
+degraded and rejects topology changes; reads and writes of data continue.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import releases
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.lastknown import InMemory, LastKnown
+from themis_server.metadata.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.topology import Topology
 from themis_server.storage.engine import DiskFull
 
@@ -25,86 +25,87 @@ OLDER: Final = "metadata store is older than this node has seen"
 
 
 class Fence:
-    """The last topology seen, and whether the store still agrees with it.
+    """Holds the last topology seen and checks the store against it.
 
     Args:
-        local: Where the topology is kept over restarts, as the bytes that the store had; without it, in memory.
+        local: Persists the topology across restarts, in its stored encoding; in memory if omitted.
 
-    `refused` is empty, or says for a person why the store is not believed.
+    `rejection` explains to an operator why the store is rejected, and is empty otherwise.
     """
 
-    def __init__(self, local: LastKnown | None = None) -> None:
-        self._local: LastKnown = InMemory() if local is None else local
-        kept = self._local.load(NAME)
-        self.seen: Topology | None = None if kept is None else topologies.decode(kept)
-        self.refused = ""
+    def __init__(self, local: LocalCache | None = None) -> None:
+        self._local: LocalCache = InMemoryCache() if local is None else local
+        saved = self._local.load(NAME)
+        self.seen: Topology | None = None if saved is None else topologies.decode(saved)
+        self.rejection = ""
 
     def admit(self, data: bytes) -> Topology | None:
-        """Take a topology that the store shows and return it; None, and `refused` says why, if it must not be believed.
+        """Validate, persist and return a topology read from the store; return None and set `rejection` if invalid.
 
         Raises:
-            ThemisServerError: metadata_outdated never; internal, if the store shows something that is no topology;
-                metadata_unavailable, if there is no room to note it: then it is not taken.
+            ThemisServerError: internal if the data is not a topology; metadata_unavailable if the disk is too full to
+                persist it, in which case it is not accepted.
         """
-        shown = self._read(data)
-        why = self._objection(shown)
-        if why:
-            self.refused = why
+        topology = self._read(data)
+        reason = self._rejection_reason(topology)
+        if reason:
+            self.rejection = reason
             return None
-        self.refused = ""
-        if shown != self.seen:
+        self.rejection = ""
+        if topology != self.seen:
             try:
-                self._local.save(NAME, topologies.encode(shown))
+                self._local.save(NAME, topologies.encode(topology))
             except DiskFull as full:
                 raise ThemisServerError(
-                    ErrorCode.METADATA_UNAVAILABLE, f"this node cannot note the topology of epoch {shown.epoch}: {full}"
+                    ErrorCode.METADATA_UNAVAILABLE,
+                    f"this node cannot persist the topology of epoch {topology.epoch}: {full}",
                 ) from full
-            self.seen = shown
-        return shown
+            self.seen = topology
+        return topology
 
-    def doubts(self, data: bytes | None) -> bool:
-        """Tell whether a topology, or that there is none, would be refused; raises internal as `admit` does."""
-        return self.seen is not None if data is None else bool(self._objection(self._read(data)))
+    def would_reject(self, data: bytes | None) -> bool:
+        """Return whether this topology, or its absence, would be rejected; raises internal like `admit`."""
+        return self.seen is not None if data is None else bool(self._rejection_reason(self._read(data)))
 
-    def missing(self) -> None:
-        """Note that the store has no topology: wrong if this node has seen one."""
+    def mark_missing(self) -> None:
+        """Record that the store has no topology, which is a rollback if this node has seen one."""
         if self.seen is not None:
-            self.refused = f"{OLDER}: it has no topology, this node has seen epoch {self.seen.epoch}"
+            self.rejection = f"{OLDER}: it has no topology, this node has seen epoch {self.seen.epoch}"
 
-    def outdated(self, detail: str) -> None:
-        """Note that the store itself was found to have gone back in time."""
-        self.refused = detail if OLDER in detail else f"{OLDER}: {detail}"
+    def mark_outdated(self, detail: str) -> None:
+        """Record that the store itself detected a rollback."""
+        self.rejection = detail if OLDER in detail else f"{OLDER}: {detail}"
 
     def check(self) -> None:
-        """Raise metadata_outdated while the store is not believed."""
-        if self.refused:
-            raise outdated(self.refused)
+        """Raise metadata_outdated while the store is rejected."""
+        if self.rejection:
+            raise outdated(self.rejection)
 
     def _read(self, data: bytes) -> Topology:
         try:
-            shown = topologies.decode(data)
+            topology = topologies.decode(data)
         except msgspec.MsgspecError as error:
             raise ThemisServerError(
-                ErrorCode.INTERNAL, f"the metadata store has a topology that does not decode: {error}"
+                ErrorCode.INTERNAL, f"the topology in the metadata store cannot be decoded: {error}"
             ) from error
-        if self.seen is not None and not releases.at_least(shown.release, self.seen.release):
-            # It is never lowered: who wrote this was of a release that does not know it, and left it out.
-            shown = replace(shown, release=self.seen.release)
-        return shown
+        if self.seen is not None and not releases.at_least(topology.release, self.seen.release):
+            # The release never decreases: the writer runs a release that predates the field and omitted it.
+            topology = replace(topology, release=self.seen.release)
+        return topology
 
-    def _objection(self, shown: Topology) -> str:
+    def _rejection_reason(self, topology: Topology) -> str:
         seen = self.seen
         if seen is None:
             return ""
-        if seen.cluster and shown.cluster and shown.cluster != seen.cluster:
-            return f"metadata store belongs to another cluster: {shown.cluster}, this node is of {seen.cluster}"
-        if shown.epoch < seen.epoch:
-            return f"{OLDER}: its topology has epoch {shown.epoch}, this node has seen {seen.epoch}"
-        if shown.epoch == seen.epoch and shown != seen:
-            return f"{OLDER}: its topology of epoch {shown.epoch} is another one than this node has seen"
+        if seen.cluster and topology.cluster and topology.cluster != seen.cluster:
+            return f"metadata store belongs to another cluster: {topology.cluster}, this node belongs to {seen.cluster}"
+        if topology.epoch < seen.epoch:
+            return f"{OLDER}: its topology has epoch {topology.epoch}, this node has seen {seen.epoch}"
+        if topology.epoch == seen.epoch and topology != seen:
+            return f"{OLDER}: its topology of epoch {topology.epoch} differs from the one this node has seen"
         return ""
 
 
 def outdated(detail: str) -> ThemisServerError:
-    """Say that the store shows less than was seen before."""
+    """Return a metadata_outdated error."""
     return ThemisServerError(ErrorCode.METADATA_OUTDATED, detail)

@@ -1,4 +1,4 @@
-"""Named graphs: which collections belong together."""
+"""Catalog records of named graphs: sets of edge and vertex collections."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import TypeAlias
 import msgspec
 
 from themis_server.errors import ErrorCode
-from themis_server.metadata.named import Entry, Named
+from themis_server.metadata.registry import Entry, Registry
 
 
 class EdgeDefinition(msgspec.Struct, frozen=True):
-    """A collection of edges, and the collections of the vertices at which they begin and end."""
+    """An edge collection with its source (`begins`) and target (`ends`) vertex collections."""
 
     collection: str
     begins: tuple[str, ...] = ()
@@ -39,9 +39,9 @@ class GraphRecord(msgspec.Struct, frozen=True):
 
 
 Graph: TypeAlias = Entry[GraphRecord]
-"""A graph as this node knows it."""
+"""A cached graph."""
 
 
-def graphs() -> Named[GraphRecord]:
-    """Return what knows them; there are none yet."""
-    return Named("/catalog/graphs/", GraphRecord, "graph", ErrorCode.GRAPH_NOT_FOUND)
+def graph_registry() -> Registry[GraphRecord]:
+    """Return an empty registry of graphs."""
+    return Registry("/catalog/graphs/", GraphRecord, "graph", ErrorCode.GRAPH_NOT_FOUND)

@@ -1,7 +1,7 @@
-"""The end of leases in the embedded store: somebody has to say that their time has passed, and it is the leader.
+"""Lease expiry for the embedded metadata store, run by the leader of group 0. etcd expires its own leases.
 
-It measures on its own monotonic clock since when it has seen no renewal. So a wall clock that is wrong, or set right,
-keeps no dead node alive and ends no living one's lease. etcd does this by itself.
+The leader measures the time since the last renewal on its monotonic clock, so a wrong or adjusted wall clock neither
+keeps a dead node's lease nor ends a live node's.
 """
 
 from __future__ import annotations
@@ -20,30 +20,30 @@ SWEEP_S = 0.5
 class LeaseSweeper:
     """Proposes the end of expired leases while this node leads group 0.
 
-    A new leader has seen no lease before, and so gives each its full length: nobody could keep one alive while there
-    was no leader, and a second without one must not make every node of the cluster look dead.
+    A new leader gives every lease its full duration again: leases cannot be renewed without a leader, and a short
+    election must not make every node look dead.
 
     Args:
         store: The embedded store.
-        clock: Measures.
-        leads: Whether this node leads group 0 now.
+        clock: The monotonic clock.
+        is_leader: Returns whether this node leads group 0.
     """
 
-    def __init__(self, store: EmbeddedStore, clock: Clock, leads: Callable[[], bool]) -> None:
+    def __init__(self, store: EmbeddedStore, clock: Clock, is_leader: Callable[[], bool]) -> None:
         self._store = store
         self._clock = clock
-        self._leads = leads
+        self._is_leader = is_leader
         self._seen_s: dict[Lease, float] = {}
 
     async def run(self) -> None:
-        """Sweep twice a second, without end."""
+        """Sweep twice a second until canceled."""
         while True:
             await self.sweep()
             await asyncio.sleep(SWEEP_S)
 
     async def sweep(self) -> None:
-        """End what has expired, if this is the node to do it."""
-        if not self._leads():
+        """End the expired leases if this node is the leader."""
+        if not self._is_leader():
             self._seen_s.clear()
             return
         now_s = self._clock.monotonic_s()
@@ -53,4 +53,4 @@ class LeaseSweeper:
                 if 1000 * (now_s - seen_s) >= lease.ttl_ms:
                     await self._store.expire_lease(lease)
         except ThemisServerError:
-            return  # the lead was lost meanwhile; the next leader sweeps
+            return  # leadership was lost; the next leader sweeps

@@ -1,8 +1,8 @@
-"""Which nodes live, and how they are: each writes a leased report about itself, and each reads those of all.
+"""Node liveness and health: every node writes a leased report about itself and watches the reports of all others.
 
-    /nodes/{node_id}   a `NodeReport`, gone when its node has not renewed the lease for so long
+    /nodes/{node_id}   a `NodeReport`, deleted when its lease expires
 
-healthy: it reports, and has nothing to complain about. degraded: it reports, with reasons. down: it does not report.
+A node is healthy if its report lists no problems, degraded if it lists some, and down if there is no report.
 """
 
 from __future__ import annotations
@@ -26,20 +26,20 @@ NodeHealth: TypeAlias = Literal["healthy", "degraded", "down"]
 _POLL_S: Final = 0.5
 _RETRY_S: Final = 0.5
 _DISK_STEP: Final = 0.05
-"""By which part of itself the free space must change to be worth a write."""
+"""The relative change in free disk space that triggers a new report."""
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class Registration:
-    """Keeps this node's report in the store. Belongs to the event loop.
+    """Keeps this node's report in the store. Event loop only.
 
-    The report is looked at twice a second and written when it says something new; the lease is renewed three times in
-    its length. A lease that was lost, because the store or this node was away for too long, is taken anew.
+    The report is polled twice a second and written when it changes; the lease is renewed three times per lease period.
+    A lease lost during a long outage of the store or this node is replaced.
 
     Args:
-        store: Where.
-        report: Returns what there is to say now.
+        store: The metadata store.
+        report: Returns the current report.
         lease_s: How long the node may be silent before it counts as down.
         clock: Measures the time between renewals.
     """
@@ -54,7 +54,7 @@ class Registration:
         self._renew_at_s = 0.0
 
     async def run(self) -> None:
-        """Keep it current, without end."""
+        """Keep the report current until canceled."""
         while True:
             await self.step()
             await asyncio.sleep(min(_POLL_S, self._lease_s / 6))
@@ -68,23 +68,23 @@ class Registration:
             if self._written is None or _differs(self._written, report):
                 await self._write(report)
         except LeaseLost:
-            self._forget()
+            self._reset()
         except ThemisServerError as error:
             _log.warning("registration.failed", why=str(error))
 
-    async def end(self) -> None:
-        """Take the report away: the node stops, and nobody shall wait for the lease to run out."""
+    async def stop(self) -> None:
+        """Delete the report at shutdown, so that other nodes need not wait for the lease to expire."""
         lease = self._lease
-        self._forget()
+        self._reset()
         if lease:
             with contextlib.suppress(ThemisServerError):
                 await self._store.end_lease(lease)
 
     async def _renew(self) -> None:
-        asked_s = self._clock.monotonic_s()
+        requested_s = self._clock.monotonic_s()
         if not await self._store.keep_lease(self._lease, self._lease_s):
             raise LeaseLost("the registration was lost")
-        self._renew_at_s = asked_s + self._lease_s / 3
+        self._renew_at_s = requested_s + self._lease_s / 3
 
     async def _write(self, report: NodeReport) -> None:
         if not self._lease:
@@ -93,20 +93,19 @@ class Registration:
         await self._store.put(NODES + report.node_id, topologies.encode_report(report), lease=self._lease)
         self._written = report
 
-    def _forget(self) -> None:
+    def _reset(self) -> None:
         self._lease = 0
         self._written = None
 
 
 class NodesView:
-    """The reports of all nodes as this node knows them. Belongs to the event loop.
+    """This node's view of all node reports. Event loop only.
 
-    While the store cannot be reached, the reports stay as they were: nobody is called down because *this* node cannot
-    look.
+    While the store is unreachable the reports stay unchanged: a failure on this node must not mark others down.
 
     Args:
-        store: Where the reports are.
-        clock: Measures how long nodes have been away.
+        store: Holds the reports.
+        clock: Measures how long nodes have been down.
         changed: Called after each change.
     """
 
@@ -117,7 +116,7 @@ class NodesView:
         self._reports: dict[str, NodeReport] = {}
         self._absent_since_s: dict[str, float] = {}
         self.loaded = False
-        """Whether the reports were read at all; nobody is down before."""
+        """Whether the reports have been loaded; no node counts as down before that."""
 
     @property
     def reports(self) -> Mapping[str, NodeReport]:
@@ -125,31 +124,31 @@ class NodesView:
         return self._reports
 
     def health(self, node_id: str) -> NodeHealth:
-        """Return how a node is."""
+        """Return the health of a node."""
         report = self._reports.get(node_id)
         if report is not None:
             return report.health
         return "down" if self.loaded else "healthy"
 
     def absent_since_s(self, topology: Topology) -> Mapping[str, float]:
-        """Return since when, on the monotonic clock, nodes of the topology have had no report, as far as was seen."""
+        """Return, for each node without a report, the monotonic time at which that was first observed."""
         now_s = self._clock.monotonic_s()
         absent = {node.node_id for node in topology.nodes} - self._reports.keys() if self.loaded else set()
         self._absent_since_s = {node_id: self._absent_since_s.get(node_id, now_s) for node_id in absent}
         return self._absent_since_s
 
     async def follow(self) -> None:
-        """Keep the reports current, without end."""
+        """Watch the reports until canceled."""
         while True:
             try:
                 listing = await self._store.list(NODES, stale=True)
                 self._reports = {}
                 for key, value in listing.values.items():
-                    self._take(key, value.data)
+                    self._apply(key, value.data)
                 self.loaded = True
                 self._changed()
                 async for event in self._store.watch(NODES, listing.revision):
-                    self._take(event.key, event.data)
+                    self._apply(event.key, event.data)
                     self._changed()
             except Compacted:
                 continue
@@ -157,12 +156,12 @@ class NodesView:
                 _log.warning("nodes.follow.failed", why=str(error))
                 await asyncio.sleep(_RETRY_S)
 
-    def _take(self, key: str, data: bytes | None) -> None:
+    def _apply(self, key: str, data: bytes | None) -> None:
         node_id = key.removeprefix(NODES)
         self._reports.pop(node_id, None)
         if data is None:
             return
-        self._absent_since_s.pop(node_id, None)  # also if nobody asks before it is away again
+        self._absent_since_s.pop(node_id, None)  # reset now, in case it goes down again before the next poll
         try:
             self._reports[node_id] = topologies.decode_report(data)
         except msgspec.MsgspecError as error:
@@ -170,7 +169,7 @@ class NodesView:
 
 
 def _differs(written: NodeReport, report: NodeReport) -> bool:
-    """Tell whether a report is worth a write: free space changes all the time."""
+    """Return whether a report needs to be written; small changes in free space are ignored."""
     step = written.disk_free_bytes * _DISK_STEP
     if abs(report.disk_free_bytes - written.disk_free_bytes) > step:
         return True

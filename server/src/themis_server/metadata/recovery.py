@@ -1,13 +1,13 @@
-"""What is decided when the majority of a group's voters is lost for good: from what the survivors have to a plan. Pure.
+"""Plans offline recovery after a Raft group has permanently lost its quorum. Pure.
 
-    survivors, all stopped --> Survey, one each --+
-    names of those that are lost -----------------+--> make --> Plan --> applied on each survivor, then they start
+    survivors, all stopped --> one Survey each --+
+    names of the lost nodes ---------------------+--> make_plan --> Plan --> applied on each survivor before restart
 
-A group that has a majority among the survivors is left as it is. Of one that has not, the most advanced log among the
-survivors becomes the only one, whole: what was acknowledged can be missing there only if this replica took no part in
-acknowledging it. The others' copies are discarded and made anew from it. The metadata is such a group as well: if it is
-lost, the lost nodes are taken out of the topology by the plan itself, as `transitions.remove` would have; if it is not
-(or is in etcd), they have to be taken out before, where a majority decides it.
+A group with a quorum among the survivors is left unchanged. Otherwise the most advanced surviving log becomes the only
+one, in full; it lacks an acknowledged write only if that replica was not among those that acknowledged it. The other
+copies are discarded and rebuilt from it. The metadata group is treated the same way. If it is lost, the plan itself
+removes the lost nodes from the topology, as `transitions.remove` would; if it has a quorum (or is in etcd), they must
+be removed beforehand in the normal way.
 """
 
 from __future__ import annotations
@@ -20,27 +20,27 @@ from typing import Final, Literal, TypeAlias, TypeVar
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.metadata.topology import ReplicaPlace, Shard, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Shard, Topology
 from themis_server.statemachine.meta import GROUP
 
 FORMAT: Final = 1
 EPOCHS_SKIPPED: Final = 1000
-"""The lost majority may have made changes of the topology that no survivor has seen."""
+"""The lost majority may have made topology changes that no survivor has seen."""
 TERMS_SKIPPED: Final = 1000
-"""Likewise with elections: what was sent in any term of before is refused."""
+"""Likewise for elections: messages from any earlier term are rejected."""
 IDS_SKIPPED: Final = 1000
-"""Of collections: one may have been made that no survivor knows of, and its data may be there."""
+"""Collection ids: a collection unknown to all survivors may have been created, and its data may exist."""
 METADATA: Final = "metadata"
 
 Action: TypeAlias = Literal["kept", "rebuilt", "empty"]
 
 
 class RecoveryRefused(Exception):
-    """It must not be done, or cannot; nothing was changed. The message says why, and what to do."""
+    """Recovery is unsafe or impossible, and nothing was changed. The message gives the reason and the remedy."""
 
 
 class Configuration(msgspec.Struct, frozen=True):
-    """A membership that is in force, or may come into force: raft ids; joint while `outgoing` is not empty."""
+    """An active or pending Raft configuration, by raft id; joint while `outgoing` is not empty."""
 
     voters: tuple[int, ...]
     outgoing: tuple[int, ...] = ()
@@ -48,27 +48,27 @@ class Configuration(msgspec.Struct, frozen=True):
 
     @property
     def members(self) -> frozenset[int]:
-        """Everybody in it."""
+        """All voters and learners."""
         return frozenset((*self.voters, *self.outgoing, *self.learners))
 
     def has_majority(self, among: Collection[int]) -> bool:
-        """Tell whether these nodes can decide by themselves."""
+        """Return whether these nodes form a quorum."""
         halves = [half for half in (self.voters, self.outgoing) if half]
         return all(2 * sum(voter in among for voter in half) > len(half) for half in halves)
 
 
-class Copy(msgspec.Struct, frozen=True):
-    """What a node has of a group.
+class ReplicaState(msgspec.Struct, frozen=True):
+    """The state of one replica on a surviving node.
 
     Args:
-        group: Its number.
+        group: The group number.
         term: The term of its hard state.
-        commit: How far it knows the log to be committed.
-        applied: How far its state goes.
-        last_index: Where its log ends.
-        last_term: The term of the last entry.
-        last_version: The greatest version in it, at the end of its log.
-        configurations: The membership as of `applied`, and what each change after it in the log makes of it.
+        commit: Its commit index.
+        applied: Its applied index.
+        last_index: The index of its last log entry.
+        last_term: The term of that entry.
+        last_version: The greatest version at the end of its log.
+        configurations: The membership as of `applied`, and after each later membership change in the log.
     """
 
     group: int
@@ -82,7 +82,7 @@ class Copy(msgspec.Struct, frozen=True):
 
 
 class Survey(msgspec.Struct, frozen=True, kw_only=True):
-    """What the directory of a stopped node has. `topology` is the newest that it knows, the end of its log included."""
+    """The contents of a stopped node's data directory. `topology` is its newest, including unapplied log entries."""
 
     format: int = FORMAT
     cluster: str
@@ -90,31 +90,31 @@ class Survey(msgspec.Struct, frozen=True, kw_only=True):
     raft_id: int
     instance: str
     topology: Topology
-    groups: tuple[Copy, ...]
+    groups: tuple[ReplicaState, ...]
 
     @property
     def fingerprint(self) -> str:
-        """What tells it from any other survey, 32 hex digits."""
+        """A digest of the survey, as 32 hex digits."""
         return _digest(self)
 
 
 class GroupPlan(msgspec.Struct, frozen=True, kw_only=True):
-    """What becomes of a group.
+    """The recovery plan for one group.
 
     Args:
-        group: Its number.
-        name: The shard, or `metadata`.
-        action: kept as it is; rebuilt from one copy; empty: begun anew without any data.
-        node: Whose copy it goes on with; of one that is kept, empty.
-        voters: Who voted.
-        gone: Those of them that do not vote any more: their nodes are lost, or have lost their replicas.
-        discarded: Survivors whose copies are removed; they get the group anew.
-        term: In which it goes on.
-        last_index: Where the log ends that it goes on with.
-        last_term: The term of the entry there.
-        last_version: The greatest version there.
-        undecided: How many entries at the end of the log are not known to have been committed. They are kept.
-        missing: What may be lost, for people.
+        group: The group number.
+        name: The shard id, or `metadata`.
+        action: kept (unchanged), rebuilt (from one copy) or empty (restarted without data).
+        node: The node whose copy is used; empty if the group is kept.
+        voters: The previous voters.
+        gone: The previous voters whose nodes or replicas are lost.
+        discarded: Survivors whose copies are removed and replicated again.
+        term: The term in which the group resumes.
+        last_index: The last index of the log that is used.
+        last_term: The term of that entry.
+        last_version: The greatest version at that entry.
+        undecided: How many trailing log entries are not known to be committed. They are kept.
+        missing: A description of what may be lost, for the operator.
     """
 
     group: int
@@ -133,7 +133,7 @@ class GroupPlan(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Survivor(msgspec.Struct, frozen=True):
-    """A node that goes on, in the state that was surveyed."""
+    """A surviving node, with the fingerprint of its survey."""
 
     node_id: str
     instance: str
@@ -141,9 +141,9 @@ class Survivor(msgspec.Struct, frozen=True):
 
 
 class Plan(msgspec.Struct, frozen=True, kw_only=True):
-    """What is to be done on all survivors, and on them as they were surveyed only.
+    """The recovery plan; it must be applied on all survivors, and only in the state in which they were surveyed.
 
-    `topology` is the one to go on with; None: the metadata is not lost, and has it. `plan_id` follows from the rest.
+    `topology` is the one to resume with, or None if the metadata is not lost. `plan_id` is a digest of the rest.
     """
 
     format: int = FORMAT
@@ -155,9 +155,9 @@ class Plan(msgspec.Struct, frozen=True, kw_only=True):
     topology: Topology | None
 
     def check(self) -> None:
-        """Raise `RecoveryRefused` if it is not as it was made."""
+        """Raise `RecoveryRefused` if the plan does not match its digest."""
         if self != sealed(self):
-            raise RecoveryRefused("the plan is damaged, or was changed after it was made: make it again")
+            raise RecoveryRefused("the plan is damaged or was edited; create it again")
 
     def survivor(self, node_id: str) -> Survivor | None:
         """Return a survivor by its name."""
@@ -168,39 +168,41 @@ _Document = TypeVar("_Document", Survey, Plan)
 
 
 def encode(document: Survey | Plan) -> bytes:
-    """Return a survey or a plan as it is put into a file: JSON."""
+    """Encode a survey or a plan as JSON, for a file."""
     return msgspec.json.format(msgspec.json.encode(document), indent=1) + b"\n"
 
 
-def decode(data: bytes, kind: type[_Document], what: str) -> _Document:
-    """Return what is in a file; `what` names it in the `RecoveryRefused` that is raised if it is something else."""
+def decode(data: bytes, kind: type[_Document], source: str) -> _Document:
+    """Decode a survey or a plan; raises `RecoveryRefused`, naming the file as `source`, if it is invalid."""
     name = kind.__name__.lower()
     try:
         document = msgspec.json.decode(data, type=kind)
     except msgspec.MsgspecError as error:
-        raise RecoveryRefused(f"{what} is no {name}: {error}") from error
+        raise RecoveryRefused(f"{source} is not a valid {name}: {error}") from error
     if document.format != FORMAT:
-        raise RecoveryRefused(f"{what} is a {name} of format {document.format}; this release knows {FORMAT}")
+        raise RecoveryRefused(
+            f"{source} is a {name} of format {document.format}; this release supports format {FORMAT}"
+        )
     return document
 
 
-def make(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collection[str] = ()) -> Plan:
-    """Decide what becomes of each group.
+def make_plan(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collection[str] = ()) -> Plan:
+    """Plan the recovery of every group.
 
     Args:
-        surveys: One of each survivor.
-        lost: The nodes whose directories are gone for good.
-        accept_empty: The shards that may begin without data, because no survivor has a copy.
+        surveys: One for each survivor.
+        lost: The nodes whose data directories are permanently lost.
+        accept_empty: The shards that may restart without data because no survivor has a copy.
 
     Raises:
-        RecoveryRefused: the surveys do not fit together or with `lost`, a group has no copy, or nothing is to be done.
+        RecoveryRefused: the surveys contradict each other or `lost`, a group has no copy, or no recovery is needed.
     """
     _check_surveys(surveys, lost)
     embedded = any(survey.topology.metadata for survey in surveys)
-    metadata = _Standing(GROUP, surveys) if embedded else None
+    metadata = _SurvivingReplicas(GROUP, surveys) if embedded else None
     if metadata is not None and metadata.best is None:
         raise RecoveryRefused(
-            "none of the survivors has a copy of the metadata, which says what there is: nothing can be recovered"
+            "none of the survivors has a copy of the metadata (topology and catalog); nothing can be recovered"
         )
     metadata_lost = metadata is not None and not metadata.has_majority
     if metadata is not None and metadata.best is not None:
@@ -209,12 +211,14 @@ def make(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collect
         base = max((survey.topology for survey in surveys), key=lambda topology: topology.epoch)
     _check_members(base, surveys, lost, metadata_lost=metadata_lost)
 
-    decided = _Decided(base, surveys)
+    planner = _Planner(base, surveys)
     if metadata is not None:
-        decided.group(METADATA, metadata, accept_empty=False)
+        planner.plan_group(METADATA, metadata, accept_empty=False)
     for shard in base.shards:
-        decided.group(shard.shard_id, _Standing(shard.group, surveys), accept_empty=shard.shard_id in accept_empty)
-    decided.check(accept_empty)
+        planner.plan_group(
+            shard.shard_id, _SurvivingReplicas(shard.group, surveys), accept_empty=shard.shard_id in accept_empty
+        )
+    planner.check(accept_empty)
     plan = Plan(
         cluster=base.cluster,
         lost=tuple(sorted(lost)),
@@ -222,51 +226,53 @@ def make(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collect
             Survivor(survey.node_id, survey.instance, survey.fingerprint)
             for survey in sorted(surveys, key=lambda survey: survey.node_id)
         ),
-        groups=tuple(decided.groups),
-        topology=_following(base, surveys, lost, decided.groups) if metadata_lost else None,
+        groups=tuple(planner.groups),
+        topology=_recovered_topology(base, surveys, lost, planner.groups) if metadata_lost else None,
     )
     return sealed(plan)
 
 
 def sealed(plan: Plan) -> Plan:
-    """Return a plan with the id that follows from what is in it."""
+    """Return the plan with `plan_id` set to the digest of its contents."""
     return replace(plan, plan_id=_digest(replace(plan, plan_id="")))
 
 
-class _Standing:
-    """What the survivors have of one group."""
+class _SurvivingReplicas:
+    """The surviving replicas of one group."""
 
     def __init__(self, group: int, surveys: Sequence[Survey]) -> None:
         self.group = group
         self.copies = [(survey, copy) for survey in surveys for copy in survey.groups if copy.group == group]
-        # A replica that was taken out of its group and has not been destroyed yet lacks what came after.
-        able = [(survey, copy) for survey, copy in self.copies if survey.raft_id in copy.configurations[-1].members]
-        self.furthest = max(((copy.last_term, copy.last_index) for _, copy in able), default=(0, 0))
-        self.equals = [(s, copy) for s, copy in able if (copy.last_term, copy.last_index) == self.furthest]
-        self._able = {survey.raft_id for survey, _ in able}
+        # A replica that was removed from its group but not yet destroyed lacks the later entries.
+        eligible = [(survey, copy) for survey, copy in self.copies if survey.raft_id in copy.configurations[-1].members]
+        self.furthest = max(((copy.last_term, copy.last_index) for _, copy in eligible), default=(0, 0))
+        self.most_advanced = [(s, copy) for s, copy in eligible if (copy.last_term, copy.last_index) == self.furthest]
+        self._eligible = {survey.raft_id for survey, _ in eligible}
 
     @property
-    def best(self) -> tuple[Survey, Copy] | None:
+    def best(self) -> tuple[Survey, ReplicaState] | None:
         """One of the most advanced copies."""
-        return self.equals[0] if self.equals else None
+        return self.most_advanced[0] if self.most_advanced else None
 
     @property
     def has_majority(self) -> bool:
-        """Whether the survivors decide in every membership that is in force, or may come into force by their logs."""
-        return self.best is not None and all(known.has_majority(self._able) for known in self.best[1].configurations)
+        """Whether the survivors form a quorum in every active or pending configuration."""
+        return self.best is not None and all(
+            known.has_majority(self._eligible) for known in self.best[1].configurations
+        )
 
     @property
     def committed(self) -> int:
-        """How far any survivor knows the log to be committed."""
+        """The highest commit index of any survivor."""
         return max((copy.commit for _, copy in self.copies), default=0)
 
-    def votes(self, raft_id: int) -> bool:
-        """Tell whether a node has a copy that counts."""
-        return raft_id in self._able
+    def has_copy(self, raft_id: int) -> bool:
+        """Return whether a node has a usable copy."""
+        return raft_id in self._eligible
 
 
-class _Decided:
-    """The plans of the groups, as they are made."""
+class _Planner:
+    """Builds the plans of the groups."""
 
     def __init__(self, base: Topology, surveys: Sequence[Survey]) -> None:
         self.groups: list[GroupPlan] = []
@@ -274,94 +280,100 @@ class _Decided:
         self._surveys = surveys
         self._names = {node.raft_id: node.node_id for survey in surveys for node in survey.topology.nodes}
         self._chosen: Counter[str] = Counter()
-        self._beyond: list[str] = []
+        self._unrecoverable: list[str] = []
 
-    def group(self, name: str, standing: _Standing, *, accept_empty: bool) -> None:
-        """Decide about one."""
+    def plan_group(self, name: str, replicas: _SurvivingReplicas, *, accept_empty: bool) -> None:
+        """Plan one group."""
         shard = self._base.shard(name)
         desired = self._base.metadata if shard is None else shard.replicas
-        wanted = frozenset(place.node_id for place in desired if place.role == "voter")
-        if standing.best is None:
+        desired_voters = frozenset(replica.node_id for replica in desired if replica.role == "voter")
+        if replicas.best is None:
             if not accept_empty:
-                self._beyond.append(name)
+                self._unrecoverable.append(name)
                 return
-            self._begin_empty(name, standing, wanted)
+            self._begin_empty(name, replicas, desired_voters)
             return
-        last = standing.best[1].configurations[-1]
+        last = replicas.best[1].configurations[-1]
         voters = sorted({*last.voters, *last.outgoing})
-        gone = [self._name(voter) for voter in voters if not standing.votes(voter)]
+        gone = [self._name(voter) for voter in voters if not replicas.has_copy(voter)]
         known = GroupPlan(
-            group=standing.group,
+            group=replicas.group,
             name=name,
             action="kept",
             voters=tuple(self._name(voter) for voter in voters),
             gone=tuple(gone),
         )
-        if standing.has_majority:
+        if replicas.has_majority:
             self.groups.append(known)
             return
         survey, copy = min(
-            standing.equals,
-            key=lambda able: (able[0].node_id not in wanted, self._chosen[able[0].node_id], able[0].node_id),
+            replicas.most_advanced,
+            key=lambda eligible: (
+                eligible[0].node_id not in desired_voters,
+                self._chosen[eligible[0].node_id],
+                eligible[0].node_id,
+            ),
         )
         self._chosen[survey.node_id] += 1
-        missing = f"what {' and '.join(gone)} acknowledged without {survey.node_id}"
-        if survey.node_id not in {place.node_id for place in desired}:
-            missing += ", whose copy may be old: it was to be removed"
+        missing = f"writes that {' and '.join(gone)} acknowledged without {survey.node_id}"
+        if survey.node_id not in {replica.node_id for replica in desired}:
+            missing += ", whose copy may be stale because it was being removed"
         self.groups.append(
             replace(
                 known,
                 action="rebuilt",
                 node=survey.node_id,
-                discarded=tuple(sorted(other.node_id for other, _ in standing.copies if other is not survey)),
-                term=max(other.term for _, other in standing.copies) + TERMS_SKIPPED,
+                discarded=tuple(sorted(other.node_id for other, _ in replicas.copies if other is not survey)),
+                term=max(other.term for _, other in replicas.copies) + TERMS_SKIPPED,
                 last_index=copy.last_index,
                 last_term=copy.last_term,
                 last_version=copy.last_version,
-                undecided=max(0, copy.last_index - standing.committed),
+                undecided=max(0, copy.last_index - replicas.committed),
                 missing=missing,
             )
         )
 
-    def _begin_empty(self, name: str, standing: _Standing, wanted: frozenset[str]) -> None:
-        able = [
+    def _begin_empty(self, name: str, replicas: _SurvivingReplicas, desired_voters: frozenset[str]) -> None:
+        eligible = [
             node.node_id
             for node in self._base.nodes
             if node.kind == "data" and any(survey.node_id == node.node_id for survey in self._surveys)
         ]
-        if not able:
-            raise RecoveryRefused(f"{name} cannot begin anew: no survivor may hold voters")
-        node_id = min(able, key=lambda able: (able not in wanted, self._chosen[able], able))
+        if not eligible:
+            raise RecoveryRefused(f"{name} cannot restart empty: no survivor may hold voters")
+        node_id = min(eligible, key=lambda eligible: (eligible not in desired_voters, self._chosen[eligible], eligible))
         self._chosen[node_id] += 1
         self.groups.append(
             GroupPlan(
-                group=standing.group,
+                group=replicas.group,
                 name=name,
                 action="empty",
                 node=node_id,
-                voters=tuple(sorted(wanted)),
-                gone=tuple(sorted(wanted)),
-                discarded=tuple(sorted(survey.node_id for survey, _ in standing.copies)),
-                term=max((copy.term for _, copy in standing.copies), default=1) + TERMS_SKIPPED,
+                voters=tuple(sorted(desired_voters)),
+                gone=tuple(sorted(desired_voters)),
+                discarded=tuple(sorted(survey.node_id for survey, _ in replicas.copies)),
+                term=max((copy.term for _, copy in replicas.copies), default=1) + TERMS_SKIPPED,
                 missing="everything",
             )
         )
 
     def check(self, accept_empty: Collection[str]) -> None:
-        """Raise `RecoveryRefused` if this cannot be a plan."""
-        if self._beyond:
-            names = ",".join(self._beyond)
+        """Raise `RecoveryRefused` if the group plans do not form a valid plan."""
+        if self._unrecoverable:
+            names = ",".join(self._unrecoverable)
             raise RecoveryRefused(
-                f"no survivor has a copy of {', '.join(self._beyond)}: look for another disk; to go on without any of "
-                f"the data in there, say --accept-empty-shards {names}"
+                f"no survivor has a copy of {', '.join(self._unrecoverable)}: look for another disk, or, to continue "
+                f"without that data, pass --accept-empty-shards {names}"
             )
         unneeded = set(accept_empty) - {plan.name for plan in self.groups if plan.action == "empty"}
         if unneeded:
-            raise RecoveryRefused(f"{', '.join(sorted(unneeded))} need not begin empty, or does not exist")
+            raise RecoveryRefused(
+                f"cannot restart {', '.join(sorted(unneeded))} empty: a copy survives, or there is no such shard"
+            )
         if all(plan.action == "kept" for plan in self.groups):
             raise RecoveryRefused(
-                "every group has a majority among the survivors: there is nothing to recover. Start them; a node that "
-                "is lost is taken out with `themis-admin remove-node --force`"
+                "every group has a majority among the survivors: there is nothing to recover. Start them, and remove "
+                "each lost node with `themis-admin remove-node --force`"
             )
 
     def _name(self, raft_id: int) -> str:
@@ -378,7 +390,7 @@ def _check_surveys(surveys: Sequence[Survey], lost: Collection[str]) -> None:
         if times > 1:
             raise RecoveryRefused(f"there are {times} surveys of {node_id}")
         if node_id in lost:
-            raise RecoveryRefused(f"{node_id} is called lost, and there is a survey of it")
+            raise RecoveryRefused(f"{node_id} is listed as lost, but there is a survey of it")
 
 
 def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[str], *, metadata_lost: bool) -> None:
@@ -387,8 +399,8 @@ def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[s
         known = base.node(survey.node_id)
         if known is None or known.instance not in ("", survey.instance) or survey.instance in base.removed:
             raise RecoveryRefused(
-                f"{survey.node_id}, with this data directory, is no node of the cluster as of epoch {base.epoch}: "
-                "leave its survey out, and let it join anew on an empty directory afterwards"
+                f"{survey.node_id}, with this data directory, is not a member of the cluster as of epoch {base.epoch}: "
+                "omit its survey, and let it rejoin with an empty directory afterwards"
             )
     unknown = sorted(set(lost) - {node.node_id for node in base.nodes})
     if metadata_lost:
@@ -398,8 +410,8 @@ def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[s
         still = sorted(set(lost) - set(unknown))
         if still:
             raise RecoveryRefused(
-                f"the metadata is not lost, and still has {', '.join(still)}: start the survivors, take the lost nodes "
-                "out with `themis-admin remove-node --force`, stop the survivors, and survey them again"
+                f"the metadata is not lost, and still lists {', '.join(still)}: start the survivors, remove the lost "
+                "nodes with `themis-admin remove-node --force`, stop the survivors, and survey them again"
             )
         behind = sorted(
             survey.node_id
@@ -414,23 +426,25 @@ def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[s
     forgotten = sorted(node.node_id for node in base.nodes if node.node_id not in surveyed and node.node_id not in lost)
     if forgotten:
         raise RecoveryRefused(
-            f"{', '.join(forgotten)} is neither surveyed nor called lost: a node that is left out here would go on "
-            "with what the plan discards"
+            f"{', '.join(forgotten)} is neither surveyed nor listed as lost: an omitted node would keep running "
+            "with data that the plan discards"
         )
 
 
-def _following(
+def _recovered_topology(
     base: Topology, surveys: Sequence[Survey], lost: Collection[str], groups: Iterable[GroupPlan]
 ) -> Topology:
-    """Return the topology to go on with: without the lost nodes, each recovered group on the node that has it."""
+    """Return the topology to resume with: without the lost nodes, each recovered group on its source node."""
     epoch = max(survey.topology.epoch for survey in surveys) + EPOCHS_SKIPPED
     by_number = {plan.group: plan for plan in groups}
     survivors = [node for node in base.nodes if node.node_id not in lost]
 
     def shard(known: Shard) -> Shard:
-        places = _places(known.replicas, lost, by_number[known.group])
+        placements = _recovered_replicas(known.replicas, lost, by_number[known.group])
         return (
-            known if places == known.replicas else replace(known, replicas=places, since=epoch, before=(), replacing="")
+            known
+            if placements == known.replicas
+            else replace(known, replicas=placements, since=epoch, before=(), replacing="")
         )
 
     metadata = by_number[GROUP].node
@@ -441,19 +455,21 @@ def _following(
         shards=tuple(shard(known) for known in base.shards),
         removed=(*base.removed, *(node.instance for node in base.nodes if node.node_id in lost and node.instance)),
         metadata=tuple(
-            ReplicaPlace(node.node_id, "voter" if node.node_id == metadata else "learner") for node in survivors
+            ReplicaPlacement(node.node_id, "voter" if node.node_id == metadata else "learner") for node in survivors
         ),
         metadata_since=epoch,
     )
 
 
-def _places(replicas: Iterable[ReplicaPlace], lost: Collection[str], plan: GroupPlan) -> tuple[ReplicaPlace, ...]:
-    left = [place for place in replicas if place.node_id not in lost]
+def _recovered_replicas(
+    replicas: Iterable[ReplicaPlacement], lost: Collection[str], plan: GroupPlan
+) -> tuple[ReplicaPlacement, ...]:
+    left = [replica for replica in replicas if replica.node_id not in lost]
     if plan.action != "kept":
-        left = [ReplicaPlace(plan.node, "voter"), *(place for place in left if place.node_id != plan.node)]
-    elif not any(place.role == "voter" for place in left):
+        left = [ReplicaPlacement(plan.node, "voter"), *(replica for replica in left if replica.node_id != plan.node)]
+    elif not any(replica.role == "voter" for replica in left):
         staying = [name for name in plan.voters if name not in plan.gone]
-        left = [ReplicaPlace(name, "voter") for name in staying]
+        left = [ReplicaPlacement(name, "voter") for name in staying]
     return tuple(left)
 
 

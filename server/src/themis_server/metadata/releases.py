@@ -1,11 +1,11 @@
-"""Which releases work in one cluster, and how far all of its nodes have come. Pure.
+"""Version compatibility within a cluster, and the cluster-wide release that gates new formats. Pure.
 
-A release is `major.minor.patch`; patches of one minor release are alike. The topology keeps in `release` the newest
-`major.minor` that all of its nodes have had at once. It is only ever raised: what a release has added to log entries,
-to the state or to the metadata may be used from then on, since no node that cannot read it is taken any more.
+A release is `major.minor.patch`; patches of one minor release are equivalent. `Topology.release` is the newest
+`major.minor` that all nodes have run at the same time, and it never decreases. Once it is reached, that release's
+additions to log entries, state and metadata may be used, since nodes that cannot read them are no longer admitted.
 
-Nodes that run together are of neighbouring releases. What lies on disks is another matter: a cluster that was stopped
-as a whole is started as any later release.
+Nodes that run together must be on adjacent minor releases. This does not apply to data on disk: a cluster that was
+stopped completely can be restarted on any later release.
 """
 
 from __future__ import annotations
@@ -16,20 +16,20 @@ from themis_server.statemachine.rules import FIRST, SINCE
 
 
 def compatible(ours: str, theirs: str) -> bool:
-    """Tell whether two releases work in one cluster: the same major, minors next to each other."""
-    one, other = _numbers(ours), _numbers(theirs)
-    if one is None or other is None:
+    """Return whether two releases can run in one cluster: the same major and adjacent minor versions."""
+    first, second = _numbers(ours), _numbers(theirs)
+    if first is None or second is None:
         return ours == theirs
-    return one[0] == other[0] and abs(one[1] - other[1]) <= 1
+    return first[0] == second[0] and abs(first[1] - second[1]) <= 1
 
 
-def at_least(release: str, wanted: str) -> bool:
-    """Tell whether a release is `wanted` or newer; what names no release is older than any that does."""
-    return (_numbers(release) or (0, 0)) >= (_numbers(wanted) or (0, 0))
+def at_least(release: str, minimum: str) -> bool:
+    """Return whether a release is `minimum` or newer; an unparsable release is older than any other."""
+    return (_numbers(release) or (0, 0)) >= (_numbers(minimum) or (0, 0))
 
 
 def common(releases: Iterable[str]) -> str:
-    """Return the newest `major.minor` that all of these have reached; empty if one of them names no release."""
+    """Return the newest `major.minor` that all of these have reached; empty if one of them is unparsable."""
     numbers = [_numbers(release) for release in releases]
     known = [number for number in numbers if number is not None]
     if not known or len(known) < len(numbers):
@@ -38,28 +38,30 @@ def common(releases: Iterable[str]) -> str:
     return f"{major}.{minor}"
 
 
-def objection(reached: str, release: str) -> str:
-    """Say why a node of a release cannot read what a cluster that has reached `reached` keeps; empty if it can."""
+def downgrade_error(reached: str, release: str) -> str:
+    """Return why `release` cannot read the data of a cluster that has reached `reached`; empty if it can."""
     if _numbers(reached) is None or _numbers(release) is None or at_least(release, reached):
         return ""
-    return f"it runs release {release}, and all nodes of the cluster have had {reached} since: it cannot go back"
+    return (
+        f"it runs release {release}, but all nodes of the cluster have already run {reached}; it cannot be downgraded"
+    )
 
 
-def distance(reached: str, ours: str, theirs: str) -> str:
-    """Say why two running nodes of a cluster that has reached `reached` are too far apart; empty if they are not.
+def skew_error(reached: str, ours: str, theirs: str) -> str:
+    """Return why two running nodes of a cluster that has reached `reached` are too far apart; empty if they are not.
 
-    Nodes of one minor release never are: all may have been started as that one, whatever they were before.
+    Nodes of the same minor release never are: all of them may have been restarted on it, whatever they ran before.
     """
     if _numbers(theirs) in (None, _numbers(ours)):
         return ""
     far = next((known for known in (reached, ours) if _numbers(known) and not compatible(known, theirs)), None)
     if far is None:
         return ""
-    return f"it runs release {theirs}, and others {far}: running nodes go up one minor release at a time"
+    return f"it runs release {theirs}, and others run {far}; upgrade running nodes one minor release at a time"
 
 
-def rules(reached: str) -> int:
-    """Return the newest rules of shards that all nodes of a cluster know which has reached `reached`."""
+def rules_version(reached: str) -> int:
+    """Return the newest rules version that all nodes of a cluster at release `reached` support."""
     return max((number for number, release in SINCE.items() if at_least(reached, release)), default=FIRST)
 
 

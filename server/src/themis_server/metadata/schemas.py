@@ -1,9 +1,9 @@
-"""What the documents of a collection have to be like, as it is stored and as this node goes by it.
+"""Collection schemas: the stored record, and validation of documents against it.
 
-    /catalog/schemas/{id}    SchemaRecord of the collection with that id; once dropped, one that asks nothing
+    /catalog/schemas/{id}    SchemaRecord of the collection with that id; an empty record once the schema is dropped
 
-Shards take no document that was checked by an older revision than they were told, so a record stays as long as its
-collection: writes go on naming its revision.
+Shards reject a document that was validated against an older schema revision than theirs. Writes therefore keep naming
+the revision, and the record stays for the lifetime of its collection.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
-"""The rule that a document is under the key that its values make."""
+"""The name of the constraint that a document's key matches its primary key values."""
 
 
 class SchemaRecord(msgspec.Struct, frozen=True):
@@ -43,7 +43,7 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     generated: dict[str, str] = {}
     created_ms: int = 0
     asserts_formats: bool = True
-    """Whether `format` is checked unasked: so it stays in schemas that release 0.3 has stored."""
+    """Whether `format` is asserted by default; true for schemas stored by release 0.3."""
 
 
 class _Check(NamedTuple):
@@ -53,32 +53,32 @@ class _Check(NamedTuple):
     holds: Check
 
 
-class Judged(NamedTuple):
-    """A new document: with what it left to the schema, the name that its primary key makes, and what is wrong."""
+class PreparedDocument(NamedTuple):
+    """A new document with defaults and generated values added, its primary key name, and its violations."""
 
     document: bytes
-    """What was said in it stays byte for byte."""
+    """The attributes sent by the client are preserved byte for byte."""
     name: str
     violations: list[Violation]
 
 
 class Schema:
-    """Judges and completes documents."""
+    """Validates documents and fills in defaults and generated values."""
 
     def __init__(self, record: SchemaRecord, revision: int) -> None:
         self.record = record
-        self.of_edges = False
-        """Whether its collection has edges, whose ends it need not name. Set by the catalog before any is judged."""
+        self.is_edge_schema = False
+        """Whether the collection holds edges, whose endpoints need not be declared. Set by the catalog before use."""
         self.revision = revision
-        """What writes name, and shards compare."""
-        self.holds_for_all = False
-        """Whether every document is known to conform: once that is so, it stays so."""
-        self.looked_s = -math.inf
-        """When somebody last asked all shards whether it is so."""
+        """Sent with each write and compared by the shard."""
+        self.all_conform = False
+        """Whether every stored document is known to conform; once true, it stays true."""
+        self.conformance_checked_s = -math.inf
+        """When the shards were last polled for conformance."""
 
     @property
-    def asks(self) -> bool:
-        """Whether there is anything to check."""
+    def is_enforced(self) -> bool:
+        """Whether there is a schema to enforce; false once it is dropped."""
         return self.record.schema is not None
 
     @property
@@ -87,19 +87,19 @@ class Schema:
         return self.record.primary_key
 
     @property
-    def makes_keys(self) -> bool:
-        """Whether a new document gets its key here, as there is nothing in it that the key could be made of."""
+    def generates_keys(self) -> bool:
+        """Whether the server generates the key of a new document, because the primary key is a generated UUID."""
         key = self.record.primary_key
         return len(key) == 1 and self.record.generated.get(key[0]) == UUID
 
-    # Compiled when the first document comes: a node knows all schemas, and writes to few.
+    # Compiled on first use: a node caches all schemas but writes to few collections.
 
     @cached_property
     def _shape(self) -> Shape:
         return Shape(
             self.record.schema or {},
             asserts_formats=self.record.asserts_formats,
-            system=EDGE_ENDPOINTS if self.of_edges else (),
+            system=EDGE_ENDPOINTS if self.is_edge_schema else (),
         )
 
     @cached_property
@@ -114,7 +114,7 @@ class Schema:
         return Defaults(self._shape)
 
     def compile(self) -> None:
-        """Make sure that it can be used; raises `InvalidSchema`, whose pointer leads into the record."""
+        """Compile the schema now; raises `InvalidSchema` with a pointer into the record."""
         try:
             _ = self._shape, self._defaults
         except InvalidSchema as error:
@@ -127,28 +127,28 @@ class Schema:
 
     # Documents
 
-    def judged(self, document: bytes, uuid: str, now_ms: int, bytes_max: int) -> Judged:
-        """Complete a new document under a uuid (lower case), and say what is wrong with it.
+    def prepare_document(self, document: bytes, uuid: str, now_ms: int, bytes_max: int) -> PreparedDocument:
+        """Fill in and validate a new document with the given lowercase UUID.
 
         Raises:
-            TooLarge: completed, it would have more than `bytes_max`.
+            TooLarge: the completed document would exceed `bytes_max`.
         """
         given = orjson.loads(document)
-        made = generated(self.record.generated, given, uuid if self.makes_keys else None, now_ms)
-        parsed = self._defaults.applied({**given, **made} if made else given, bytes_max)
+        generated_values = generated(self.record.generated, given, uuid if self.generates_keys else None, now_ms)
+        parsed = self._defaults.applied({**given, **generated_values} if generated_values else given, bytes_max)
         if parsed is not given:
             document = with_additions(document, given, parsed)
             if len(document) > bytes_max:
                 raise TooLarge
         violations = self.violations(parsed, uuid)
         name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
-        return Judged(document, name, violations)
+        return PreparedDocument(document, name, violations)
 
-    def patched(self, stored: bytes, changes: bytes, uuid: str, bytes_max: int) -> tuple[bytes, list[Violation]]:
-        """Return a merge patch with the defaults of the objects that it creates, and what is wrong with its result.
+    def prepare_patch(self, stored: bytes, changes: bytes, uuid: str, bytes_max: int) -> tuple[bytes, list[Violation]]:
+        """Return a merge patch extended with the defaults of the objects it creates, and the violations of its result.
 
         Raises:
-            TooLarge: the defaults take more than `bytes_max`.
+            TooLarge: the defaults exceed `bytes_max`.
         """
         merged = orjson.loads(patch.merge(stored, changes))
         filled = self._defaults.applied(merged, bytes_max)
@@ -161,20 +161,22 @@ class Schema:
         return changes, self.violations(merged, uuid)
 
     def violations(self, parsed: Mapping[str, Any], uuid: str) -> list[Violation]:
-        """Return what is wrong with a document under a uuid (lower case); at most `VIOLATIONS_MAX`."""
+        """Return up to `VIOLATIONS_MAX` violations of a document with the given lowercase UUID."""
         found = list(islice(self._shape.violations(parsed), VIOLATIONS_MAX))
         if len(found) == VIOLATIONS_MAX:
             return found
         found += [
-            Violation(check.column, f"/{check.column}" if check.column else "", check.name, f"not so: {check.text}")
+            Violation(
+                check.column, f"/{check.column}" if check.column else "", check.name, f"check failed: {check.text}"
+            )
             for check in self._checks
             if not check.holds(parsed)
         ]
         if self.primary_key:
-            found += self._wrong_key(parsed, uuid, {violation.pointer for violation in found})
+            found += self._key_violations(parsed, uuid, {violation.pointer for violation in found})
         return found[:VIOLATIONS_MAX]
 
-    def _wrong_key(self, document: Mapping[str, Any], uuid: str, known: set[str]) -> list[Violation]:
+    def _key_violations(self, document: Mapping[str, Any], uuid: str, known: set[str]) -> list[Violation]:
         try:
             key = row_key(document, self.primary_key)
         except NoKey as error:
@@ -183,13 +185,13 @@ class Schema:
         if key.uuid == uuid:
             return []
         column = self.primary_key[0]
-        wanted = key.name or key.uuid
-        why = f"by its primary key the document has the key {wanted!r}: write it under that, not under another"
-        return [Violation(column, f"/{column}", PRIMARY_KEY, why)]
+        expected = key.name or key.uuid
+        message = f"the document's primary key gives it the key {expected!r}; write it under that key"
+        return [Violation(column, f"/{column}", PRIMARY_KEY, message)]
 
     def key(self, document: bytes) -> Key | None:
-        """Return the key that a new document has by itself; None if it may have any, or has none."""
-        if not self.primary_key or self.makes_keys:
+        """Return the key derived from a new document's primary key; None if it is generated, undefined or invalid."""
+        if not self.primary_key or self.generates_keys:
             return None
         try:
             return row_key(orjson.loads(document), self.primary_key)
@@ -197,9 +199,9 @@ class Schema:
             return None
 
 
-def of(collection: str, schema: Schema | None) -> Schema:
+def require_schema(collection: str, schema: Schema | None) -> Schema:
     """Return the schema of a collection, or raise schema_not_found."""
-    if schema is None or not schema.asks:
+    if schema is None or not schema.is_enforced:
         raise ThemisServerError(ErrorCode.SCHEMA_NOT_FOUND, f"the collection {collection!r} has no schema")
     return schema
 

@@ -1,6 +1,6 @@
-"""The metadata store's protocol, after etcd: revisions, transactions, watches, leases.
+"""The protocol of the metadata store, modeled on etcd: revisions, transactions, watches and leases.
 
-It is there twice, `embedded` and `etcd`, and one suite of tests judges both.
+`embedded` and `etcd` implement it, and one test suite runs against both.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class Listing:
 
 @dataclass(frozen=True, slots=True)
 class Put:
-    """Set `key`; with a lease it goes when the lease ends."""
+    """Set `key`; with a lease, it is deleted when the lease ends."""
 
     key: str
     data: bytes
@@ -52,30 +52,30 @@ class Delete:
 
 
 class Compacted(Exception):
-    """A watch asks for changes that are no longer remembered: list again, then watch from there."""
+    """A watch requested changes that are no longer retained: list again, then watch from that revision."""
 
 
 class LeaseLost(Exception):
-    """A key was to be set for the time of a lease that has ended; it was not set."""
+    """A put named a lease that has ended; the key was not set."""
 
 
 class MetadataStore(Protocol):
     """A small, linearizable key-value store. Keys are paths such as `/topology`.
 
-    Whatever cannot be done raises a `ThemisServerError`: metadata_unavailable or no_leader (nothing was done),
-    outcome_unknown (it may have been), metadata_outdated (the store shows less than this node has seen before).
+    Failures raise a `ThemisServerError`: metadata_unavailable or no_leader (no effect), outcome_unknown (possibly
+    applied), or metadata_outdated (the store is older than this node has seen).
     """
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
-        """Return the value at `key`; with `stale` as this node knows it, without asking for the present one."""
+        """Return the value at `key`; with `stale`, from local state without a read barrier."""
         ...
 
     async def list(self, prefix: str, *, stale: bool = False) -> Listing:
-        """Return everything under `prefix`, in key order; with `stale` as this node knows it."""
+        """Return everything under `prefix`, in key order; with `stale`, from local state."""
         ...
 
     async def put(self, key: str, data: bytes, *, lease: int = 0) -> int:
-        """Set `key` whatever it was; return the revision. Raises `LeaseLost`."""
+        """Set `key` unconditionally and return the revision. Raises `LeaseLost`."""
         ...
 
     async def delete(self, key: str) -> int:
@@ -83,15 +83,15 @@ class MetadataStore(Protocol):
         ...
 
     async def transaction(self, compares: dict[str, int], ops: Sequence[Put | Delete]) -> int | None:
-        """Make all changes if every key is at the revision given, 0 standing for "does not exist".
+        """Apply all operations if every key is at the given revision, where 0 means "does not exist".
 
-        Return the new revision, or None if a key was not, or if a lease has ended. When this returns, watchers of the
-        same store object may still be about to learn of the change.
+        Return the new revision, or None if a comparison failed or a lease has ended. Watchers of the same store object
+        may not have seen the change yet when this returns.
         """
         ...
 
     def watch(self, prefix: str, after_revision: int) -> AsyncIterator[WatchEvent]:
-        """Yield the changes under `prefix` after a revision, in order, without end; raises `Compacted`."""
+        """Yield the changes under `prefix` after a revision, in order and indefinitely; raises `Compacted`."""
         ...
 
     async def grant_lease(self, ttl_s: float) -> int:

@@ -1,9 +1,9 @@
-"""Nodes, shards and the token table: who holds which hashes.
+"""The cluster topology: nodes, shards, and the token table that maps key hashes to shards.
 
-One value in the metadata store, changed by compare-and-swap, each change raising the epoch by one (`transitions` has
-the changes, `keeper` makes them). What a shard's entry says is what is *desired*: the leader of the shard makes it
-real by Raft's own membership changes, and the reports of the nodes say whether it is. Who leads, and which nodes are
-healthy or down, is no part of it: that changes without anybody deciding it.
+It is one value in the metadata store, changed by compare-and-swap; each change increments the epoch (`transitions`
+defines the changes, `topology_manager` applies them). A shard's entry is the *desired* state: its leader realizes it
+through Raft membership changes, and node reports show whether it has. Leaders and node health are observed, not
+decided, and are not part of the topology.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from themis_server.metadata import releases
 
 KEY: Final = "/topology"
 NODES: Final = "/nodes/"
-"""Under it, a leased `NodeReport` for each node that lives."""
+"""The prefix of the leased `NodeReport` of each live node."""
 
 NodeState: TypeAlias = Literal["joining", "up", "leaving"]
 NodeKind: TypeAlias = Literal["data", "read_replica"]
@@ -28,9 +28,9 @@ Role: TypeAlias = Literal["voter", "learner"]
 class Node(msgspec.Struct, frozen=True):
     """One server process.
 
-    `state` is what is wanted of it: joining (it was admitted and has not started yet), up, leaving (it is drained).
-    `peer` is HOST:PORT of its peer port, empty when it has none. `instance` is drawn at random for each data
-    directory, so that another directory under the same name is told from a restart.
+    `state` is its lifecycle state: joining (admitted but not yet started), up, or leaving (draining). `peer` is
+    HOST:PORT of its peer port, empty if it has none. `instance` is a random id of its data directory, which
+    distinguishes a restart from another directory under the same name.
     """
 
     node_id: str
@@ -45,8 +45,8 @@ class Node(msgspec.Struct, frozen=True):
     kind: NodeKind = "data"
 
 
-class ReplicaPlace(msgspec.Struct, frozen=True):
-    """A replica of a shard: on which node, and whether it votes."""
+class ReplicaPlacement(msgspec.Struct, frozen=True):
+    """The placement of one replica: its node and its role."""
 
     node_id: str
     role: Role
@@ -55,37 +55,36 @@ class ReplicaPlace(msgspec.Struct, frozen=True):
 class Shard(msgspec.Struct, frozen=True):
     """A Raft group and its desired replicas. `group` is its number in keys and in replication.
 
-    `since` is the epoch that last changed the replicas and `before` what they were until then: what is gone back to
-    when the reason of a change falls away before the change is made real. `replacing` is the node whose absence was
-    the reason, empty for any other.
+    `since` is the epoch that last changed the replicas, and `before` the previous replicas, to roll back to if the
+    change becomes unnecessary before it completes. `replacing` is the node whose absence caused the change, if any.
     """
 
     shard_id: str
     group: int
-    replicas: tuple[ReplicaPlace, ...]
+    replicas: tuple[ReplicaPlacement, ...]
     since: int = 0
-    before: tuple[ReplicaPlace, ...] = ()
+    before: tuple[ReplicaPlacement, ...] = ()
     replacing: str = ""
 
     @property
     def voters(self) -> frozenset[str]:
-        """The nodes whose replicas shall vote."""
-        return frozenset(place.node_id for place in self.replicas if place.role == "voter")
+        """The nodes that should hold a voter."""
+        return frozenset(replica.node_id for replica in self.replicas if replica.role == "voter")
 
     @property
     def node_ids(self) -> frozenset[str]:
-        """The nodes that shall have a replica."""
-        return frozenset(place.node_id for place in self.replicas)
+        """The nodes that should hold a replica."""
+        return frozenset(replica.node_id for replica in self.replicas)
 
 
 class Topology(msgspec.Struct, frozen=True):
     """Nodes, shards and tokens as of one epoch. Tokens are (16 hex digits, shard id), ascending.
 
-    `replicas` is how many voters each shard shall have, where there are nodes for them. `metadata` are the desired
-    members of group 0 (empty with an external store), last changed at epoch `metadata_since`. `removed` are the
-    instances of nodes that were removed and never come back. `cluster` is the random id of the cluster. `release` is
-    the newest that all nodes have had at once (see `releases`), empty where that is not known. `tokens_since` is the
-    epoch that last changed the tokens.
+    `replicas` is the replication factor: voters per shard, given enough nodes. `metadata` lists the desired members of
+    group 0 (empty with an external store), last changed at epoch `metadata_since`. `removed` lists the instance ids of
+    permanently removed nodes. `cluster` is the random id of the cluster. `release` is the newest release that all nodes
+    have run at the same time (see `releases`), empty if unknown. `tokens_since` is the epoch that last changed the
+    tokens.
     """
 
     epoch: int
@@ -93,7 +92,7 @@ class Topology(msgspec.Struct, frozen=True):
     shards: tuple[Shard, ...]
     tokens: tuple[tuple[str, str], ...]
     replicas: int = 1
-    metadata: tuple[ReplicaPlace, ...] = ()
+    metadata: tuple[ReplicaPlacement, ...] = ()
     removed: tuple[str, ...] = ()
     cluster: str = ""
     metadata_since: int = 0
@@ -102,7 +101,7 @@ class Topology(msgspec.Struct, frozen=True):
 
     @property
     def is_standalone(self) -> bool:
-        """Whether it is a single node without a peer port, which nobody can join."""
+        """Whether this is a single node without a peer port, which other nodes cannot join."""
         return len(self.nodes) == 1 and not self.nodes[0].peer
 
     @property
@@ -124,23 +123,23 @@ class Topology(msgspec.Struct, frozen=True):
 
 
 class NodeReport(msgspec.Struct, frozen=True):
-    """What a node says of itself, a few times in each lease; a node without a report is down.
+    """The status that a node publishes under its lease; a node without a report is down.
 
     Args:
-        node_id: Who reports.
-        instance: Of which data directory.
+        node_id: The reporting node.
+        instance: The instance id of its data directory.
         health: healthy, or degraded for `reasons`.
-        reasons: Why it is degraded, each a sentence for a person.
+        reasons: Why it is degraded, as sentences for an operator.
         led: The groups that it leads (0 is the metadata).
-        unsettled: Those of them whose membership is not yet the desired one.
-        lagging: Those of them with a voter that is too far behind to take over the lead.
-        disk_free_bytes: Free bytes on the disk of its data.
-        version: Which release it runs.
-        epoch: The latest epoch that changed one of the groups that it leads, as far as it has handed that on to its
-            replicas (`duties.witnessed_epoch`).
-        full: Whether its disk has nothing left but the reserve, so that it takes no replica.
-        in_force: Those of the unsettled groups that wait for a desired member which does not come, each with the raft
-            ids of who votes in it and who only follows until then.
+        unsettled: The led groups whose membership is not yet the desired one.
+        lagging: The led groups with a voter too far behind to take over leadership.
+        disk_free_bytes: Free bytes on its data disk.
+        version: The release it runs.
+        epoch: The latest epoch that changed a led group and was passed on to the replicas
+            (`assignments.report_epoch`).
+        full: Whether only the disk reserve is left, so that it accepts no replica.
+        in_force: For each unsettled group that is waiting for an unavailable new member, the raft ids of its active
+            voters and learners.
     """
 
     node_id: str
@@ -170,14 +169,14 @@ def initial(
 
     Args:
         node: The first node.
-        shard_count: How many shards.
-        virtual_nodes: Tokens of each shard on the ring.
-        replicas: How many voters a shard shall have once there are nodes for them.
+        shard_count: The number of shards.
+        virtual_nodes: Ring tokens per shard.
+        replicas: The replication factor, reached once there are enough nodes.
         cluster: The random id of the cluster.
-        embedded: Whether the metadata is in the cluster itself, so that group 0 needs members.
+        embedded: Whether the cluster uses the embedded metadata store, so that group 0 needs members.
     """
-    place = ReplicaPlace(node.node_id, "voter")
-    shards = tuple(Shard(shard_id(n), n, (place,)) for n in range(1, shard_count + 1))
+    replica = ReplicaPlacement(node.node_id, "voter")
+    shards = tuple(Shard(shard_id(n), n, (replica,)) for n in range(1, shard_count + 1))
     table = build_token_table([shard.shard_id for shard in shards], virtual_nodes)
     tokens = tuple((f"{token:016x}", owner) for token, owner in table)
     return Topology(
@@ -186,7 +185,7 @@ def initial(
         shards,
         tokens,
         replicas=replicas,
-        metadata=(place,) if embedded else (),
+        metadata=(replica,) if embedded else (),
         cluster=cluster,
         release=releases.common([node.version]),
     )
@@ -223,7 +222,7 @@ def decode_report(data: bytes) -> NodeReport:
 
 
 class TopologyView:
-    """The topology as this node knows it, and whoever waits for the next one."""
+    """This node's current topology, with a way to wait for the next one."""
 
     def __init__(self, topology: Topology) -> None:
         self._changed = asyncio.Event()
@@ -244,7 +243,7 @@ class TopologyView:
             self._wake()
 
     def release(self) -> None:
-        """Let go of the clients that wait in `wait_newer`: the node stops."""
+        """Release the clients waiting in `wait_newer`, at shutdown."""
         self._released = True
         self._wake()
 
@@ -253,12 +252,12 @@ class TopologyView:
         self._changed = asyncio.Event()
 
     async def newer(self, epoch: int) -> None:
-        """Wait until the topology is newer than `epoch`, for the node's own tasks: they go on while it stops."""
+        """Wait until the topology is newer than `epoch`. For internal tasks, which continue during shutdown."""
         while self.epoch <= epoch:
             await self._changed.wait()
 
     async def wait_newer(self, epoch: int, timeout_s: float) -> bool:
-        """Wait for a client until the topology is newer than `epoch`; False when the time passed, or the node stops."""
+        """Long-poll for a client until the topology is newer than `epoch`; return False on timeout or shutdown."""
         deadline_s = asyncio.get_running_loop().time() + timeout_s
         while self.epoch <= epoch:
             if self._released:

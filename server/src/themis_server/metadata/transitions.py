@@ -1,11 +1,11 @@
-"""The changes of a topology that people, and nodes themselves, ask for: pure, each from one topology to the next.
+"""Topology changes requested by operators and nodes, as pure functions from one topology to the next.
 
     admit -> joining --enter--> up --drain--> leaving --remove--> (its instance never comes back)
                                  ^---undrain---'
 
-A transition returns the topology itself when there is nothing to change, else one of the next epoch; what cannot be
-is refused with a `ThemisServerError`. The placer's own changes go through `place` here, so that the epoch, and what a
-shard's replicas were before, are kept in one place.
+A transition returns the same object if nothing changes, and otherwise a topology of the next epoch. An invalid one
+raises a `ThemisServerError`. The placer's changes go through `place`, so that the epoch and a shard's previous replicas
+are maintained in one function.
 """
 
 from __future__ import annotations
@@ -17,23 +17,23 @@ from msgspec.structs import replace
 from themis_server.config.addresses import parse_host_port
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import releases
-from themis_server.metadata.topology import Node, NodeState, ReplicaPlace, Shard, Topology
+from themis_server.metadata.topology import Node, NodeState, ReplicaPlacement, Shard, Topology
 
 REPLICAS_MAX = 9
 
 
 def admit(topology: Topology, node: Node) -> Topology:
-    """Take in a new node, as joining and with a replica of the metadata.
+    """Add a new node, in state joining and with a replica of the metadata.
 
-    The same node again, because the answer to it was lost, is what it says now.
+    A repeated request from the same node, after a lost response, updates its entry.
 
     Raises:
-        ThemisServerError: duplicate_node, if the name or the raft id belongs to another; node_removed, if this very
-            data directory was removed before; version_unsupported, if its release is too far from what all nodes have
-            reached; bad_request, if its peer port is at no address.
+        ThemisServerError: duplicate_node if the name or the raft id is taken; node_removed if this data directory
+            was removed earlier; version_unsupported if its release is too far from the cluster's; bad_request if its
+            peer address is invalid.
     """
     _check_address(node)
-    _check_release(node, releases.distance(topology.release, topology.release, node.version))
+    _check_release(node, releases.skew_error(topology.release, topology.release, node.version))
     if node.instance and node.instance in topology.removed:
         raise node_removed(node.node_id)
     known = topology.node(node.node_id)
@@ -49,23 +49,23 @@ def admit(topology: Topology, node: Node) -> Topology:
     admitted = _with_node(topology, replace(node, state="joining"))
     if not topology.metadata:
         return admitted
-    # Without a replica of the metadata the node could not even learn what it shall do.
-    members = (*topology.metadata, ReplicaPlace(node.node_id, "learner"))
+    # Without a replica of the metadata the node could not learn its assignments.
+    members = (*topology.metadata, ReplicaPlacement(node.node_id, "learner"))
     return replace(admitted, metadata=members, metadata_since=admitted.epoch)
 
 
 def enter(topology: Topology, node: Node) -> Topology:
-    """Let a node that starts bring its own entry up to date: a joining one is up from now on, a leaving one stays so.
+    """Update the entry of a starting node: a joining node becomes up, a leaving node stays leaving.
 
     Raises:
-        ThemisServerError: node_removed or node_not_found, if it is no member (any more); duplicate_node, if its name
-            belongs to another data directory; version_unsupported, if all nodes have had a newer release since;
-            bad_request, if its peer port is at no address.
+        ThemisServerError: node_removed or node_not_found if it is not a member; duplicate_node if its name belongs
+            to another data directory; version_unsupported if all nodes have already run a newer release; bad_request
+            if its peer address is invalid.
     """
     _check_address(node)
     if node.instance and node.instance in topology.removed:
         raise node_removed(node.node_id)
-    _check_release(node, releases.objection(topology.release, node.version))
+    _check_release(node, releases.downgrade_error(topology.release, node.version))
     known = _node(topology, node.node_id)
     if known.instance and known.instance != node.instance:
         raise duplicate_node(node.node_id)
@@ -73,7 +73,7 @@ def enter(topology: Topology, node: Node) -> Topology:
 
 
 def raise_release(topology: Topology) -> Topology:
-    """Note the release that all nodes have reached, those that are down included, if it is newer than what is noted."""
+    """Advance `Topology.release` to the release that all nodes have reached, including those that are down."""
     reached = releases.common(node.version for node in topology.nodes)
     if releases.at_least(topology.release, reached):
         return topology
@@ -81,10 +81,10 @@ def raise_release(topology: Topology) -> Topology:
 
 
 def drain(topology: Topology, node_id: str) -> Topology:
-    """Ask that a node be left: its leaders go elsewhere, then its replicas, where there are nodes to take them.
+    """Start draining a node: its leaders move away, then its replicas, where other nodes can take them.
 
     Raises:
-        ThemisServerError: node_not_found; node_in_use, if it is the only node that could hold voters.
+        ThemisServerError: node_not_found; node_in_use if it is the only node that can hold voters.
     """
     node = _node(topology, node_id)
     others = [other for other in topology.nodes if other.node_id != node_id and may_hold_voters(other)]
@@ -96,34 +96,34 @@ def drain(topology: Topology, node_id: str) -> Topology:
 
 
 def undrain(topology: Topology, node_id: str) -> Topology:
-    """Take back `drain`; raises node_not_found."""
+    """Cancel `drain`; raises node_not_found."""
     node = _node(topology, node_id)
     return _with_state(topology, node, "up" if node.state == "leaving" else node.state)
 
 
 def remove(topology: Topology, node_id: str, *, force: bool = False) -> Topology:
-    """Take a node out for good; its data directory never comes back.
+    """Remove a node permanently; its data directory can never rejoin.
 
     Args:
-        topology: What it is removed from.
-        node_id: Which node.
-        force: Also while it still holds replicas, or votes on the metadata: their shards go on with those they have
-            left, and the placer makes up for the lost ones. For a node that is destroyed.
+        topology: The current topology.
+        node_id: The node to remove.
+        force: Remove it even if it holds replicas or a metadata vote; for a destroyed node. Its shards continue with
+            their remaining replicas, and the placer replaces the lost ones.
 
     Raises:
-        ThemisServerError: node_not_found; node_in_use, if it holds replicas and there is no `force`, or if a shard or
-            the metadata would have no other voter.
+        ThemisServerError: node_not_found; node_in_use if it holds replicas and `force` is not set, or if it is the
+            only voter of a shard or of the metadata.
     """
     node = _node(topology, node_id)
     shards = [shard for shard in topology.shards if node_id in shard.node_ids]
-    member = any(held.node_id == node_id for held in topology.metadata)
+    member = any(replica.node_id == node_id for replica in topology.metadata)
     votes = node_id in _voters(topology.metadata)
     if (shards or votes) and not force:
-        what = [f"{len(shards)} replicas"] if shards else []
-        what += ["a vote on the metadata"] if votes else []
+        holdings = [f"{len(shards)} replicas"] if shards else []
+        holdings += ["a vote on the metadata"] if votes else []
         raise ThemisServerError(
             ErrorCode.NODE_IN_USE,
-            f"{node_id} holds {' and '.join(what)}; drain it first, or use force=true if it is gone for good",
+            f"{node_id} holds {' and '.join(holdings)}; drain it first, or use force=true if it is gone for good",
         )
     sole = [shard.shard_id for shard in shards if shard.voters == {node_id}]
     if topology.metadata and _voters(topology.metadata) == {node_id}:
@@ -153,7 +153,7 @@ def replace_replica(topology: Topology, shard_id: str, source: str, target: str)
     shard = topology.shard(shard_id)
     if shard is None:
         raise ThemisServerError(ErrorCode.SHARD_NOT_FOUND, f"there is no shard {shard_id!r}")
-    known = next((held for held in shard.replicas if held.node_id == source), None)
+    known = next((replica for replica in shard.replicas if replica.node_id == source), None)
     to = _node(topology, target)
     if known is None:
         raise ThemisServerError(ErrorCode.PLACEMENT_REFUSED, f"{source} has no replica of {shard_id}")
@@ -165,15 +165,15 @@ def replace_replica(topology: Topology, shard_id: str, source: str, target: str)
             f"{target} is {to.state} and of kind {to.kind}; a {known.role} needs a node that is up"
             + (" and of kind data" if known.role == "voter" else ""),
         )
-    moved = tuple(ReplicaPlace(target, held.role) if held is known else held for held in shard.replicas)
+    moved = tuple(ReplicaPlacement(target, replica.role) if replica is known else replica for replica in shard.replicas)
     return place(topology, {shard.group: moved})
 
 
 def set_replicas(topology: Topology, replicas: int) -> Topology:
-    """Set how many voters each shard shall have; the placer makes it so.
+    """Set the replication factor; the placer then adds or removes voters.
 
     Raises:
-        ThemisServerError: placement_refused, if it is not within 1..9.
+        ThemisServerError: placement_refused if it is not within 1..9.
     """
     if not 1 <= replicas <= REPLICAS_MAX:
         raise ThemisServerError(
@@ -186,20 +186,20 @@ def set_replicas(topology: Topology, replicas: int) -> Topology:
 
 def place(
     topology: Topology,
-    shards: Mapping[int, Sequence[ReplicaPlace]],
+    shards: Mapping[int, Sequence[ReplicaPlacement]],
     *,
-    metadata: Sequence[ReplicaPlace] | None = None,
+    metadata: Sequence[ReplicaPlacement] | None = None,
     replacing: Mapping[int, str] | None = None,
-    before: Mapping[int, tuple[ReplicaPlace, ...]] | None = None,
+    before: Mapping[int, tuple[ReplicaPlacement, ...]] | None = None,
 ) -> Topology:
-    """Return the next topology, with the replicas of some groups, or the members of group 0, set anew.
+    """Return the next topology, with new desired replicas for some shards or for group 0.
 
     Args:
-        topology: The one to change.
-        shards: The desired replicas by group; groups that are not named stay as they are.
-        metadata: The desired members of group 0, None for as they are.
-        replacing: The node whose absence is the reason, for the groups where that is so.
-        before: What groups really have until then, where that is not what was desired of them.
+        topology: The current topology.
+        shards: The desired replicas by group; other groups are unchanged.
+        metadata: The desired members of group 0; None leaves them unchanged.
+        replacing: By group, the node whose absence caused the change.
+        before: By group, the actual replicas, where they differ from the previously desired ones.
     """
     epoch = topology.epoch + 1
 
@@ -208,22 +208,22 @@ def place(
         if replicas == shard.replicas:
             return shard
         reason = "" if replacing is None else replacing.get(shard.group, "")
-        real = shard.replicas if before is None else before.get(shard.group, shard.replicas)
-        return replace(shard, replicas=replicas, since=epoch, before=real, replacing=reason)
+        actual = shard.replicas if before is None else before.get(shard.group, shard.replicas)
+        return replace(shard, replicas=replicas, since=epoch, before=actual, replacing=reason)
 
-    following = replace(topology, epoch=epoch, shards=tuple(changed(shard) for shard in topology.shards))
+    updated = replace(topology, epoch=epoch, shards=tuple(changed(shard) for shard in topology.shards))
     if metadata is not None and tuple(metadata) != topology.metadata:
-        following = replace(following, metadata=tuple(metadata), metadata_since=epoch)
-    return following
+        updated = replace(updated, metadata=tuple(metadata), metadata_since=epoch)
+    return updated
 
 
 def may_hold_voters(node: Node) -> bool:
-    """Tell whether new voters may be placed on a node, as far as the topology says."""
+    """Return whether the topology allows new voters on a node."""
     return node.kind == "data" and node.state == "up"
 
 
 def duplicate_node(node_id: str) -> ThemisServerError:
-    """Say that a name belongs to another data directory."""
+    """Return the error for a node name that belongs to another data directory."""
     return ThemisServerError(
         ErrorCode.DUPLICATE_NODE,
         f"the cluster has a node {node_id!r} already, with another data directory; choose another name, or remove "
@@ -232,31 +232,31 @@ def duplicate_node(node_id: str) -> ThemisServerError:
 
 
 def node_removed(node_id: str) -> ThemisServerError:
-    """Say that this very data directory was removed from the cluster."""
+    """Return the error for a data directory that was removed from the cluster."""
     return ThemisServerError(
         ErrorCode.NODE_REMOVED,
         f"{node_id} was removed from the cluster and its data is out of date; start it with an empty data directory "
-        "and a join token to add it anew",
+        "and a join token to add it again",
     )
 
 
 def node_not_found(node_id: str) -> ThemisServerError:
-    """Say that no node has this name."""
+    """Return the error for an unknown node name."""
     return ThemisServerError(ErrorCode.NODE_NOT_FOUND, f"there is no node {node_id!r} in the cluster")
 
 
 def _check_address(node: Node) -> None:
-    """Refuse an address that the other nodes could not read; a node without a peer port has none."""
+    """Reject a peer address that other nodes could not parse; a node without a peer port has none."""
     try:
         if node.peer:
             parse_host_port(node.peer)
     except ValueError as error:
-        raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the peer port of {node.node_id}: {error}") from None
+        raise ThemisServerError(ErrorCode.BAD_REQUEST, f"invalid peer address of {node.node_id}: {error}") from None
 
 
-def _check_release(node: Node, why: str) -> None:
-    if why:
-        raise ThemisServerError(ErrorCode.VERSION_UNSUPPORTED, f"{node.node_id} is not taken: {why}")
+def _check_release(node: Node, reason: str) -> None:
+    if reason:
+        raise ThemisServerError(ErrorCode.VERSION_UNSUPPORTED, f"{node.node_id} is rejected: {reason}")
 
 
 def _node(topology: Topology, node_id: str) -> Node:
@@ -280,9 +280,9 @@ def _with_node(topology: Topology, node: Node) -> Topology:
     return replace(topology, epoch=topology.epoch + 1, nodes=nodes)
 
 
-def _without(places: Iterable[ReplicaPlace], node_id: str) -> tuple[ReplicaPlace, ...]:
-    return tuple(held for held in places if held.node_id != node_id)
+def _without(replicas: Iterable[ReplicaPlacement], node_id: str) -> tuple[ReplicaPlacement, ...]:
+    return tuple(replica for replica in replicas if replica.node_id != node_id)
 
 
-def _voters(places: Iterable[ReplicaPlace]) -> set[str]:
-    return {held.node_id for held in places if held.role == "voter"}
+def _voters(replicas: Iterable[ReplicaPlacement]) -> set[str]:
+    return {replica.node_id for replica in replicas if replica.role == "voter"}

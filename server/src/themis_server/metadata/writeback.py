@@ -1,8 +1,8 @@
-"""What a node that is stopped knows of the metadata, and whether a store that was restored may be given it.
+"""Decides whether, and how, a stopped node's cached metadata can be written back to a restored etcd.
 
-A store that went back in time is refused by every node (`fencing`). What it lost since its backup is not lost: each
-node keeps the last topology and catalogue that it saw. Written back, by the node that saw the most, with an epoch and
-revisions above all that any node remembers, they make the store one that all nodes believe again.
+Every node rejects a rolled-back store (`fencing`), but the changes since the backup are not lost: each node caches the
+last topology and catalog it saw. The node with the newest state writes them back, with an epoch and revisions above any
+that a node has seen, after which all nodes accept the store again.
 """
 
 from __future__ import annotations
@@ -14,25 +14,25 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.metadata import catalog, fencing
-from themis_server.metadata.lastknown import LastKnown, copied, fingerprint
+from themis_server.metadata.local_cache import LocalCache, fingerprint, load_listing
 from themis_server.metadata.store import Delete, Listing, Put
 from themis_server.metadata.topology import Topology
 
 IDS_SKIPPED: Final = 1000
-"""Of collections: one that was made just before the store was lost may be known to nobody, and its data is there."""
+"""Collection ids: one created just before the store was lost may be unknown to all nodes, yet have data."""
 EPOCHS_SKIPPED: Final = 1000
-"""When a node that may have seen more was left out."""
+"""Used when a node that may have newer state was excluded."""
 REVISIONS_SKIPPED: Final = 1000
-"""Above the last one that a node says it has seen: it may see more before it is answered."""
+"""Added to the highest revision that a node reports, since it may see more before the write-back."""
 
 
-class Known(NamedTuple):
-    """What a node has seen last.
+class CachedMetadata(NamedTuple):
+    """The metadata cached by this node.
 
     Args:
         topology: The topology.
-        catalog: The catalogue, by its keys.
-        revision: How far it has seen the store.
+        catalog: The catalog, by key.
+        revision: The highest store revision it has seen.
         last_change: The revision of the last change of this cluster that it has seen.
     """
 
@@ -41,18 +41,18 @@ class Known(NamedTuple):
     revision: int
     last_change: int
 
-    def less_than(self, other: Other) -> bool:
-        """Whether another node knows what this one does not.
+    def is_behind(self, other: PeerState) -> bool:
+        """Return whether another node has newer state than this one.
 
-        One that has seen a later change knows more only if that was one of the catalogue, as most are not.
+        A later change counts only if the catalogs differ; most changes do not touch the catalog.
         """
         if other.epoch is None or other.epoch > self.topology.epoch:
             return True
         return other.last_change > self.last_change and other.catalog != fingerprint(self.catalog)
 
 
-class Other(NamedTuple):
-    """Another node of the topology; without an answer of it, `epoch` is None."""
+class PeerState(NamedTuple):
+    """The state reported by another node; `epoch` is None if it did not respond."""
 
     node_id: str
     epoch: int | None = None
@@ -61,8 +61,8 @@ class Other(NamedTuple):
     catalog: str = ""
 
 
-class Stored(NamedTuple):
-    """What the store has; without a topology, `topology` is None."""
+class StoreState(NamedTuple):
+    """The contents of the store; `topology` is None if it has none."""
 
     topology: Topology | None
     topology_revision: int
@@ -71,54 +71,54 @@ class Stored(NamedTuple):
     last_change: int
 
 
-def known(local: LastKnown, seen: tuple[int, int]) -> Known | None:
-    """Return what a node has kept, None if it has never seen a topology; `seen` is how far it has seen the store."""
+def load_cached(local: LocalCache, seen: tuple[int, int]) -> CachedMetadata | None:
+    """Return a node's cached metadata, or None if it has never seen a topology; `seen` is its high-water mark."""
     topology = fencing.Fence(local).seen
     if topology is None:
         return None
-    listing = copied(local, catalog.ROOT)
+    listing = load_listing(local, catalog.ROOT)
     values = {} if listing is None else {key: value.data for key, value in listing.values.items()}
-    return Known(topology, values, *seen)
+    return CachedMetadata(topology, values, *seen)
 
 
 @dataclass(frozen=True)
 class Comparison:
-    """A node's knowledge beside the store and the other nodes.
+    """Compares this node's cached metadata with the store and the other nodes.
 
     Args:
-        known: What would be written back.
-        stored: What the store has.
+        cached: What would be written back.
+        stored: The contents of the store.
         others: The other nodes of the topology.
-        without: Those of them that the operator leaves out.
+        without: The nodes that the operator excludes.
     """
 
-    known: Known
-    stored: Stored
-    others: Sequence[Other]
+    cached: CachedMetadata
+    stored: StoreState
+    others: Sequence[PeerState]
     without: frozenset[str]
 
     @property
-    def heard(self) -> list[Other]:
-        """The others that have answered."""
+    def responders(self) -> list[PeerState]:
+        """The other nodes that responded."""
         return [other for other in self.others if other.epoch is not None]
 
     @property
     def needed(self) -> bool:
-        """Whether any node would refuse the store as it is."""
-        stored, epoch = self.stored, self.known.topology.epoch
+        """Whether any node would reject the store in its current state."""
+        stored, epoch = self.stored, self.cached.topology.epoch
         if stored.topology is None or stored.topology.epoch < epoch:
             return True
-        seen = [(other.revision, other.last_change) for other in self.heard]
-        seen.append((self.known.revision, self.known.last_change))
+        seen = [(other.revision, other.last_change) for other in self.responders]
+        seen.append((self.cached.revision, self.cached.last_change))
         return any(revision > stored.revision or last > stored.last_change for revision, last in seen)
 
-    def objection(self) -> str:
-        """Say why it must not be written back; empty if it may."""
-        mine, stored = self.known.topology, self.stored.topology
-        if stored is not None and stored.cluster and mine.cluster and stored.cluster != mine.cluster:
-            return f"the store belongs to another cluster: {stored.cluster}, this node is of {mine.cluster}"
-        if stored is not None and stored.epoch > mine.epoch:
-            return f"the store's topology has epoch {stored.epoch}, which is newer than this node's {mine.epoch}"
+    def rejection_reason(self) -> str:
+        """Return why the write-back is unsafe; empty if it is safe."""
+        local_copy, stored = self.cached.topology, self.stored.topology
+        if stored is not None and stored.cluster and local_copy.cluster and stored.cluster != local_copy.cluster:
+            return f"the store belongs to another cluster: {stored.cluster}, this node belongs to {local_copy.cluster}"
+        if stored is not None and stored.epoch > local_copy.epoch:
+            return f"the store's topology has epoch {stored.epoch}, which is newer than this node's {local_copy.epoch}"
         unknown = self.without - {other.node_id for other in self.others}
         if unknown:
             return f"the topology has no other node {', '.join(sorted(unknown))}"
@@ -127,40 +127,40 @@ class Comparison:
                 continue
             if other.epoch is None:
                 return (
-                    f"{other.node_id} does not answer, and may know more: start it, or leave it out "
+                    f"{other.node_id} is not responding and may have newer metadata: start it, or exclude it "
                     f"(--without {other.node_id}) if it is lost"
                 )
-            if self.known.less_than(other):
-                return f"{other.node_id} has seen more than this node: start this one, stop that one, and do it there"
+            if self.cached.is_behind(other):
+                return f"{other.node_id} has newer metadata: start this node, stop that one, and write back from there"
         return ""
 
     @property
     def revision(self) -> int:
-        """What the store's revision is raised to before anything is written."""
-        seen = max([self.known.revision, *(other.revision for other in self.heard)])
+        """The revision to which the store is advanced before anything is written."""
+        seen = max([self.cached.revision, *(other.revision for other in self.responders)])
         return max(seen + REVISIONS_SKIPPED, self.stored.revision)
 
     def topology(self) -> Topology:
-        """Return what is written: the node's own, with the next epoch."""
-        mine = self.known.topology
-        heard = {other.node_id for other in self.heard}
-        all_heard = all(other.node_id in heard for other in self.others)
-        highest = max([mine.epoch, *(other.epoch or 0 for other in self.others)])
-        return msgspec.structs.replace(mine, epoch=highest + (1 if all_heard else EPOCHS_SKIPPED))
+        """Return the topology to write: this node's, with a higher epoch."""
+        local_copy = self.cached.topology
+        responded = {other.node_id for other in self.responders}
+        all_responded = all(other.node_id in responded for other in self.others)
+        highest = max([local_copy.epoch, *(other.epoch or 0 for other in self.others)])
+        return msgspec.structs.replace(local_copy, epoch=highest + (1 if all_responded else EPOCHS_SKIPPED))
 
     def catalog(self) -> list[Put | Delete]:
-        """Return the changes that make the stored catalogue the known one."""
+        """Return the operations that make the stored catalog equal to the cached one."""
         stored = self.stored.catalog.values
-        wanted = dict(self.known.catalog)
+        desired = dict(self.cached.catalog)
         before = stored.get(catalog.NEXT_ID)
-        ids = [data for data in (wanted.get(catalog.NEXT_ID), before and before.data) if data]
-        wanted[catalog.NEXT_ID] = b"%d" % (max(map(int, ids), default=1) + IDS_SKIPPED)
-        puts: list[Put | Delete] = [Put(key, data) for key, data in sorted(wanted.items())]
-        return [*puts, *(Delete(key) for key in sorted(stored.keys() - wanted.keys()))]
+        ids = [data for data in (desired.get(catalog.NEXT_ID), before and before.data) if data]
+        desired[catalog.NEXT_ID] = b"%d" % (max(map(int, ids), default=1) + IDS_SKIPPED)
+        puts: list[Put | Delete] = [Put(key, data) for key, data in sorted(desired.items())]
+        return [*puts, *(Delete(key) for key in sorted(stored.keys() - desired.keys()))]
 
     def differences(self) -> tuple[int, int, int]:
-        """Return how many entries of the catalogue are missing in the store, are others there, and are too many."""
+        """Return how many catalog entries are missing from the store, differ, and exist only in the store."""
         stored = {key: value.data for key, value in self.stored.catalog.values.items() if key != catalog.NEXT_ID}
-        mine = {key: data for key, data in self.known.catalog.items() if key != catalog.NEXT_ID}
-        others = sum(stored[key] != mine[key] for key in stored.keys() & mine.keys())
-        return len(mine.keys() - stored.keys()), others, len(stored.keys() - mine.keys())
+        local_copy = {key: data for key, data in self.cached.catalog.items() if key != catalog.NEXT_ID}
+        others = sum(stored[key] != local_copy[key] for key in stored.keys() & local_copy.keys())
+        return len(local_copy.keys() - stored.keys()), others, len(stored.keys() - local_copy.keys())

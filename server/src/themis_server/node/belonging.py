@@ -8,8 +8,8 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.log import get_logger
 from themis_server.peer import Counters
 
@@ -32,7 +32,7 @@ class Belonging:
     """
 
     def __init__(
-        self, node_id: str, view: TopologyView, keeper: TopologyKeeper, counters: Sequence[Counters], clock: Clock
+        self, node_id: str, view: TopologyView, keeper: TopologyManager, counters: Sequence[Counters], clock: Clock
     ) -> None:
         self._node_id = node_id
         self._view = view

@@ -13,7 +13,7 @@ from typing import Protocol
 
 from themis_server.clock import Clock
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import ReplicaPlace, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology
 from themis_server.node.survey import Survey
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.metrics import Counter, Family, Gauge
@@ -286,7 +286,7 @@ def endangered(topology: Topology, down: frozenset[str]) -> tuple[int, int]:
         down: Nodes.
     """
     at_risk = lost = 0
-    places: list[tuple[ReplicaPlace, ...]] = [shard.replicas for shard in topology.shards]
+    places: list[tuple[ReplicaPlacement, ...]] = [shard.replicas for shard in topology.shards]
     places.append(topology.metadata)
     for group in places:
         voters = [place.node_id for place in group if place.role == "voter"]

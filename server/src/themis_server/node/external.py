@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 from themis_server.admin.node_status import MetadataSeen
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata.lastknown import LastKnown, Remembering
+from themis_server.metadata.local_cache import CachingStore, LocalCache
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Topology
 from themis_server.statemachine import meta
 
 if TYPE_CHECKING:
-    from themis_server.metadata.etcd import EtcdRewriting, EtcdSettings, EtcdStore
+    from themis_server.metadata.etcd import EtcdRewriter, EtcdSettings, EtcdStore
 
 
 class Etcd:
@@ -24,24 +24,24 @@ class Etcd:
         self._settings = settings
         self._prefix = prefix
 
-    def store(self, local: LastKnown) -> EtcdStore:
+    def store(self, local: LocalCache) -> EtcdStore:
         """Return the store, with what the node has seen of it."""
         from themis_server.metadata.etcd import EtcdStore
 
         return EtcdStore(self._settings, self._prefix, local)
 
     @staticmethod
-    def seen_in(local: LastKnown) -> tuple[int, int]:
+    def seen_in(local: LocalCache) -> tuple[int, int]:
         """Return how far the node has noted that it saw the store (`EtcdStore.seen`)."""
-        from themis_server.metadata.etcd import seen_in
+        from themis_server.metadata.etcd import load_high_water_mark
 
-        return seen_in(local)
+        return load_high_water_mark(local)
 
-    def rewriting(self) -> EtcdRewriting:
+    def rewriting(self) -> EtcdRewriter:
         """Return what changes it while nodes do not believe it."""
-        from themis_server.metadata.etcd import EtcdRewriting
+        from themis_server.metadata.etcd import EtcdRewriter
 
-        return EtcdRewriting(self._settings, self._prefix)
+        return EtcdRewriter(self._settings, self._prefix)
 
 
 def check_kind(config: Config, seen: Topology | None, groups: Collection[int]) -> None:
@@ -87,13 +87,13 @@ def etcd_of(config: Config) -> Etcd | None:
     return Etcd(reached, f"{settings.etcd_prefix}{config.node.cluster}")
 
 
-def external_store(config: Config, local: LastKnown) -> MetadataStore | None:
+def external_store(config: Config, local: LocalCache) -> MetadataStore | None:
     """Return the configured store outside of the cluster, None for the embedded one; raises `StartRefusedError`."""
     etcd = etcd_of(config)
     return None if etcd is None else etcd.store(local)
 
 
-def seen_of(store: MetadataStore, copy: Remembering) -> MetadataSeen:
+def seen_of(store: MetadataStore, copy: CachingStore) -> MetadataSeen:
     """Return how far this node has seen a store outside of the cluster, of whose catalogue it keeps a copy."""
     revision, last_change = getattr(store, "seen", (0, 0))
     return MetadataSeen(revision, last_change, copy.fingerprint)

@@ -11,7 +11,7 @@ import asyncio
 from collections.abc import Callable, Iterable, Mapping
 
 from themis_server.config import Raft
-from themis_server.metadata import duties
+from themis_server.metadata import assignments
 from themis_server.metadata.topology import NodeReport, Topology
 from themis_server.observability.log import get_logger
 from themis_server.replication.driver import Driver
@@ -114,10 +114,10 @@ class Hosting:
     async def follow(self, topology: Topology, reports: Mapping[str, NodeReport]) -> None:
         """Bring the driver in line with a topology; waits until it is."""
         async with self._turn:
-            members = duties.memberships(topology)
-            mine = frozenset(duties.memberships_of(topology, self._node_id))
+            members = assignments.memberships(topology)
+            mine = frozenset(assignments.memberships_of(topology, self._node_id))
             hosted = frozenset(self._thread.views)
-            gone = duties.retired(topology, reports, self._node_id, hosted)
+            gone = assignments.removable_groups(topology, reports, self._node_id, hosted)
             others = frozenset(node.raft_id for node in topology.nodes if node.node_id != self._node_id)
 
             def apply(driver: Driver) -> tuple[list[int], list[int]]:
@@ -142,7 +142,7 @@ class Hosting:
 
     def witnessed(self, led: Iterable[int]) -> int:
         """Return the epoch up to which this node, as the leader of `led`, knows whom the groups shall consist of."""
-        return 0 if self._topology is None else duties.witnessed_epoch(self._topology, led)
+        return 0 if self._topology is None else assignments.report_epoch(self._topology, led)
 
 
 def _removed(driver: Driver, group: int) -> bool:

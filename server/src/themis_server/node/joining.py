@@ -9,7 +9,7 @@ from typing import Final
 
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata.joining import METHOD, JoinAnswer, JoinRequest, decode_answer
+from themis_server.metadata.join import METHOD, JoinRequest, JoinResponse, decode_response
 from themis_server.metadata.topology import Node
 from themis_server.node.peering import seeds
 from themis_server.observability.log import get_logger
@@ -26,7 +26,7 @@ _log = get_logger(__name__)
 _waits = _log.limited(burst=1, interval_s=10.0)
 
 
-async def join(config: Config, calls: PeerCalls, me: Node) -> JoinAnswer:
+async def join(config: Config, calls: PeerCalls, me: Node) -> JoinResponse:
     """Ask the seeds in turn until one admits this node.
 
     One that refuses need not have the last word: a list of seeds that all nodes share has this one in it, too.
@@ -42,7 +42,7 @@ async def join(config: Config, calls: PeerCalls, me: Node) -> JoinAnswer:
         may_admit_later = False
         for seed in seeds(config.cluster.join):
             try:
-                answer = decode_answer(await calls.call(seed, METHOD, request, timeout_s=_CALL_S))
+                answer = decode_response(await calls.call(seed, METHOD, request, timeout_s=_CALL_S))
             except PeerRefused as refused:
                 error = refused.as_error()
                 may_admit_later |= error is not None and error.retryable(with_key=True)  # a node is admitted once

@@ -16,20 +16,20 @@ from themis_server.admin.cluster import MetadataState
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError
+from themis_server.metadata.address_change import AddressAnnouncer
 from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.coordinator import KEY as COORDINATOR_KEY
-from themis_server.metadata.coordinator import Coordinator
+from themis_server.metadata.controller import KEY as COORDINATOR_KEY
+from themis_server.metadata.controller import PlacementController
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.leases import LeaseSweeper
-from themis_server.metadata.moving import Moving
 from themis_server.metadata.nodes import NodesView, Registration
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import Compacted, MetadataStore
-from themis_server.metadata.telling import Telling
 from themis_server.metadata.topology import Node, NodeReport, Topology, TopologyView
+from themis_server.metadata.topology_gossip import TopologyGossip
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.tasks import end_all, without_end
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
@@ -92,10 +92,10 @@ class Knowledge:
         lease_s = config.cluster.node_lease_s
         self.coordinator_id: str | None = None
         """The node that runs the placer, as far as is known."""
-        self.keeper = TopologyKeeper(store, view, fence, part.me)
+        self.keeper = TopologyManager(store, view, fence, part.me)
         self.nodes = NodesView(store, clock, self._changed)
         self._registration = Registration(store, part.report, lease_s, clock)
-        self._coordinator = Coordinator(
+        self._coordinator = PlacementController(
             store,
             view,
             self.keeper,
@@ -110,10 +110,10 @@ class Knowledge:
             lease_s,
             part.transfer,
         )
-        self._telling = Telling(
+        self._telling = TopologyGossip(
             config.node.id, view, part.leads_metadata, part.informed, self._absent, part.ask, part.dial
         )
-        self._moving = Moving(part.me, view, part.metadata_led, config.cluster.join, part.ask, part.find)
+        self._moving = AddressAnnouncer(part.me, view, part.metadata_led, config.cluster.join, part.ask, part.find)
         self.handlers: Mapping[str, Handler] = {**self._telling.handlers, **self._moving.handlers}
         """What other nodes may call."""
         self._sweeper = LeaseSweeper(store, clock, part.leads_metadata) if isinstance(store, EmbeddedStore) else None
@@ -125,15 +125,15 @@ class Knowledge:
 
     def state(self) -> MetadataState:
         """Return where the metadata is, and why it cannot be changed, if so."""
-        why = self.keeper.fence.refused
+        why = self.keeper.fence.rejection
         if not why and isinstance(self._store, EmbeddedStore) and not self._part.metadata_led():
             why = "the metadata has no leader: too few of the nodes that vote on it are heard"
         return MetadataState(self._config.metadata.store, why or None)
 
     async def find_back(self) -> None:
         """Ask the members that are known for a newer topology, if nobody is heard who brings it, from where it is."""
-        await self._moving.tell()
-        await self._telling.ask()
+        await self._moving.announce()
+        await self._telling.pull()
 
     async def start(self) -> None:
         """Load the catalog, and follow everything from now on."""
@@ -155,8 +155,8 @@ class Knowledge:
         await end_all([task for task in self._tasks if task.get_name() in ("registration", "coordinator", "duties")])
         try:
             async with asyncio.timeout(1.0):
-                await self._coordinator.end()
-                await self._registration.end()
+                await self._coordinator.stop()
+                await self._registration.stop()
         except (TimeoutError, ThemisServerError) as error:
             _log.info("registration.end.failed", why=str(error))
 

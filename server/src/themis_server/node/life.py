@@ -36,14 +36,14 @@ from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.joining import METHOD as JOIN
-from themis_server.metadata.joining import Joining
-from themis_server.metadata.keeper import load_or_create
-from themis_server.metadata.lastknown import Remembering
+from themis_server.metadata.join import METHOD as JOIN
+from themis_server.metadata.join import JoinService
+from themis_server.metadata.local_cache import CachingStore
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import KEY, NodeReport, Topology, TopologyView
 from themis_server.metadata.topology import Node as Entry
+from themis_server.metadata.topology_manager import load_or_create
 from themis_server.node import descriptors
 from themis_server.node.attendance import Attendance
 from themis_server.node.belonging import Belonging
@@ -331,7 +331,7 @@ class Node:
         self._serve_replicas()
         if self._port is not None:
             self._port.heard, self._port.lost = self._node_calls.heard, self._node_calls.lost
-            joining = Joining(
+            joining = JoinService(
                 self._knowledge.keeper, config.node.cluster, __version__, config.metadata.store, self._tokens.check
             )
             self._port.handlers |= {**service.handlers(host), **self._knowledge.handlers, JOIN: joining.handle}
@@ -389,7 +389,7 @@ class Node:
     def _catalog_store(self) -> MetadataStore:
         if self._external is None:
             return self._store
-        self._remembering = Remembering(self._store, LocalNotes(self._stores.state), "/catalog/")
+        self._remembering = CachingStore(self._store, LocalNotes(self._stores.state), "/catalog/")
         return self._remembering
 
     async def _close_store(self) -> None:
@@ -484,7 +484,7 @@ class Node:
                 health=lambda node_id: self._knowledge.nodes.health(node_id),
                 degraded=lambda: self._report().health == "degraded",
                 coordinates=lambda: self._knowledge.coordinates,
-                refused=lambda: self._fence.refused,
+                refused=lambda: self._fence.rejection,
                 clock=self._clock,
             ),
         )
@@ -510,8 +510,8 @@ class Node:
     def _report(self) -> NodeReport:
         """Return what this node has to say of itself now."""
         reasons = self._wellness.complaints()
-        if self._knowledge.keeper.fence.refused:
-            reasons.append(self._knowledge.keeper.fence.refused)
+        if self._knowledge.keeper.fence.rejection:
+            reasons.append(self._knowledge.keeper.fence.rejection)
         led = [view for view in list(self._replicating.thread.views.values()) if view.is_leader]
         return NodeReport(
             node_id=self.config.node.id,

@@ -62,7 +62,7 @@ class Doorman:
         self._instance = directory.instance
         self._claimed = 0
         self.topology = seen
-        why = releases.objection(seen.release, __version__) if seen else ""
+        why = releases.downgrade_error(seen.release, __version__) if seen else ""
         if why:
             raise StartRefusedError(f"node {config.node.id!r} cannot go on with {config.node.data_dir}: {why}")
 
@@ -97,14 +97,16 @@ class Doorman:
         if other.instance in known.removed:
             return Refusal("removed_node", f"node {other.node_id!r} was removed from the cluster")
         reached = known.release
-        why = releases.objection(reached, other.release) or releases.distance(reached, __version__, other.release)
+        why = releases.downgrade_error(reached, other.release) or releases.skew_error(
+            reached, __version__, other.release
+        )
         if why:
             return Refusal("version_unsupported", f"node {other.node_id!r} is not spoken to: {why}")
         entry = known.node(other.node_id)
         if entry is None:
             if other.epoch > known.epoch:
                 # It may well be in a newer topology; that is learnt from the members that are known (see
-                # `metadata.telling`), not believed on its word.
+                # `metadata.topology_gossip`), not believed on its word.
                 self._claimed = max(self._claimed, other.epoch)
                 return Refusal("stale_epoch", f"epoch {known.epoch} has no node {other.node_id!r}; a newer one may")
             return Refusal("unknown_node", f"epoch {known.epoch} has no node {other.node_id!r}; it must join first")

@@ -70,9 +70,9 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshot import Here, State
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.monitors import Monitors
@@ -99,7 +99,7 @@ class Parts:
     catalog: Catalog
     freshness: Freshness
     store: MetadataStore
-    keeper: TopologyKeeper
+    keeper: TopologyManager
     standing: Standing
     status: StatusService
     groups: Callable[[], Awaitable[Sequence[GroupStatus]]]

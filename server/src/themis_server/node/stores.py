@@ -101,7 +101,7 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
 
 
 class LocalNotes:
-    """The last known metadata of a node (`metadata.lastknown.LastKnown`), in its own state database.
+    """The last known metadata of a node (`metadata.local_cache.LocalCache`), in its own state database.
 
     A note is synced when it is made: what a node has seen must survive a power failure, or the fence would fall.
     """

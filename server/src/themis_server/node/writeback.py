@@ -21,13 +21,13 @@ from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.metadata import catalog, coordinator, writeback
+from themis_server.metadata import catalog, controller, writeback
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.lastknown import InMemory
+from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.metadata.store import Put
 from themis_server.metadata.topology import KEY, NODES, Topology
-from themis_server.metadata.writeback import Comparison, Known, Other, Stored
+from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
 from themis_server.node.external import check_kind, etcd_of
 from themis_server.node.peering import Doorman, PeerPort
 from themis_server.node.stores import LocalNotes
@@ -48,7 +48,7 @@ class WriteBackRefused(Exception):
 
 class _Directory(NamedTuple):
     identity: Identity
-    known: Known
+    known: CachedMetadata
 
 
 async def write_back(config: Config, without: Iterable[str], *, really: bool, say: Say) -> None:
@@ -71,7 +71,7 @@ async def write_back(config: Config, without: Iterable[str], *, really: bool, sa
             if not comparison.needed:
                 say("The store has all that the nodes have seen: there is nothing to write back.")
                 return
-            objection = comparison.objection()
+            objection = comparison.rejection_reason()
             if objection:
                 raise WriteBackRefused(f"{objection}. Nothing was changed.")
             if not really:
@@ -106,7 +106,7 @@ def _read(config: Config) -> _Directory:
                 raise WriteBackRefused(
                     "metadata.store is embedded: there is no store outside of the cluster to write to"
                 )
-            known = writeback.known(notes, etcd.seen_in(notes))
+            known = writeback.load_cached(notes, etcd.seen_in(notes))
         finally:
             engine.close()
     except (DataDirectoryError, EngineError) as refused:
@@ -140,15 +140,15 @@ async def _asked(calls: NodeCalls, topology: Topology, me: str) -> dict[str, Nod
     return await calls.ask_each(others, STATUS, encode_status_request(()), decode_status)
 
 
-async def _compared(config: Config, known: Known, calls: NodeCalls, without: frozenset[str]) -> Comparison:
+async def _compared(config: Config, known: CachedMetadata, calls: NodeCalls, without: frozenset[str]) -> Comparison:
     # Before the store is read: what changes meanwhile, nodes would have seen and the store, as it was read, would lack.
     answers = await _asked(calls, known.topology, config.node.id)
     etcd = etcd_of(config)
     assert etcd is not None
-    store = etcd.store(InMemory())  # which believes what it is shown
+    store = etcd.store(InMemoryCache())  # which believes what it is shown
     try:
         topology, entries = await store.get(KEY), await store.list(catalog.ROOT)
-        stored = Stored(
+        stored = StoreState(
             None if topology is None else topologies.decode(topology.data),
             0 if topology is None else topology.revision,
             entries,
@@ -157,16 +157,16 @@ async def _compared(config: Config, known: Known, calls: NodeCalls, without: fro
     finally:
         await store.close()
     others = [
-        Other(node_id)
+        PeerState(node_id)
         if status is None
-        else Other(node_id, status.epoch, *msgspec.structs.astuple(status.metadata_seen))
+        else PeerState(node_id, status.epoch, *msgspec.structs.astuple(status.metadata_seen))
         for node_id, status in sorted(answers.items())
     ]
     return Comparison(known, stored, others, without)
 
 
 def _show(me: str, comparison: Comparison, say: Say) -> None:
-    known, stored = comparison.known, comparison.stored
+    known, stored = comparison.cached, comparison.stored
     rows = [("", "epoch", "revision", "last change")]
     rows.append(
         (
@@ -200,12 +200,12 @@ async def _rewrite(config: Config, comparison: Comparison, say: Say) -> None:
     rewriting = etcd.rewriting()
     try:
         await rewriting.raise_revision(comparison.revision, lambda at: say(f"revision {at} of {comparison.revision}"))
-        for prefix in (NODES, coordinator.KEY, join_tokens.PREFIX):
+        for prefix in (NODES, controller.KEY, join_tokens.PREFIX):
             await rewriting.end_leases(prefix)
         await rewriting.change(comparison.catalog())
     finally:
         await rewriting.close()
-    store = etcd.store(InMemory())
+    store = etcd.store(InMemoryCache())
     try:
         topology = comparison.topology()
         was = {KEY: comparison.stored.topology_revision}
@@ -222,7 +222,7 @@ async def _rewrite(config: Config, comparison: Comparison, say: Say) -> None:
 async def _believed(calls: NodeCalls, comparison: Comparison, say: Say) -> None:
     """Wait until the nodes that were heard go by what was written."""
     topology = comparison.topology()
-    waited = {other.node_id for other in comparison.heard}
+    waited = {other.node_id for other in comparison.responders}
     deadline_s = time.monotonic() + _BELIEVED_S
     me = next(iter({node.node_id for node in topology.nodes} - {other.node_id for other in comparison.others}), "")
     while waited and time.monotonic() < deadline_s:

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from typing import Final
 
 import themis_native
-from themis_server.metadata.recovery import Configuration, Copy
+from themis_server.metadata.recovery import Configuration, ReplicaState
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.statemachine import meta
@@ -44,7 +44,7 @@ class LogClosure:
         return self.last_index + 1
 
 
-def read(log: Engine, state: Engine, group: int, me: int) -> tuple[Copy, Overlay]:
+def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState, Overlay]:
     """Describe a node's replica of a group, and return its state as of the end of the log. Writes nothing.
 
     Args:
@@ -64,7 +64,7 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[Copy, Overlay
         _, changed = replica.apply([entry], overlay)
         if changed:
             configurations.append(_configuration(replica))
-    copy = Copy(
+    copy = ReplicaState(
         group=group,
         term=hard_state.term,
         commit=max(hard_state.commit, applied),

@@ -82,7 +82,7 @@ class Conforming:
                 if replica.schema(number) < schema.revision:
                     await replica.propose(encode_command(SetSchema(number, schema.revision)))
                     goes_on = True
-                elif schema.asks:
+                elif schema.is_enforced:
                     goes_on |= self._check(replica, number, schema, now_s)
         return goes_on
 

@@ -23,7 +23,7 @@ async def begin(replicas: Iterable[Replica], topology: TopologyView) -> None:
 
     What does not work now, because the disk is full or somebody else leads, is left for the next time.
     """
-    rules = releases.rules(topology.current.release)
+    rules = releases.rules_version(topology.current.release)
     led = [replica for replica in replicas if replica.view.is_leader and replica.group != METADATA_GROUP]
     if rules:
         await asyncio.gather(*[_begin(replica, rules, topology) for replica in led if _lacks(replica, rules)])

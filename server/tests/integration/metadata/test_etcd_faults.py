@@ -25,10 +25,10 @@ from themis_server.metadata.catalog import Catalog, CollectionOptions, Namespace
 from themis_server.metadata.etcd import EtcdSettings, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.keeper import TopologyKeeper, load_or_create
-from themis_server.metadata.lastknown import InMemory, Remembering
+from themis_server.metadata.local_cache import CachingStore, InMemoryCache
 from themis_server.metadata.store import Compacted, Put
 from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import TopologyManager, load_or_create
 
 PREFIX = "/themis/test"
 _WAIT_S = 30
@@ -47,7 +47,7 @@ def three(tmp_path: Path) -> Iterator[EtcdCluster]:
 
 
 @asynccontextmanager
-async def opened(settings: EtcdSettings, local: InMemory | None = None) -> AsyncIterator[EtcdStore]:
+async def opened(settings: EtcdSettings, local: InMemoryCache | None = None) -> AsyncIterator[EtcdStore]:
     """A client, closed at the end."""
     store = EtcdStore(settings, PREFIX, local)
     try:
@@ -263,7 +263,7 @@ async def test_changes_that_were_compacted_while_etcd_was_away_are_listed_again(
             def compact(member: Member, allowed_s: float) -> object:
                 return member.kv.Compact(rpc.CompactionRequest(revision=last, physical=True), allowed_s)
 
-            await other._connection.call(compact, again=False)
+            await other._connection.call(compact, idempotent=False)
             store._connection._members = list(other._connection._members)
             with pytest.raises(Compacted):
                 await asyncio.wait_for(waiting, _WAIT_S)
@@ -276,7 +276,7 @@ async def test_changes_that_were_compacted_while_etcd_was_away_are_listed_again(
 
 
 async def test_an_etcd_that_was_restored_from_an_old_backup_takes_no_change(etcd: EtcdCluster, tmp_path: Path) -> None:
-    local = InMemory()
+    local = InMemoryCache()
     async with opened(etcd.settings(), local) as store:
         at = await store.put("/catalog/next_id", b"1")
         await asyncio.to_thread(etcd.back_up, tmp_path / "backup")
@@ -315,19 +315,19 @@ async def test_a_watch_that_opens_while_etcd_is_restored_does_not_wait_on_the_ol
 
 
 async def test_a_node_whose_etcd_was_restored_goes_on_with_what_it_knew(etcd: EtcdCluster, tmp_path: Path) -> None:
-    local = InMemory()
+    local = InMemoryCache()
 
     async with opened(etcd.settings(), local) as store:
         fence = Fence(local)
         view = TopologyView(await load_or_create(store, node(1), 2, 1, replicas=3, embedded=False, fence=fence))
-        keeper = TopologyKeeper(store, view, fence, lambda: node(1))
+        keeper = TopologyManager(store, view, fence, lambda: node(1))
         following = asyncio.create_task(keeper.follow())
         await asyncio.to_thread(etcd.back_up, tmp_path / "backup")
         await keeper.change(lambda topology: transitions.admit(topology, node(2)))
         await asyncio.to_thread(etcd.restore, tmp_path / "backup")
 
         async with asyncio.timeout(_WAIT_S):
-            while not fence.refused:
+            while not fence.rejection:
                 await asyncio.sleep(0.02)
         await refused(keeper.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED)
         assert view.epoch == 2
@@ -337,7 +337,7 @@ async def test_a_node_whose_etcd_was_restored_goes_on_with_what_it_knew(etcd: Et
         fence = Fence(local)
         restarted = await load_or_create(store, node(1), 2, 1, embedded=False, fence=fence)
         assert restarted == view.current
-        assert (await store._connection.call(_stored_epoch, again=True)) == 1
+        assert (await store._connection.call(_stored_epoch, idempotent=True)) == 1
 
 
 async def test_a_restored_etcd_that_others_have_written_to_since_is_recognised(
@@ -392,11 +392,11 @@ async def test_without_a_certificate_of_the_cluster_etcd_is_not_to_be_had(etcd: 
 
 
 async def test_a_node_starts_with_the_catalog_that_it_knew_while_etcd_is_away(etcd: EtcdCluster) -> None:
-    local = InMemory()
+    local = InMemoryCache()
     users = UrnPrefix("document", "app", "users")
 
-    def catalog(store: EtcdStore) -> tuple[Catalog, Remembering]:
-        remembering = Remembering(store, local, "/catalog/")
+    def catalog(store: EtcdStore) -> tuple[Catalog, CachingStore]:
+        remembering = CachingStore(store, local, "/catalog/")
         return Catalog(remembering, auto_create_namespaces=True, auto_create_collections=True), remembering
 
     async with opened(etcd.settings(), local) as store:

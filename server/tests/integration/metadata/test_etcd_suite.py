@@ -36,7 +36,7 @@ class EtcdContestant:
         def compact(member: Member, allowed_s: float) -> object:
             return member.kv.Compact(rpc.CompactionRequest(revision=revision, physical=True), allowed_s)
 
-        await self.store._connection.call(compact, again=False)
+        await self.store._connection.call(compact, idempotent=False)
 
     async def close(self) -> None:
         """Close both clients."""

@@ -15,7 +15,7 @@ from themis_server.admin.shard_state import ReplicaState
 from themis_server.errors import ErrorCode
 from themis_server.gateway.cluster_health import Leader
 from themis_server.metadata import transitions
-from themis_server.metadata.topology import ReplicaPlace
+from themis_server.metadata.topology import ReplicaPlacement
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.replication.outcome import NotLeader
 
@@ -94,7 +94,7 @@ async def test_more_replicas_than_nodes_are_found(cluster: Clustered) -> None:
 
 
 async def test_shards_with_a_single_copy_are_found(cluster: Clustered) -> None:
-    cluster.view.update(transitions.place(cluster.view.current, {1: [ReplicaPlace("node-1", "voter")]}))
+    cluster.view.update(transitions.place(cluster.view.current, {1: [ReplicaPlacement("node-1", "voter")]}))
 
     assert any("shard_001) with a single copy" in finding for finding in (await cluster.operations.state()).findings)
 
@@ -110,7 +110,9 @@ async def test_a_group_with_a_voter_that_is_far_behind_is_found(cluster: Cluster
 
 
 async def test_a_report_older_than_the_change_does_not_settle_a_shard(cluster: Clustered) -> None:
-    cluster.view.update(transitions.place(cluster.view.current, {1: [ReplicaPlace(name, "voter") for name in NAMES]}))
+    cluster.view.update(
+        transitions.place(cluster.view.current, {1: [ReplicaPlacement(name, "voter") for name in NAMES]})
+    )
 
     assert (await cluster.operations.state()).unsettled == ("shard_001",)
 
@@ -190,8 +192,8 @@ async def test_a_node_in_use_is_removed_only_by_force(cluster: Clustered) -> Non
 
 def move_off(cluster: Clustered, name: str) -> None:
     """Let the topology want everything of a node on the others; the leaders have not begun yet."""
-    others = [ReplicaPlace(each, "voter") for each in NAMES if each != name]
-    metadata = [*others, ReplicaPlace(name, "learner")]
+    others = [ReplicaPlacement(each, "voter") for each in NAMES if each != name]
+    metadata = [*others, ReplicaPlacement(name, "learner")]
     cluster.view.update(transitions.place(cluster.view.current, {1: others, 2: others}, metadata=metadata))
 
 
@@ -243,8 +245,8 @@ async def test_without_a_leader_those_that_have_a_replica_say_who_has_a_shard_al
     cluster: Clustered, told: str
 ) -> None:
     """`told`: whom the others know as voters; nobody, if they have not got anything yet, or were never to."""
-    alone = transitions.place(cluster.view.current, {2: [ReplicaPlace("node-3", "voter")]})
-    cluster.view.update(transitions.place(alone, {2: [ReplicaPlace("node-2", "voter")]}))
+    alone = transitions.place(cluster.view.current, {2: [ReplicaPlacement("node-3", "voter")]})
+    cluster.view.update(transitions.place(alone, {2: [ReplicaPlacement("node-2", "voter")]}))
     cluster.lead(2, "node-3")
     vote(cluster, 2, *filter(None, [told]))
     without(cluster, "node-3")

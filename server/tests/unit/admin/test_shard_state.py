@@ -7,7 +7,7 @@ import msgspec
 from server.tests.unit.clustered import NAMES, RAFT, READER, topology_of_three
 from themis_server.admin.shard_state import Told, assemble
 from themis_server.gateway.cluster_health import Leader
-from themis_server.metadata.topology import ReplicaPlace
+from themis_server.metadata.topology import ReplicaPlacement
 from themis_server.replication.views import GroupStatus
 
 TOPOLOGY = topology_of_three()
@@ -48,7 +48,7 @@ def test_a_leader_of_the_past_does_not_speak_for_the_shard() -> None:
 
 
 def test_a_replica_to_come_and_one_to_go_are_both_shown() -> None:
-    wanted = (*PLACES[:2], ReplicaPlace("node-4", "voter"), PLACES[3])
+    wanted = (*PLACES[:2], ReplicaPlacement("node-4", "voter"), PLACES[3])
 
     state = assemble(TOPOLOGY, "shard_001", 1, wanted, Leader("node-1", 7), {**all_say(), "node-4": {}})
 
@@ -85,7 +85,7 @@ def test_nobody_leads_and_nobody_answers() -> None:
 
 
 def test_one_copy_is_healthy_on_a_standalone_node_and_not_on_the_first_node_of_a_cluster() -> None:
-    places = (ReplicaPlace("node-1", "voter"),)
+    places = (ReplicaPlacement("node-1", "voter"),)
     told = {"node-1": {1: msgspec.structs.replace(LEADER, voters=(RAFT["node-1"],), learners=())}}
     found = []
     for peer in ("", "10.0.0.1:9080"):

@@ -44,7 +44,7 @@ def test_a_plan_says_what_becomes_of_each_group_and_what_may_be_lost(
         "33",
         "n002",
     ]
-    assert any("shard_002: what n003 and n004 and n005 acknowledged without n001." in line for line in shown)
+    assert any("shard_002: writes that n003 and n004 and n005 acknowledged without n001." in line for line in shown)
     assert any("UNDECIDED entries" in line for line in shown)
     assert any("Taken out of the cluster for good: n003, n004, n005. The epoch becomes 1040." in line for line in shown)
     assert shown[-1] == "Nothing was changed. With --out FILE it is kept."
@@ -73,11 +73,11 @@ def test_what_is_no_survey_is_refused(surveys: list[str], tmp_path: Path, capsys
     empty = tmp_path / "empty.json"
     empty.touch()
     for arguments, why in (
-        (["plan", str(empty)], "is no survey"),
+        (["plan", str(empty)], "is not a valid survey"),
         (["plan", str(tmp_path / "missing.json")], "cannot be read: No such file"),
         (["plan", surveys[0], surveys[0], "--lost", "n003"], "there are 2 surveys of n001"),
         (["survey", "--data", str(tmp_path / "nothing")], "is not the data directory of a node"),
-        (["apply", surveys[0], "--data", str(tmp_path), "--yes-data-may-be-lost"], "is no plan"),
+        (["apply", surveys[0], "--data", str(tmp_path), "--yes-data-may-be-lost"], "is not a valid plan"),
     ):
         assert main(["recover", *arguments]) == 1
         assert why in capsys.readouterr().err

@@ -24,7 +24,7 @@ from themis_server.gateway.records import Records
 from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.snapshot import Here
-from themis_server.metadata.catalog import NOTHING
+from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
@@ -188,7 +188,7 @@ async def test_a_collection_that_is_dropped_while_it_is_read_ends_the_query(node
     await worker.write(put(1))
     users = await worker.find()
     assert await worker.ask(EndScan(1, users, True), Collection | None) is None
-    await node.changes.drop_collection("app", "users", NOTHING)
+    await node.changes.drop_collection("app", "users", NO_EXTRAS)
     await refused(worker.ask(EndScan(1, users, True), Collection | None), ErrorCode.COLLECTION_NOT_FOUND)
     await node.catalog.ensure(prefix(), 5)
     instead = await worker.ask(EndScan(1, users, False), Collection | None)

@@ -18,7 +18,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
 from themis_server.gateway.read_session import Reads
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NOTHING, IndexRecord
+from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.step_sizes import StepSizes
@@ -228,7 +228,7 @@ async def indexed(asker: _Asker) -> _Asker:
         await asker.put(key, msgspec.json.encode({"team": team, "number": number}), "players")
     catalog = asker.node.catalog
     wanted = IndexRecord(number=0, name="team", type="persistent", fields=("team",), sparse=False, created_ms=0)
-    await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NOTHING)
+    await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NO_EXTRAS)
     indexing = Indexing(asker.node.replicas, catalog, StepSizes())
     while [steps async for steps in indexing.steps()]:
         pass

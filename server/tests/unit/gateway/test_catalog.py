@@ -9,7 +9,7 @@ from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.catalog import Done, Remembered
-from themis_server.metadata.catalog import NOTHING, CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions, NamespaceOptions
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys
@@ -78,7 +78,7 @@ async def test_a_retry_after_a_crash_is_still_a_retry(node: InProcess) -> None:
 async def test_a_request_that_failed_is_not_remembered(node: InProcess) -> None:
     await create(node, "app", None)
     await refused(create(node, "app", "k"), ErrorCode.NAMESPACE_EXISTS)
-    await node.changes.drop_namespace("app", force=False, alongside=NOTHING)
+    await node.changes.drop_namespace("app", force=False, alongside=NO_EXTRAS)
 
     assert not (await create(node, "app", "k")).replayed
 
@@ -139,7 +139,7 @@ async def test_a_key_is_forgotten_when_its_time_has_passed(node: InProcess) -> N
 async def test_a_drop_removes_the_data_from_every_shard(node: InProcess) -> None:
     await filled(node, "users", "orders")
 
-    await node.changes.drop_collection("app", "users", NOTHING)
+    await node.changes.drop_collection("app", "users", NO_EXTRAS)
 
     assert entities(node) == 20
     assert await node.catalog.unfinished_drops() == []
@@ -148,7 +148,7 @@ async def test_a_drop_removes_the_data_from_every_shard(node: InProcess) -> None
 async def test_a_namespace_dropped_by_force_takes_all_its_data_along(node: InProcess) -> None:
     await filled(node, "users", "orders")
 
-    await node.changes.drop_namespace("app", force=True, alongside=NOTHING)
+    await node.changes.drop_namespace("app", force=True, alongside=NO_EXTRAS)
 
     assert entities(node) == 0
     assert node.catalog.namespaces == {}
@@ -171,7 +171,7 @@ async def test_a_drop_that_a_shard_did_not_confirm_stays_owed() -> None:
         await filled(node, "users")
         node.lost = lambda group: group == 1
 
-        await node.changes.drop_collection("app", "users", NOTHING)
+        await node.changes.drop_collection("app", "users", NO_EXTRAS)
         assert (node.catalog.collections, await node.catalog.unfinished_drops() != []) == ({}, True)
         node.lost = lambda group: False
         await node.changes.finish_drops()

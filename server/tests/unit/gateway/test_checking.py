@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import as_known
-from themis_server.metadata.catalog import NOTHING, schema_key
+from themis_server.metadata.catalog import NO_EXTRAS, schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
 from themis_server.query.store import Mutation
@@ -96,6 +96,6 @@ async def test_a_dropped_schema_asks_nothing_and_writes_go_on(node: InProcess) -
     await _set_behind_its_back(node)
     await node.open()
     collection = node.catalog.by_prefix[prefix().text]
-    await node.catalog.set_schema(collection, SchemaRecord(), NOTHING)
+    await node.catalog.set_schema(collection, SchemaRecord(), NO_EXTRAS)
     await _put(node, b'{"n":"text"}')
     await _patch(node, b'{"n":"text"}')

@@ -12,7 +12,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, docum
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
-from themis_server.metadata.catalog import NOTHING, CollectionOptions
+from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -46,7 +46,7 @@ async def test_a_collection_that_was_dropped_and_made_anew_elsewhere_is_the_new_
     for turn in range(6):
         maker, asker = nodes[turn % 3], nodes[(turn + 1) % 3]
         await put(asker, 1, b'{"old":true}')
-        await maker.changes.drop_collection("app", "users", NOTHING)
+        await maker.changes.drop_collection("app", "users", NO_EXTRAS)
         await maker.catalog.create_collection(prefix(), CollectionOptions(), 5)
 
         await put(asker, 1, b'{"new":%d}' % turn)
@@ -73,7 +73,7 @@ async def remade(cluster: InProcessCluster) -> tuple[InProcess, InProcess]:
     await put(asker, 1, b'{"old":true}')
     await asker.entities.write(WriteOp.PUT, *split_urn(urn(2, "orders")), b"{}", None, None)
     hold_back(asker)
-    await maker.changes.drop_collection("app", "users", NOTHING)
+    await maker.changes.drop_collection("app", "users", NO_EXTRAS)
     await maker.catalog.create_collection(prefix(), CollectionOptions(), 5)
     return asker, maker
 
@@ -85,7 +85,7 @@ async def test_a_collection_that_was_made_anew_elsewhere_has_its_new_model(
     asker, maker, _ = cluster.nodes.values()
     await put(asker, 1)
     hold_back(asker)
-    await maker.changes.drop_collection("app", "users", NOTHING)
+    await maker.changes.drop_collection("app", "users", NO_EXTRAS)
     made = await maker.catalog.create_collection(prefix(model="graph"), CollectionOptions(), 5)
 
     look_up = asker.router.collection_for_write if to_write else asker.router.collection
@@ -97,7 +97,7 @@ async def test_a_name_is_free_again_when_another_node_has_dropped_it(cluster: In
     asker, maker, _ = cluster.nodes.values()
     await put(asker, 1)
     hold_back(asker)
-    await maker.changes.drop_collection("app", "users", NOTHING)
+    await maker.changes.drop_collection("app", "users", NO_EXTRAS)
 
     async def create(model: str) -> tuple[int, bytes]:
         await asker.catalog.create_collection(prefix(model=model), CollectionOptions(), 5)
@@ -158,7 +158,7 @@ async def test_a_batch_read_says_that_its_collection_was_dropped(cluster: InProc
     asker, maker, _ = cluster.nodes.values()
     await put(asker, 1)
     hold_back(asker)
-    await maker.changes.drop_collection("app", "users", NOTHING)
+    await maker.changes.drop_collection("app", "users", NO_EXTRAS)
 
     ((_, _, error),), _ = await asker.batches.read([urn(1)], STRONG)
 
@@ -190,7 +190,7 @@ async def test_a_drop_reaches_every_shard_wherever_it_is_led(cluster: InProcessC
     await nodes[0].batches.write(WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
     collection = await nodes[1].router.collection(prefix().text)
 
-    await nodes[1].changes.drop_collection("app", "users", NOTHING)
+    await nodes[1].changes.drop_collection("app", "users", NO_EXTRAS)
 
     assert await nodes[1].catalog.unfinished_drops() == []
     for replica in [cluster.leader(group).replicas.by_group[group] for group in range(1, 5)]:

@@ -9,7 +9,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.graphs import GraphChanges
 from themis_server.metadata import embedded
-from themis_server.metadata.catalog import NOTHING, Alongside, Catalog, CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog import NO_EXTRAS, Catalog, CollectionOptions, NamespaceOptions, TransactionExtras
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.metadata.store import Put
 
@@ -137,7 +137,7 @@ async def test_of_two_alterations_at_once_one_is_told_of_the_conflict(catalog: C
 
 
 async def test_what_a_change_writes_beside_itself_is_in_the_same_transaction(node: InProcess) -> None:
-    await node.catalog.create_namespace("app", NamespaceOptions(), 5, Alongside({}, (Put("/beside", b"1"),)))
+    await node.catalog.create_namespace("app", NamespaceOptions(), 5, TransactionExtras({}, (Put("/beside", b"1"),)))
 
     beside, namespace = await node.store.get("/beside"), node.catalog.namespace("app")
 
@@ -232,7 +232,7 @@ async def test_another_node_sees_a_change_through_its_watch(node: InProcess) -> 
     collection = await node.catalog.ensure(USERS, 5)
     await node.catalog.begin_drop_collection("app", "users")
     again = await node.catalog.ensure(USERS, 5)
-    await asyncio.wait_for(other.reached(again.revision), 10)
+    await asyncio.wait_for(other.wait_for_revision(again.revision), 10)
 
     assert other.by_prefix[USERS.text] == again != collection
     watch.cancel()
@@ -241,7 +241,7 @@ async def test_another_node_sees_a_change_through_its_watch(node: InProcess) -> 
 async def test_a_catalog_that_fell_too_far_behind_reads_everything_again(
     node: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(embedded, "_REMEMBERED_EVENTS", 4)
+    monkeypatch.setattr(embedded, "_RETAINED_EVENTS", 4)
     await node.catalog.ensure(prefix("gone"), 5)
     await node.crash()
     other = Catalog(node.store, auto_create_namespaces=True, auto_create_collections=True)
@@ -251,7 +251,7 @@ async def test_a_catalog_that_fell_too_far_behind_reads_everything_again(
         last = await node.catalog.ensure(prefix(f"c{number}"), 5)
 
     watch = asyncio.create_task(other.follow())
-    await asyncio.wait_for(other.reached(last.revision), 10)
+    await asyncio.wait_for(other.wait_for_revision(last.revision), 10)
 
     assert other.collections == node.catalog.collections
     assert other.by_prefix == node.catalog.by_prefix
@@ -265,7 +265,7 @@ async def test_a_namespace_takes_its_graphs_along(catalog: Catalog) -> None:
     await catalog.ensure(USERS, 5)
     changes = GraphChanges(catalog)
     record = GraphRecord((EdgeDefinition("knows", ("users",), ("users",)),), ("cities",), 5)
-    await changes.create("app", "friends", record, NOTHING)
+    await changes.create("app", "friends", record, NO_EXTRAS)
     assert [found.record.model for _, found in sorted(catalog.collections["app"].items())] == [
         "document",
         "graph",
@@ -275,13 +275,13 @@ async def test_a_namespace_takes_its_graphs_along(catalog: Catalog) -> None:
     await catalog.begin_drop_namespace("app", force=True)
     await catalog.load()
 
-    assert not catalog.graphs.of("app")
+    assert not catalog.graphs.in_namespace("app")
 
 
 async def test_a_graph_is_created_once(catalog: Catalog) -> None:
     await catalog.ensure(USERS, 5)
     record = GraphRecord((), (), 5)
-    attempts = [GraphChanges(catalog).create("app", "friends", record, NOTHING) for _ in range(3)]
+    attempts = [GraphChanges(catalog).create("app", "friends", record, NO_EXTRAS) for _ in range(3)]
     results = await asyncio.gather(*attempts, return_exceptions=True)
 
     errors = [result for result in results if isinstance(result, ThemisServerError)]

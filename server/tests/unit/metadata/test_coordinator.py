@@ -14,14 +14,14 @@ from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.coordinator import KEY, Coordinator
+from themis_server.metadata.controller import KEY, PlacementController
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.keeper import TopologyKeeper, load_or_create
 from themis_server.metadata.leases import LeaseSweeper
 from themis_server.metadata.nodes import NodesView
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.topology import NODES, NodeReport, TopologyView
+from themis_server.metadata.topology_manager import TopologyManager, load_or_create
 from themis_server.statemachine.meta import GROUP
 
 LEASE_S = 3.0
@@ -41,12 +41,12 @@ class Candidate:
         self.view = TopologyView(topology)
         self.nodes = NodesView(member.store, group.clock, lambda: self.coordinator.wake())
         self.release = node(number).version
-        self.keeper = TopologyKeeper(
+        self.keeper = TopologyManager(
             member.store, self.view, Fence(), lambda: replace(node(number), version=self.release)
         )
         self.asked: list[Transfer] = []
         self.refuses = False
-        self.coordinator = Coordinator(
+        self.coordinator = PlacementController(
             member.store,
             self.view,
             self.keeper,
@@ -74,7 +74,7 @@ class Cluster:
 
     async def start(self, stack: AsyncExitStack) -> None:
         topology = await load_or_create(self.leader, node(1), 4, 1, replicas=3)
-        keeper = TopologyKeeper(self.leader, TopologyView(topology), Fence(), lambda: node(1))
+        keeper = TopologyManager(self.leader, TopologyView(topology), Fence(), lambda: node(1))
         for number in (2, 3):
             await keeper.change(lambda known, number=number: transitions.admit(known, node(number)))  # type: ignore[misc]
             topology = await keeper.change(lambda known, number=number: transitions.enter(known, node(number)))  # type: ignore[misc]
@@ -110,7 +110,7 @@ async def test_one_of_all_coordinates_and_another_takes_over(cluster: Cluster) -
     await asyncio.gather(first.step(), second.step())
     assert [first.active, second.active].count(True) == 1
     holder, other = (first, second) if first.active else (second, first)
-    await holder.end()
+    await holder.stop()
     cluster.group.send()
     await other.step()
 
@@ -279,4 +279,4 @@ async def test_run_plans_when_it_is_woken(cluster: Cluster) -> None:
     await until(lambda: first.asked)
 
     task.cancel()
-    await first.coordinator.end()
+    await first.coordinator.stop()

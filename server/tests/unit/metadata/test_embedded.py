@@ -107,7 +107,7 @@ async def test_a_change_is_published_before_its_maker_is_answered(store: Embedde
 
 
 async def test_a_watch_from_before_what_is_remembered_says_so(node: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(embedded, "_REMEMBERED_EVENTS", 3)
+    monkeypatch.setattr(embedded, "_RETAINED_EVENTS", 3)
     start = await node.store.put("/a", b"0")
     await node.crash()  # the store of the new start remembers three
     for number in range(3):
@@ -124,7 +124,7 @@ async def test_a_watch_from_before_what_is_remembered_says_so(node: InProcess, m
 async def test_a_watch_that_falls_behind_while_it_runs_says_so(
     node: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(embedded, "_REMEMBERED_EVENTS", 3)
+    monkeypatch.setattr(embedded, "_RETAINED_EVENTS", 3)
     await node.crash()
     start = await node.store.put("/a", b"0")
     events = node.store.watch("/", start)

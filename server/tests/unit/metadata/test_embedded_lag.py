@@ -19,7 +19,7 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.metadata import catalog as catalogs
 from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
-from themis_server.metadata.lastknown import InMemory, Remembering
+from themis_server.metadata.local_cache import CachingStore, InMemoryCache
 from themis_server.metadata.store import Compacted, Put, WatchEvent
 from themis_server.statemachine import meta
 from themis_server.storage.engine import DiskFull
@@ -96,7 +96,7 @@ async def test_a_watch_over_an_installed_snapshot_is_compacted_and_a_new_one_goe
     await group.leader.store.put("/a", b"2")
 
     follower.take_snapshot_of(group.leader)
-    follower.store.replaced()
+    follower.store.on_snapshot_installed()
 
     with pytest.raises(Compacted):
         await watching
@@ -182,7 +182,7 @@ async def test_what_is_seen_too_late_is_not_said_to_have_failed(
 ) -> None:
     leading, _ = pair
     with pytest.raises(Exception, match="has not seen the change"):
-        await leading.reached(1000, 0.01)
+        await leading.wait_for_revision(1000, 0.01)
 
 
 async def test_a_catalog_that_cannot_look_stays_as_it_was_and_goes_on_later(
@@ -198,7 +198,7 @@ async def test_a_catalog_that_cannot_look_stays_as_it_was_and_goes_on_later(
 
     group.down = False
     made = await lagging.create_namespace("other", NamespaceOptions(), 5)
-    await leading.reached(made.revision)
+    await leading.wait_for_revision(made.revision)
     assert leading.namespace("other")
 
 
@@ -206,8 +206,8 @@ async def test_a_catalog_that_cannot_look_stays_as_it_was_and_goes_on_later(
 
 
 async def test_a_copy_is_listed_only_when_asked_for_and_the_store_is_away(group: LaggingGroup) -> None:
-    local = InMemory()
-    remembering = Remembering(group.leader.store, local, "/catalog/")
+    local = InMemoryCache()
+    remembering = CachingStore(group.leader.store, local, "/catalog/")
     await remembering.put("/catalog/a", b"1")
     await remembering.list("/catalog/")
     remembering.flush()
@@ -218,9 +218,9 @@ async def test_a_copy_is_listed_only_when_asked_for_and_the_store_is_away(group:
 
 
 async def test_a_copy_follows_the_watch_of_its_prefix(group: LaggingGroup) -> None:
-    local = InMemory()
+    local = InMemoryCache()
     store = group.leader.store
-    remembering = Remembering(store, local, "/catalog/")
+    remembering = CachingStore(store, local, "/catalog/")
     await store.put("/catalog/a", b"1")
     await store.put("/catalog/b", b"1")
     listing = await remembering.list("/catalog/")
@@ -230,12 +230,12 @@ async def test_a_copy_follows_the_watch_of_its_prefix(group: LaggingGroup) -> No
     await taken(events, 2)
     remembering.flush()
 
-    kept = Remembering(store, local, "/catalog/")._kept()
+    kept = CachingStore(store, local, "/catalog/")._cached_listing()
     assert kept is not None
     assert (sorted(kept.values), kept.revision) == (["/catalog/b", "/catalog/c"], revision)
 
 
-class SmallDisk(InMemory):
+class SmallDisk(InMemoryCache):
     """Notes on a disk that is full at first."""
 
     full = True
@@ -256,7 +256,7 @@ async def until(condition: Callable[[], object]) -> None:
 
 async def test_a_copy_is_saved_as_soon_as_there_is_space(group: LaggingGroup) -> None:
     local = SmallDisk()
-    await Remembering(group.leader.store, local, "/catalog/").list("/catalog/")
+    await CachingStore(group.leader.store, local, "/catalog/").list("/catalog/")
     await until(lambda: local.tried == 1)
     assert local.values == {}
 
@@ -266,7 +266,7 @@ async def test_a_copy_is_saved_as_soon_as_there_is_space(group: LaggingGroup) ->
 
 async def test_a_full_disk_keeps_no_node_from_stopping(group: LaggingGroup) -> None:
     local = SmallDisk()
-    remembering = Remembering(group.leader.store, local, "/catalog/")
+    remembering = CachingStore(group.leader.store, local, "/catalog/")
     await remembering.list("/catalog/")
 
     remembering.flush()

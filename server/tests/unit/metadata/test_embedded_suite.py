@@ -24,7 +24,7 @@ class EmbeddedContestant:
         """Forget all changes, as if both had been sent a snapshot."""
         await self.group.followers[0].barrier()
         for member in (self.group.leader, *self.group.followers):
-            member.store.replaced()
+            member.store.on_snapshot_installed()
 
 
 class TestEmbeddedStore(StoreSuite):

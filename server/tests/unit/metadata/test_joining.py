@@ -13,10 +13,10 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.ids import raft_id
 from themis_server.metadata import transitions
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.joining import Joining, JoinRequest, decode_answer
-from themis_server.metadata.keeper import TopologyKeeper, load_or_create
+from themis_server.metadata.join import JoinRequest, JoinService, decode_response
 from themis_server.metadata.releases import compatible
 from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.topology_manager import TopologyManager, load_or_create
 from themis_server.peer import Identity
 
 INSTANCE = "0123456789abcdef0123456789abcdef"
@@ -36,8 +36,8 @@ class Seed:
 
     async def start(self) -> None:
         self.view = TopologyView(await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="id"))
-        keeper = TopologyKeeper(self.store, self.view, Fence(), lambda: node(1))
-        self.joining = Joining(keeper, "themis", "0.1.0", "embedded", self._check)
+        keeper = TopologyManager(self.store, self.view, Fence(), lambda: node(1))
+        self.joining = JoinService(keeper, "themis", "0.1.0", "embedded", self._check)
 
     @staticmethod
     async def _check(token: str) -> None:
@@ -56,7 +56,7 @@ async def seed() -> Seed:
 
 
 async def test_an_admitted_node_is_told_the_topology_that_it_is_in(seed: Seed) -> None:
-    answer = decode_answer(await seed.ask(REQUEST))
+    answer = decode_response(await seed.ask(REQUEST))
 
     topology = answer.decoded()
     assert topology == seed.view.current
@@ -104,7 +104,7 @@ async def test_a_name_that_is_taken_is_refused(seed: Seed) -> None:
 
 async def test_a_removed_data_directory_is_refused(seed: Seed) -> None:
     await seed.ask(REQUEST)
-    await seed.joining._keeper.change(lambda topology: transitions.remove(topology, "node-2"))
+    await seed.joining._topology_manager.change(lambda topology: transitions.remove(topology, "node-2"))
 
     await refused(seed.ask(REQUEST), ErrorCode.NODE_REMOVED)
 

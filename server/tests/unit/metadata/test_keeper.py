@@ -13,15 +13,15 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import keeper as keepers
 from themis_server.metadata import topology as topologies
+from themis_server.metadata import topology_manager as keepers
 from themis_server.metadata import transitions
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.fencing import Fence
-from themis_server.metadata.keeper import TopologyKeeper, load_or_create
-from themis_server.metadata.lastknown import InMemory
+from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.metadata.store import Delete, Put, Value, WatchEvent
 from themis_server.metadata.topology import KEY, Node, Topology, TopologyView
+from themis_server.metadata.topology_manager import TopologyManager, load_or_create
 from themis_server.storage.engine import DiskFull
 
 
@@ -36,13 +36,13 @@ class Cluster:
     def __init__(self) -> None:
         self.group = LaggingGroup()
         self.store: EmbeddedStore = self.group.followers[0].store
-        self.local = InMemory()
+        self.local = InMemoryCache()
 
     async def start(self) -> None:
         fence = Fence(self.local)
         topology = await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="c", fence=fence)
         self.view = TopologyView(topology)
-        self.keeper = TopologyKeeper(self.store, self.view, fence, lambda: node(1))
+        self.keeper = TopologyManager(self.store, self.view, fence, lambda: node(1))
 
     async def overwrite(self, topology: Topology) -> None:
         """Set the stored topology behind everybody's back, as a restored backup does."""
@@ -163,7 +163,7 @@ async def test_a_late_answer_is_not_taken_for_a_store_that_went_back_in_time(clu
     topology = await keepers.change(store, fence, lambda t: transitions.admit(t, node(3)))
 
     assert [one.node_id for one in topology.nodes] == ["n001", "n002", "n003"]
-    assert not fence.refused
+    assert not fence.rejection
 
 
 # Following
@@ -185,7 +185,7 @@ async def test_a_snapshot_of_the_metadata_reaches_the_view(cluster: Cluster) -> 
         assert cluster.view.epoch == 1
 
         follower.take_snapshot_of(cluster.group.leader)
-        follower.store.replaced()
+        follower.store.on_snapshot_installed()
         await until(lambda: cluster.view.epoch == 2)
 
 
@@ -222,7 +222,7 @@ async def test_late_news_are_not_taken_for_a_store_that_went_back_in_time(cluste
 class Watched(Fence):
     """Notes every refusal."""
 
-    def __init__(self, local: InMemory, refusals: list[str]) -> None:
+    def __init__(self, local: InMemoryCache, refusals: list[str]) -> None:
         self._refusals = refusals
         super().__init__(local)
 
@@ -252,9 +252,9 @@ async def test_a_node_brings_its_own_entry_up_to_date_when_the_store_is_back(clu
     moved = replace(node(1), endpoint="http://elsewhere")
     cluster.group.down = True
     fence = Fence(cluster.local)
-    topology = await load_or_create(cluster.store, moved, 2, 1, fence=fence, patience_s=0.1)
+    topology = await load_or_create(cluster.store, moved, 2, 1, fence=fence, timeout_s=0.1)
     view = TopologyView(topology)
-    task = asyncio.create_task(TopologyKeeper(cluster.store, view, fence, lambda: moved).follow())
+    task = asyncio.create_task(TopologyManager(cluster.store, view, fence, lambda: moved).follow())
     await asyncio.sleep(0.03)
     assert view.current.nodes[0].endpoint == node(1).endpoint
 
@@ -308,9 +308,9 @@ async def test_an_older_topology_is_refused_by_name_and_changes_with_it(cluster:
     old = await ahead(cluster)
     async with following(cluster):
         await cluster.overwrite(old)
-        await until(lambda: cluster.keeper.fence.refused)
+        await until(lambda: cluster.keeper.fence.rejection)
 
-        assert "metadata store is older than this node has seen" in cluster.keeper.fence.refused
+        assert "metadata store is older than this node has seen" in cluster.keeper.fence.rejection
         assert cluster.view.epoch == 3
         error = await refused(
             cluster.keeper.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED
@@ -340,7 +340,7 @@ async def test_an_empty_store_is_refused_and_not_filled_anew(cluster: Cluster) -
     await cluster.start()
 
     assert cluster.view.epoch == 1
-    assert "it has no topology" in cluster.keeper.fence.refused
+    assert "it has no topology" in cluster.keeper.fence.rejection
     assert await cluster.group.leader.store.get(KEY) is None
 
 
@@ -351,7 +351,7 @@ async def test_the_fence_outlasts_a_restart(cluster: Cluster) -> None:
     await cluster.start()
 
     assert cluster.view.epoch == 3
-    assert cluster.keeper.fence.refused
+    assert cluster.keeper.fence.rejection
 
 
 async def test_a_store_that_is_right_again_is_believed_again(cluster: Cluster) -> None:
@@ -359,9 +359,9 @@ async def test_a_store_that_is_right_again_is_believed_again(cluster: Cluster) -
     newest = cluster.view.current
     async with following(cluster):
         await cluster.overwrite(old)
-        await until(lambda: cluster.keeper.fence.refused)
+        await until(lambda: cluster.keeper.fence.rejection)
         await cluster.overwrite(newest)
-        await until(lambda: not cluster.keeper.fence.refused)
+        await until(lambda: not cluster.keeper.fence.rejection)
 
     assert (await cluster.keeper.change(lambda t: transitions.set_replicas(t, 5))).epoch == 4
 
@@ -403,8 +403,8 @@ async def test_a_store_that_takes_no_changes_just_now_excludes_nobody(cluster: C
     fence = Fence(cluster.local)
 
     view = TopologyView(await load_or_create(store, moved, 2, 1, fence=fence))
-    keeper = TopologyKeeper(store, view, fence, lambda: moved)
-    await refused(keeper._enter(), code)
+    keeper = TopologyManager(store, view, fence, lambda: moved)
+    await refused(keeper._update_entry(), code)
 
     assert view.epoch == 1
     assert keeper.excluded is None

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.moving import METHOD, Moving
+from themis_server.metadata.address_change import METHOD, AddressAnnouncer
 from themis_server.metadata.topology import Node, TopologyView
 from themis_server.peer import Identity
 
@@ -25,7 +25,7 @@ class Returned:
         self.told: list[tuple[str, str, str, bytes]] = []
         self.found: list[tuple[str, str]] = []
         me = replace(node(3), peer=HERE) if moved else node(3)
-        self.moving = Moving(
+        self.moving = AddressAnnouncer(
             lambda: me, TopologyView(known), lambda: led, seeds, self._ask, lambda who, at: self._find(who, at)
         )
 
@@ -44,7 +44,7 @@ class Returned:
 async def test_everybody_is_told_and_the_seeds_too() -> None:
     returned = Returned(seeds=("db1:9080", HERE))
 
-    await returned.moving.tell()
+    await returned.moving.announce()
 
     assert returned.told == [
         (node(1).node_id, node(1).peer, METHOD, HERE.encode()),
@@ -55,7 +55,7 @@ async def test_everybody_is_told_and_the_seeds_too() -> None:
 
 @pytest.mark.parametrize("returned", [Returned(moved=False), Returned(led=True)], ids=["where it was", "heard"])
 async def test_nobody_is_told_what_is_known_or_can_be_entered(returned: Returned) -> None:
-    await returned.moving.tell()
+    await returned.moving.announce()
 
     assert returned.told == []
 

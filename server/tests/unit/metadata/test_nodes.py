@@ -68,7 +68,7 @@ async def test_a_node_is_down_until_it_reports_and_when_it_says_goodbye(watched:
     await until(lambda: watched.view.health("n002") == "healthy")
     assert watched.view.reports == {"n002": watched.said}
 
-    await watched.registration.end()
+    await watched.registration.stop()
     await until(lambda: watched.view.health("n002") == "down")
 
 
@@ -149,7 +149,7 @@ async def test_it_is_known_since_when_nodes_are_away(watched: Watched) -> None:
     await until(lambda: watched.view.health("n002") == "healthy")
     assert watched.view.absent_since_s(TOPOLOGY) == {"n001": began_s}
 
-    await watched.registration.end()
+    await watched.registration.stop()
     await until(lambda: watched.view.health("n002") == "down")
 
     assert watched.view.absent_since_s(TOPOLOGY) == {"n001": began_s, "n002": began_s + 5}
@@ -162,7 +162,7 @@ async def test_an_absence_that_has_ended_does_not_count_for_the_next(watched: Wa
     await until(lambda: watched.view.health("n002") == "healthy")  # and nobody asks while it is there
     watched.clock.advance(86_400)
 
-    await watched.registration.end()
+    await watched.registration.stop()
     await until(lambda: watched.view.health("n002") == "down")
 
     assert watched.view.absent_since_s(TOPOLOGY)["n002"] == began_s + 86_400

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import World, node
 from themis_server.metadata import transitions
-from themis_server.metadata.placer import Observed, Settings, plan
-from themis_server.metadata.placer.survey import Survey
+from themis_server.metadata.placer import Observations, Settings, plan
+from themis_server.metadata.placer.cluster_state import ClusterState
 from themis_server.metadata.topology import NodeKind
 from themis_server.statemachine.meta import GROUP
 
@@ -159,16 +159,16 @@ def test_a_majority_is_there_before_and_after_and_none_that_lives_is_given_up_wh
 ) -> None:
     world = World([node(n) for n in range(1, 6)], shards=1)
     world.stop(*[f"n00{n}" for n in away.split()])
-    survey = Survey(world.topology, Observed(world.reports()), 0, Settings())
+    survey = ClusterState(world.topology, Observations(world.reports()), 0, Settings())
 
-    assert survey.safe({"n001", "n002", "n003"}, {f"n00{n}" for n in then.split()}) is safe
+    assert survey.is_safe_change({"n001", "n002", "n003"}, {f"n00{n}" for n in then.split()}) is safe
 
 
 def test_what_is_reported_by_an_older_topology_is_not_taken_for_settled() -> None:
     world = World([node(n) for n in range(1, 4)], shards=40)
     world.settle()
     world.join(node(4))
-    before = Observed(world.reports())
+    before = Observations(world.reports())
     first = plan(world.topology, before, world.now_s, world.settings)
     assert first.topology is not None
 
@@ -180,7 +180,7 @@ def test_a_shard_that_two_nodes_claim_to_lead_is_left_alone() -> None:
     reports = world.reports()
     reports["n002"] = replace(reports["n002"], led=(1,), epoch=9)
 
-    made = plan(world.topology, Observed(reports), 0, world.settings)
+    made = plan(world.topology, Observations(reports), 0, world.settings)
 
     assert made.topology is not None
     assert [len(shard.voters) for shard in made.topology.shards] == [1, 3]
@@ -191,7 +191,7 @@ def test_the_report_of_another_data_directory_under_the_name_of_a_node_counts_fo
     reports = world.reports()
     reports["n002"] = replace(reports["n002"], instance="another directory")
 
-    assert plan(world.topology, Observed(reports), 0, world.settings).topology is None
+    assert plan(world.topology, Observations(reports), 0, world.settings).topology is None
 
 
 # Another number of replicas

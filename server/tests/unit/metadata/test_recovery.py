@@ -13,16 +13,16 @@ from themis_server.metadata.recovery import (
     EPOCHS_SKIPPED,
     TERMS_SKIPPED,
     Configuration,
-    Copy,
     GroupPlan,
     Plan,
     RecoveryRefused,
+    ReplicaState,
     Survey,
     decode,
     encode,
-    make,
+    make_plan,
 )
-from themis_server.metadata.topology import ReplicaPlace, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology
 
 ALL = ("n001", "n002", "n003", "n004", "n005")
 
@@ -38,10 +38,10 @@ def topology(
         epoch=epoch,
         nodes=nodes,
         shards=tuple(
-            msgspec.structs.replace(shard, replicas=tuple(ReplicaPlace(name, "voter") for name in voters))
+            msgspec.structs.replace(shard, replicas=tuple(ReplicaPlacement(name, "voter") for name in voters))
             for shard, voters in zip(made.shards, shards, strict=True)
         ),
-        metadata=tuple(ReplicaPlace(name, "voter") for name in names) if embedded else (),
+        metadata=tuple(ReplicaPlacement(name, "voter") for name in names) if embedded else (),
     )
 
 
@@ -49,8 +49,8 @@ def config(*voters: str, outgoing: Sequence[str] = (), learners: Sequence[str] =
     return Configuration(*(tuple(int(name[1:]) for name in names) for names in (voters, outgoing, learners)))
 
 
-def copy(group: int, *configurations: Configuration, term: int = 7, index: int = 100, commit: int = 90) -> Copy:
-    return Copy(
+def copy(group: int, *configurations: Configuration, term: int = 7, index: int = 100, commit: int = 90) -> ReplicaState:
+    return ReplicaState(
         group=group,
         term=term + 1,
         commit=commit,
@@ -62,7 +62,7 @@ def copy(group: int, *configurations: Configuration, term: int = 7, index: int =
     )
 
 
-def survey(known: Topology, name: str, *copies: Copy) -> Survey:
+def survey(known: Topology, name: str, *copies: ReplicaState) -> Survey:
     found = known.node(name)
     assert found is not None
     return Survey(
@@ -82,7 +82,7 @@ def by_name(plan: Plan) -> dict[str, GroupPlan]:
 def test_the_most_advanced_log_goes_on_the_term_of_its_last_entry_first() -> None:
     known = topology([ALL, ALL, ALL])
     everybody = config(*ALL)
-    plan = make(
+    plan = make_plan(
         [
             survey(known, "n001", copy(0, everybody), copy(1, everybody, index=120), copy(2, everybody, index=99),
                    copy(3, everybody, term=6, index=500)),
@@ -109,7 +109,7 @@ def test_the_most_advanced_log_goes_on_the_term_of_its_last_entry_first() -> Non
 def test_a_group_with_a_majority_is_kept_and_nothing_of_it_is_discarded() -> None:
     known = topology([("n001", "n002", "n003"), ("n001", "n004", "n005")])
     first, second = config("n001", "n002", "n003"), config("n001", "n004", "n005")
-    plan = make(
+    plan = make_plan(
         [
             survey(known, "n001", copy(0, config(*ALL)), copy(1, first), copy(2, second)),
             survey(known, "n002", copy(0, config(*ALL)), copy(1, first, index=50)),
@@ -122,8 +122,8 @@ def test_a_group_with_a_majority_is_kept_and_nothing_of_it_is_discarded() -> Non
     assert groups["shard_001"].discarded == ()
     assert groups["shard_002"].action == "rebuilt"
     assert plan.topology is not None
-    assert plan.topology.shards[0].replicas == (ReplicaPlace("n001", "voter"), ReplicaPlace("n002", "voter"))
-    assert plan.topology.shards[1].replicas == (ReplicaPlace("n001", "voter"),)
+    assert plan.topology.shards[0].replicas == (ReplicaPlacement("n001", "voter"), ReplicaPlacement("n002", "voter"))
+    assert plan.topology.shards[1].replicas == (ReplicaPlacement("n001", "voter"),)
 
 
 @pytest.mark.parametrize(
@@ -136,7 +136,7 @@ def test_a_group_with_a_majority_is_kept_and_nothing_of_it_is_discarded() -> Non
 )
 def test_a_change_of_members_in_the_log_needs_a_majority_as_well(memberships: Sequence[Configuration]) -> None:
     known = topology([("n001", "n002", "n003")])
-    plan = make(
+    plan = make_plan(
         [
             survey(known, "n001", copy(0, config(*ALL)), copy(1, *memberships)),
             survey(known, "n002", copy(0, config(*ALL)), copy(1, memberships[0], index=50)),
@@ -151,7 +151,7 @@ def test_the_lost_nodes_leave_the_topology_for_good_and_nothing_of_before_is_acc
     known = topology([ALL])
     newer = msgspec.structs.replace(known, epoch=44)
     everybody = config(*ALL)
-    plan = make(
+    plan = make_plan(
         [
             survey(known, "n001", copy(0, everybody, index=101), copy(1, everybody)),
             survey(newer, "n002", copy(0, everybody), copy(1, everybody, index=99)),
@@ -164,8 +164,8 @@ def test_the_lost_nodes_leave_the_topology_for_good_and_nothing_of_before_is_acc
     assert made.epoch == 44 + EPOCHS_SKIPPED == made.metadata_since == made.shards[0].since
     assert [other.node_id for other in made.nodes] == ["n001", "n002"]
     assert set(made.removed) == {node(number).instance for number in (3, 4, 5)}
-    assert made.metadata == (ReplicaPlace("n001", "voter"), ReplicaPlace("n002", "learner"))
-    assert made.shards[0].replicas == (ReplicaPlace("n001", "voter"), ReplicaPlace("n002", "voter"))
+    assert made.metadata == (ReplicaPlacement("n001", "voter"), ReplicaPlacement("n002", "learner"))
+    assert made.shards[0].replicas == (ReplicaPlacement("n001", "voter"), ReplicaPlacement("n002", "voter"))
     assert made.shards[0].before == ()
     assert made.tokens == known.tokens
 
@@ -184,12 +184,14 @@ def test_a_learner_goes_on_where_no_voter_is_left_and_one_that_was_taken_out_doe
         survey(known, "n002", copy(0, config(*ALL))),
     ]
     with pytest.raises(RecoveryRefused, match=r"no survivor has a copy of shard_002.*--accept-empty-shards shard_002"):
-        make(surveys, {"n003", "n004", "n005"})
+        make_plan(surveys, {"n003", "n004", "n005"})
 
-    groups = by_name(make(surveys, {"n003", "n004", "n005"}, {"shard_002"}))
+    groups = by_name(make_plan(surveys, {"n003", "n004", "n005"}, {"shard_002"}))
     assert (groups["shard_001"].action, groups["shard_001"].node) == ("rebuilt", "n001")
-    assert "may be old: it was to be removed" in groups["shard_001"].missing  # the topology does not name it any more
-    assert "may be old" not in groups["metadata"].missing
+    assert (
+        "may be stale because it was being removed" in groups["shard_001"].missing
+    )  # the topology does not name it any more
+    assert "may be stale" not in groups["metadata"].missing
     assert (groups["shard_002"].action, groups["shard_002"].node) == ("empty", "n002")
     assert groups["shard_002"].discarded == ("n001",)
     assert groups["shard_002"].missing == "everything"
@@ -198,7 +200,7 @@ def test_a_learner_goes_on_where_no_voter_is_left_and_one_that_was_taken_out_doe
 def test_equal_logs_are_spread_over_the_survivors() -> None:
     known = topology([ALL, ALL, ALL])
     copies = [copy(group, config(*ALL)) for group in range(4)]
-    plan = make([survey(known, "n001", *copies), survey(known, "n002", *copies)], {"n003", "n004", "n005"})
+    plan = make_plan([survey(known, "n001", *copies), survey(known, "n002", *copies)], {"n003", "n004", "n005"})
 
     assert sorted(group.node for group in plan.groups) == ["n001", "n001", "n002", "n002"]
 
@@ -218,10 +220,10 @@ def test_metadata_that_is_not_lost_decides_itself_who_is_removed(embedded: bool)
         ]
 
     with pytest.raises(RecoveryRefused, match=r"still has n004, n005.*themis-admin remove-node --force"):
-        make(surveys(before, before, before), {"n004", "n005"})
+        make_plan(surveys(before, before, before), {"n004", "n005"})
     with pytest.raises(RecoveryRefused, match=r"n003 has not seen yet that the lost nodes were removed"):
-        make(surveys(after, after, before), {"n004", "n005"})
-    plan = make(surveys(after, after, after), set())
+        make_plan(surveys(after, after, before), {"n004", "n005"})
+    plan = make_plan(surveys(after, after, after), set())
 
     assert plan.topology is None
     assert by_name(plan)["shard_001"].node == "n001"
@@ -239,12 +241,12 @@ def test_what_does_not_fit_together_is_refused_by_name() -> None:
     cases: list[tuple[list[Survey], set[str], str]] = [
         ([], lost, "a survey of each survivor"),
         ([first, first, second], lost, "2 surveys of n001"),
-        ([first, second], {"n002", *lost}, "n002 is called lost, and there is a survey of it"),
-        ([first, second], {"n003", "n004"}, "n005 is neither surveyed nor called lost"),
-        ([first], lost, "n002 is neither surveyed nor called lost"),
+        ([first, second], {"n002", *lost}, "n002 is listed as lost, but there is a survey of it"),
+        ([first, second], {"n003", "n004"}, "n005 is neither surveyed nor listed as lost"),
+        ([first], lost, "n002 is neither surveyed nor listed as lost"),
         ([first, second], {"n009", *lost}, "the cluster has no node n009"),
         ([first, foreign], lost, "different clusters: c1, c2"),
-        ([first, other_directory], lost, "n002, with this data directory, is no node of the cluster"),
+        ([first, other_directory], lost, "n002, with this data directory, is not a member of the cluster"),
         (
             [msgspec.structs.replace(first, groups=())],
             {"n002", *lost},
@@ -253,28 +255,28 @@ def test_what_does_not_fit_together_is_refused_by_name() -> None:
     ]
     for surveys, gone, why in cases:
         with pytest.raises(RecoveryRefused, match=why):
-            make(surveys, gone)
-    with pytest.raises(RecoveryRefused, match="shard_001 need not begin empty"):
-        make([first, second], lost, {"shard_001"})
+            make_plan(surveys, gone)
+    with pytest.raises(RecoveryRefused, match="cannot restart shard_001 empty"):
+        make_plan([first, second], lost, {"shard_001"})
     whole = topology([ALL[:2]], names=ALL[:2])
     both = (copy(0, config(*ALL[:2])), copy(1, config(*ALL[:2])))
     with pytest.raises(RecoveryRefused, match="there is nothing to recover"):
-        make([survey(whole, "n001", *both), survey(whole, "n002", *both)], set())
+        make_plan([survey(whole, "n001", *both), survey(whole, "n002", *both)], set())
 
 
 def test_files_are_what_was_put_into_them_and_a_plan_that_was_changed_is_refused() -> None:
     known = topology([ALL])
     copies = (copy(0, config(*ALL)), copy(1, config(*ALL)))
     first, second = survey(known, "n001", *copies), survey(known, "n002", *copies)
-    plan = make([first, second], {"n003", "n004", "n005"})
+    plan = make_plan([first, second], {"n003", "n004", "n005"})
 
     assert decode(encode(first), Survey, "n001.json") == first
     assert decode(encode(plan), Plan, "plan.json") == plan
     plan.check()
-    assert make([second, first], {"n005", "n004", "n003"}) == plan
-    with pytest.raises(RecoveryRefused, match="was changed after it was made"):
+    assert make_plan([second, first], {"n005", "n004", "n003"}) == plan
+    with pytest.raises(RecoveryRefused, match="damaged or was edited"):
         decode(encode(plan).replace(b'"rebuilt"', b'"kept"', 1), Plan, "plan.json").check()
-    with pytest.raises(RecoveryRefused, match=r"n001\.json is no plan"):
+    with pytest.raises(RecoveryRefused, match=r"n001\.json is not a valid plan"):
         decode(encode(first), Plan, "n001.json")
     with pytest.raises(RecoveryRefused, match="a survey of format 9"):
         decode(encode(msgspec.structs.replace(first, format=9)), Survey, "n001.json")

@@ -58,7 +58,7 @@ def test_a_cluster_has_reached_what_its_oldest_node_runs(running: tuple[str, ...
     ],
 )
 def test_what_a_cluster_keeps_is_read_by_every_release_since(reached: str, release: str, taken: bool) -> None:
-    why = releases.objection(reached, release)
+    why = releases.downgrade_error(reached, release)
 
     assert (why == "") is taken
     assert taken or (reached in why and release in why)
@@ -80,15 +80,22 @@ def test_what_a_cluster_keeps_is_read_by_every_release_since(reached: str, relea
 def test_running_nodes_are_of_one_release_or_next_to_what_all_have_reached(
     reached: str, ours: str, theirs: str, far: str
 ) -> None:
-    why = releases.distance(reached, ours, theirs)
+    why = releases.skew_error(reached, ours, theirs)
 
     assert (why == "") is (far == "")
     assert not far or (theirs in why and f"others {far}:" in why)
 
 
 def test_shards_go_by_the_newest_rules_that_all_nodes_know() -> None:
-    assert [releases.rules(reached) for reached in ("", "0.1", "0.2", "0.3", "0.4", "1.0")] == [0, 0, 1, 2, 3, 3]
-    assert releases.rules(__version__) == NEWEST
+    assert [releases.rules_version(reached) for reached in ("", "0.1", "0.2", "0.3", "0.4", "1.0")] == [
+        0,
+        0,
+        1,
+        2,
+        3,
+        3,
+    ]
+    assert releases.rules_version(__version__) == NEWEST
 
 
 def test_a_new_cluster_is_at_the_release_of_its_first_node() -> None:

@@ -8,8 +8,8 @@ import pytest
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.telling import METHOD, NEWER, Telling
 from themis_server.metadata.topology import Node, Topology, TopologyView
+from themis_server.metadata.topology_gossip import METHOD, NEWER, TopologyGossip
 from themis_server.peer import Identity
 
 CALLER = Identity("themis", "node-9", 9, "0" * 32, 7, "0.1.0")
@@ -28,9 +28,9 @@ class Teller:
     ) -> None:
         self.asked: list[tuple[str, str, Topology]] = []
         self.dialled: list[int] = []
-        self.members: dict[str, Telling] = {}
+        self.members: dict[str, TopologyGossip] = {}
         """Who answers when this node asks what it has missed."""
-        self.telling = Telling(
+        self.telling = TopologyGossip(
             node(1).node_id,
             TopologyView(topology),
             lambda: leads,
@@ -55,7 +55,7 @@ async def test_the_leader_tells_everybody_who_is_away_also_when_some_cannot_be_r
     known = cluster(5, (1, 2, 3, 4))
     teller = Teller(known, absent=(2, 3, 8))
 
-    await teller.telling.tell()
+    await teller.telling.push()
 
     assert teller.asked == [(node(2).node_id, METHOD, known), (node(3).node_id, METHOD, known)]
 
@@ -63,7 +63,7 @@ async def test_the_leader_tells_everybody_who_is_away_also_when_some_cannot_be_r
 async def test_nobody_else_does() -> None:
     teller = Teller(cluster(5, (1, 2, 3)), leads=False, absent=(2, 3))
 
-    await teller.telling.tell()
+    await teller.telling.push()
 
     assert teller.asked == []
 
@@ -103,7 +103,7 @@ async def test_who_hears_of_no_leader_asks_the_members_that_it_knows_what_it_has
         node(4).node_id: Teller(cluster(8, (1, 3, 4, 5))).telling,
     }
 
-    await away.telling.ask()
+    await away.telling.pull()
 
     assert away.dialled == [8]
 
@@ -112,6 +112,6 @@ async def test_who_knows_the_leader_asks_nobody() -> None:
     follower = Teller(cluster(5, (1, 2)), leads=False)
     follower.members = {node(2).node_id: Teller(cluster(8, (1, 2, 3))).telling}
 
-    await follower.telling.ask()
+    await follower.telling.pull()
 
     assert follower.dialled == []

@@ -9,8 +9,8 @@ from server.tests.unit.metadata.group import LaggingGroup
 from themis_server._generated.placement import key_hash
 from themis_server.errors import ErrorCode
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.keeper import load_or_create
 from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import load_or_create
 
 
 async def test_a_new_cluster_has_one_node_that_holds_every_shard() -> None:
@@ -20,7 +20,7 @@ async def test_a_new_cluster_has_one_node_that_holds_every_shard() -> None:
         assert (topology.epoch, topology.nodes) == (1, (ME,))
         assert [shard.shard_id for shard in topology.shards] == [f"shard_{n:03}" for n in range(1, SHARDS + 1)]
         assert {replica for shard in topology.shards for replica in shard.replicas} == {
-            topologies.ReplicaPlace("node-1", "voter")
+            topologies.ReplicaPlacement("node-1", "voter")
         }
         assert len(topology.tokens) == SHARDS * VIRTUAL_NODES
 

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.world import node
 from themis_server._generated.placement import TokenTable
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import ReplicaPlace, Topology
+from themis_server.metadata.topology import ReplicaPlacement, Topology
 
 ETCD_REQUEST_BYTES = 3 << 19
 """What etcd takes by default (`--max-request-bytes`)."""
@@ -35,7 +35,7 @@ def made(nodes: int, shards: int, virtual_nodes: int) -> Topology:
     topology = topologies.initial(base, shards, virtual_nodes, replicas=3)
     placed = []
     for shard in topology.shards:
-        places = tuple(ReplicaPlace(names[(shard.group + n) % nodes], "voter") for n in range(3))
+        places = tuple(ReplicaPlacement(names[(shard.group + n) % nodes], "voter") for n in range(3))
         placed.append(replace(shard, replicas=places, before=places, since=10**6, replacing=names[0]))
     return replace(topology, nodes=entries, shards=tuple(placed), metadata=placed[0].replicas)
 

@@ -11,14 +11,14 @@ from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.topology import Node, ReplicaPlace, Topology
+from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
 
 ONE = topologies.initial(node(1), 2, 1, replicas=3)
 TWO = transitions.enter(transitions.admit(ONE, node(2)), node(2))
 
 
-def places(*node_ids: str) -> tuple[ReplicaPlace, ...]:
-    return tuple(ReplicaPlace(node_id, "voter") for node_id in node_ids)
+def places(*node_ids: str) -> tuple[ReplicaPlacement, ...]:
+    return tuple(ReplicaPlacement(node_id, "voter") for node_id in node_ids)
 
 
 BOTH = transitions.place(TWO, {1: places("n001", "n002"), 2: places("n001")})
@@ -39,7 +39,7 @@ def test_an_admitted_node_joins_with_a_replica_of_the_metadata_and_is_up_when_it
     started = transitions.enter(admitted, node(2))
 
     assert [one.state for one in admitted.nodes] == ["up", "joining"]
-    assert admitted.metadata == (ReplicaPlace("n001", "voter"), ReplicaPlace("n002", "learner"))
+    assert admitted.metadata == (ReplicaPlacement("n001", "voter"), ReplicaPlacement("n002", "learner"))
     assert admitted.metadata_since == admitted.epoch == 2
     assert [one.state for one in started.nodes] == ["up", "up"]
     assert started.epoch == 3

@@ -7,10 +7,10 @@ from collections.abc import Iterable
 
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.duties import witnessed_epoch
-from themis_server.metadata.placer import Observed, Plan, Settings, plan
-from themis_server.metadata.placer.survey import voters_of
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlace, Topology
+from themis_server.metadata.assignments import report_epoch
+from themis_server.metadata.placer import Observations, Plan, Settings, plan
+from themis_server.metadata.placer.cluster_state import voters_of
+from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Topology
 from themis_server.statemachine.meta import GROUP
 
 
@@ -73,7 +73,7 @@ class World:
 
     # What the placer is shown
 
-    def desired(self) -> dict[int, tuple[tuple[ReplicaPlace, ...], int]]:
+    def desired(self) -> dict[int, tuple[tuple[ReplicaPlacement, ...], int]]:
         """Return the desired places of every group, and since which epoch."""
         wanted = {shard.group: (shard.replicas, shard.since) for shard in self.topology.shards}
         wanted[GROUP] = (self.topology.metadata, self.topology.metadata_since)
@@ -95,7 +95,7 @@ class World:
                 led=tuple(led[one.node_id]),
                 unsettled=tuple(g for g in led[one.node_id] if g in unsettled | self.elected),
                 lagging=tuple(g for g in led[one.node_id] if g in self.lagging),
-                epoch=witnessed_epoch(self.topology, led[one.node_id]),
+                epoch=report_epoch(self.topology, led[one.node_id]),
                 full=one.node_id in self.full,
                 in_force={g: self._in_force(g) for g in led[one.node_id] if g in unsettled - self.elected},
             )
@@ -115,7 +115,7 @@ class World:
                 self.absent.pop(one.node_id, None)
             else:
                 self.absent.setdefault(one.node_id, self.now_s)
-        return plan(self.topology, Observed(self.reports(), self.absent, self.asked), self.now_s, self.settings)
+        return plan(self.topology, Observations(self.reports(), self.absent, self.asked), self.now_s, self.settings)
 
     # Time
 

@@ -10,8 +10,8 @@ from server.tests.unit.metadata.world import node
 from themis_server import ids
 from themis_server.clock import ManualClock
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.belonging import Belonging
 from themis_server.peer import Counters, Identity
 from themis_server.peer.hello import Greeting, Refused, encode_hello
@@ -26,7 +26,7 @@ class Alone:
         self.clock = ManualClock()
         self.counters = Counters()
         view = TopologyView(topologies.initial(node(1), 2, 1))
-        self.belonging = Belonging("a", view, cast(TopologyKeeper, None), [self.counters], self.clock)
+        self.belonging = Belonging("a", view, cast(TopologyManager, None), [self.counters], self.clock)
 
     def second(self, *greetings: Identity) -> bool:
         """Let a second pass with these greetings; tell whether the node is estranged then."""

@@ -11,7 +11,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from server.tests.unit.replication.network import Member, Network, putting
 from themis_server.clock import ManualClock
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import Node, ReplicaPlace, Topology
+from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
 from themis_server.node.cluster_gauges import ClusterGauges, ClusterSources, endangered
 from themis_server.node.survey import Survey, survey
 from themis_server.observability.cluster_catalogue import CLUSTER_CATALOGUE
@@ -96,7 +96,7 @@ def three_nodes() -> Topology:
         Node(f"node-{n}", n, f"http://10.0.0.{n}:8080", "dc1", f"rack{n}", "up", "0.1.0", peer=f"10.0.0.{n}:9080")
         for n in (1, 2, 3)
     )
-    places = tuple(ReplicaPlace(node.node_id, "voter") for node in nodes)
+    places = tuple(ReplicaPlacement(node.node_id, "voter") for node in nodes)
     first = topologies.initial(nodes[0], 2, 4, replicas=3)
     shards = tuple(msgspec.structs.replace(shard, replicas=places) for shard in first.shards)
     return msgspec.structs.replace(first, nodes=nodes, shards=shards, metadata=places)
@@ -244,7 +244,7 @@ def test_a_shard_of_one_voter_is_not_at_risk_while_that_is_up() -> None:
 
 def test_five_voters_bear_one_failure_more() -> None:
     five = msgspec.structs.replace(
-        three_nodes(), metadata=tuple(ReplicaPlace(f"node-{n}", "voter") for n in range(1, 6)), shards=()
+        three_nodes(), metadata=tuple(ReplicaPlacement(f"node-{n}", "voter") for n in range(1, 6)), shards=()
     )
 
     assert endangered(five, frozenset({"node-5"})) == (0, 0)
@@ -253,8 +253,10 @@ def test_five_voters_bear_one_failure_more() -> None:
 
 
 def test_learners_do_not_count_for_a_majority(world: World) -> None:
-    voters = tuple(ReplicaPlace(f"node-{n}", "voter") for n in (1, 2))
-    mixed = msgspec.structs.replace(world.topology, shards=(), metadata=(*voters, ReplicaPlace("node-3", "learner")))
+    voters = tuple(ReplicaPlacement(f"node-{n}", "voter") for n in (1, 2))
+    mixed = msgspec.structs.replace(
+        world.topology, shards=(), metadata=(*voters, ReplicaPlacement("node-3", "learner"))
+    )
 
     assert endangered(mixed, frozenset({"node-3"})) == (0, 0)
     assert endangered(mixed, frozenset({"node-2"})) == (0, 1)

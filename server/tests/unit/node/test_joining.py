@@ -12,19 +12,19 @@ from server.tests.unit.metadata.world import node
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.joining import JoinAnswer
+from themis_server.metadata.join import JoinResponse
 from themis_server.node import joining
 from themis_server.peer import PeerAddress, PeerCalls, PeerRefused, PeerUnreachable, Refusal
 
 ITSELF = PeerUnreachable("refused", Refusal("duplicate_node", "node-4 was connected to itself"))
 NO_TOKEN = PeerRefused("join_token_invalid", "the join token is not known", {})
-ADMITTED = JoinAnswer(topologies.encode(topologies.initial(node(1), 1, 1)))
+ADMITTED = JoinResponse(topologies.encode(topologies.initial(node(1), 1, 1)))
 
 
 class Seeds:
     """Answers of seeds by their port; the last of each is given again and again."""
 
-    def __init__(self, **answers: list[Exception | JoinAnswer]) -> None:
+    def __init__(self, **answers: list[Exception | JoinResponse]) -> None:
         self.answers = answers
         self.asked: list[str] = []
 
@@ -47,7 +47,7 @@ def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Config:
     return replace(Config(), cluster=cluster)
 
 
-async def joined(config: Config, seeds: Seeds) -> JoinAnswer:
+async def joined(config: Config, seeds: Seeds) -> JoinResponse:
     return await joining.join(config, cast(PeerCalls, seeds), node(4))
 
 

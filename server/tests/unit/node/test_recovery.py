@@ -24,10 +24,10 @@ from themis_server.metadata.recovery import (
     Plan,
     RecoveryRefused,
     encode,
-    make,
+    make_plan,
     sealed,
 )
-from themis_server.metadata.topology import KEY, Node, ReplicaPlace, Topology
+from themis_server.metadata.topology import KEY, Node, ReplicaPlacement, Topology
 from themis_server.node import recovery
 from themis_server.node.stores import LocalNotes, open_stores
 from themis_server.observability.instruments import Instruments
@@ -104,7 +104,7 @@ def known() -> Topology:
         for name in NAMES
     ]
     made = topologies.initial(entries[0], SHARDS, 1, cluster="c1", replicas=3)
-    everywhere = tuple(ReplicaPlace(name, "voter") for name in NAMES)
+    everywhere = tuple(ReplicaPlacement(name, "voter") for name in NAMES)
     shards = tuple(msgspec.structs.replace(shard, replicas=everywhere) for shard in made.shards)
     return msgspec.structs.replace(made, epoch=9, nodes=tuple(entries), shards=shards, metadata=everywhere)
 
@@ -188,7 +188,7 @@ def plan(survivor: Path, tmp_path: Path) -> Plan:
     puts = [encode_entry(0, [encode_command(putting(number))]) for number in range(5)]
     other = laid_down(tmp_path / "node-2", {2: puts}, "node-2")
     surveys = [recovery.survey(survivor), recovery.survey(other)]
-    return make(surveys, NAMES[2:], {"shard_003"})
+    return make_plan(surveys, NAMES[2:], {"shard_003"})
 
 
 def content(path: Path) -> list[dict[bytes, bytes]]:
@@ -321,7 +321,7 @@ def test_what_the_plan_was_not_made_for_is_refused_and_nothing_is_changed(
 ) -> None:
     before = content(survivor)
     cases = [
-        (msgspec.structs.replace(plan, lost=()), "was changed after it was made"),
+        (msgspec.structs.replace(plan, lost=()), "damaged or was edited"),
         (sealed(msgspec.structs.replace(plan, cluster="c2")), "the plan is for cluster c2, node-1 is of c1"),
         (sealed(msgspec.structs.replace(plan, lost=("node-1",))), "the plan calls node-1 lost"),
         (sealed(msgspec.structs.replace(plan, survivors=())), "was made without this directory of node-1"),

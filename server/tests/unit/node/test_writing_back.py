@@ -13,7 +13,7 @@ from themis_server.admin.node_status import MetadataSeen, NodeStatus
 from themis_server.config import Config
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.store import Listing, Value
-from themis_server.metadata.writeback import Known
+from themis_server.metadata.writeback import CachedMetadata
 from themis_server.node import writeback
 
 _TOPOLOGY = topologies.initial(node(1), 2, 1, cluster="c1", embedded=False)
@@ -52,7 +52,7 @@ async def test_what_changes_meanwhile_was_not_lost(monkeypatch: pytest.MonkeyPat
     etcd = Etcd()
     monkeypatch.setattr(writeback, "etcd_of", lambda _: SimpleNamespace(store=lambda _: etcd))
 
-    found = await writeback._compared(Config(), Known(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
+    found = await writeback._compared(Config(), CachedMetadata(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
 
-    assert found.heard
+    assert found.responders
     assert not found.needed, "who wrote back now would undo the latest changes"

@@ -24,7 +24,7 @@ def _schema(schema: dict[str, Any]) -> Schema:
 
 
 def _filled(schema: dict[str, Any], document: Any) -> Any:
-    judged = _schema(schema).judged(json.dumps(document).encode(), _UUID, 0, _BYTES_MAX)
+    judged = _schema(schema).prepare_document(json.dumps(document).encode(), _UUID, 0, _BYTES_MAX)
     assert judged.violations == []
     return json.loads(judged.document)
 
@@ -89,7 +89,7 @@ def test_what_was_sent_keeps_its_bytes() -> None:
     schema = _schema({"properties": {"a": {"items": _REF}, "b": {"default": 2}}})
     sent = b' { "a": 1, "\\u0061" : [ {"x":1.10, "]}": "\\"}" } , { } ] , "big": 1e2 }\n'
 
-    assert schema.judged(sent, _UUID, 0, _BYTES_MAX).document == (
+    assert schema.prepare_document(sent, _UUID, 0, _BYTES_MAX).document == (
         b' { "a": 1, "\\u0061" : [ {"x":1.10, "]}": "\\"}","n":1 } , {"n":1 } ] , "big": 1e2,"b":2 }\n'
     )
 
@@ -127,6 +127,6 @@ def test_any_document_gets_them_all(value: Any) -> None:
 def test_a_patch_gives_defaults_only_to_the_objects_that_it_creates(changes: Any, result: Any) -> None:
     stored = b'{"old":{}}'
 
-    extended, violations = _schema(_EVERYWHERE).patched(stored, json.dumps(changes).encode(), _UUID, _BYTES_MAX)
+    extended, violations = _schema(_EVERYWHERE).prepare_patch(stored, json.dumps(changes).encode(), _UUID, _BYTES_MAX)
 
     assert (json.loads(patch.merge(stored, extended)), violations) == (result, [])

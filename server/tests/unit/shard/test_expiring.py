@@ -13,7 +13,7 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NOTHING, IndexRecord
+from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
 from themis_server.shard import expiring
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.step_sizes import StepSizes
@@ -51,7 +51,7 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
         collection = await node.catalog.ensure(prefix(), 5)
         await asyncio.gather(*[put(node, n, orjson.dumps({"n": n, "at": at})) for n, at in enumerate(moments)])
         wanted = IndexRecord(number=0, name="at", type="ttl", fields=("at",), sparse=True, created_ms=0)
-        await indexes.create(node.catalog, collection, wanted, lambda _: NOTHING)
+        await indexes.create(node.catalog, collection, wanted, lambda _: NO_EXTRAS)
         indexing = Indexing(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass

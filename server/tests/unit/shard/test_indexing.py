@@ -10,7 +10,7 @@ import pytest
 from server.tests.unit.inprocess import SHARDS, InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NOTHING, IndexRecord
+from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
 from themis_server.shard.indexing import Indexing
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import BackfillIndex
@@ -48,7 +48,7 @@ class _Builder:
         """Return how many documents each step took."""
         self._document_s, self._taken = document_s, []
         wanted = IndexRecord(number=0, name=field[0], type="persistent", fields=(field,), sparse=False, created_ms=0)
-        await indexes.create(self.node.catalog, self.collection, wanted, lambda _: NOTHING)
+        await indexes.create(self.node.catalog, self.collection, wanted, lambda _: NO_EXTRAS)
         while [steps async for steps in self._indexing.steps()]:
             pass
         assert sum(self._taken) == _DOCUMENTS

@@ -19,7 +19,7 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.node_calls import Unreachable
 from themis_server.gateway.routing import METADATA
-from themis_server.metadata.topology import ReplicaPlace, Topology, shard_id
+from themis_server.metadata.topology import ReplicaPlacement, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 
 T = TypeVar("T")
@@ -227,7 +227,7 @@ def _counts(healths: Iterable[str]) -> models.HealthCounts:
     )
 
 
-def _places(places: Iterable[ReplicaPlace]) -> list[models.Replica]:
+def _places(places: Iterable[ReplicaPlacement]) -> list[models.Replica]:
     return [models.Replica(node_id=place.node_id, role=place.role) for place in places]
 
 

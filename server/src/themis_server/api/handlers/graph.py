@@ -65,7 +65,7 @@ class GraphHandlers:
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"graphs/{namespace}", catalog.graphs.of(namespace), _described)
+        return page_by_name(call, f"graphs/{namespace}", catalog.graphs.in_namespace(namespace), _described)
 
     async def create(self, call: Call) -> Answer:
         """Create a graph, and the collections that it lacks."""

@@ -116,7 +116,7 @@ class IndexHandlers:
                 expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
                 stored=stored,
             )
-            there = indexes.made(self._catalog, collection, wanted)
+            there = indexes.find_identical(self._catalog, collection, wanted)
             if there is not None:
                 return 202, _encode(_described(there, await parts_built(self._shards, collection)))
             made = await indexes.create(
@@ -132,7 +132,7 @@ class IndexHandlers:
         namespace, name, index = call.path_values()
         await self._freshness.confirm_all()
         collection = self._catalog.collection(namespace, name)
-        found = indexes.named(self._catalog, collection, index)
+        found = indexes.get_index(self._catalog, collection, index)
         return Answer(200, _encode(_described(found, await parts_built(self._shards, collection))))
 
     async def drop_index(self, call: Call) -> Answer:
@@ -154,7 +154,7 @@ class IndexHandlers:
         namespace, name, text = call.path_values()
         await self._freshness.confirm_all()
         collection = self._catalog.collection(namespace, name)
-        index = indexes.named(self._catalog, collection, text)
+        index = indexes.get_index(self._catalog, collection, text)
         answers = await call.while_wanted(self._verifying.verify(collection.id, index.number))
         nodes = [
             models.IndexOnNode(

@@ -17,8 +17,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
 from themis_server.gateway.catalog_sync import Freshness
-from themis_server.metadata.named import Entry
-from themis_server.metadata.saved import QueryRecord
+from themis_server.metadata.registry import Entry
+from themis_server.metadata.saved_queries import QueryRecord
 from themis_server.metadata.store import Delete, Put
 
 _QUERIES_MAX: Final = 1000
@@ -46,7 +46,7 @@ class SavedQueryHandlers:
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"queries/{namespace}", catalog.queries.of(namespace), _described)
+        return page_by_name(call, f"queries/{namespace}", catalog.queries.in_namespace(namespace), _described)
 
     async def save(self, call: Call) -> Answer:
         """Save a query, in the place of one of the same name if there is one."""
@@ -65,7 +65,7 @@ class SavedQueryHandlers:
         async def save(remembered: Remembered) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
-            known = catalog.queries.of(namespace)
+            known = catalog.queries.in_namespace(namespace)
             if name not in known and len(known) >= _QUERIES_MAX:
                 detail = f"namespace {namespace!r} has {_QUERIES_MAX:,} saved queries, which is as many as it may"
                 raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_QUERIES_MAX)

@@ -69,7 +69,7 @@ class SchemaHandlers:
         call.query()
         await self._freshness.confirm_all()
         collection = self._catalog.collection(*call.path_values())
-        schema = schemas.of(collection.name, collection.schema)
+        schema = schemas.require_schema(collection.name, collection.schema)
         return Answer(200, _encode(_described(schema, await standing_of(self._shards, collection))))
 
     async def set(self, call: Call) -> Answer:
@@ -105,7 +105,7 @@ class SchemaHandlers:
         async def change(remembered: Remembered) -> tuple[int, bytes]:
             answer = 200, _encode(models.Dropped(dropped=name))
             collection: Collection = self._catalog.collection(namespace, name)
-            schemas.of(name, collection.schema)
+            schemas.require_schema(name, collection.schema)
             await self._catalog.set_schema(collection, SchemaRecord(), remembered(answer))
             return answer
 

@@ -1,12 +1,12 @@
-"""The metadata store in an etcd cluster, for those who run one already.
+"""The metadata store backed by an external etcd cluster.
 
-Its one job: say `MetadataStore` in etcd's protocol, whatever happens to etcd. Invariant: a watch loses no change, and
-a store that went back in time (restored from a backup) takes no change. Must not know: topology and catalog. Only this
-package imports etcd3 and grpc, which come with the extra `etcd`.
+Implements `MetadataStore` over etcd's protocol and tolerates etcd failures. Invariants: a watch loses no change, and a
+store that was rolled back (restored from a backup) accepts no change. Knows nothing about the topology or the catalog.
+Only this package imports etcd3 and grpc, which the `etcd` extra installs.
 """
 
 from themis_server.metadata.etcd.connection import EtcdSettings
-from themis_server.metadata.etcd.rewriting import EtcdRewriting
-from themis_server.metadata.etcd.store import EtcdStore, seen_in
+from themis_server.metadata.etcd.rewriter import EtcdRewriter
+from themis_server.metadata.etcd.store import EtcdStore, load_high_water_mark
 
-__all__ = ["EtcdRewriting", "EtcdSettings", "EtcdStore", "seen_in"]
+__all__ = ["EtcdRewriter", "EtcdSettings", "EtcdStore", "load_high_water_mark"]

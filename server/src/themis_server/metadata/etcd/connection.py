@@ -1,8 +1,8 @@
-"""Calls to an etcd cluster: blocking stubs in worker threads, one member at a time, the next one when it fails.
+"""The connection to an etcd cluster: blocking gRPC stubs in worker threads, with failover between members.
 
-etcd3 0.12.0 was generated for protobuf 3.x. Newer versions of protobuf still load it with their implementation in pure
-Python, which is chosen here before anything of protobuf is imported; no other part of a node uses protobuf. The
-package's own client knows one endpoint and its watch dies with it, so only its stubs are used.
+etcd3 0.12.0 was generated for protobuf 3.x. Newer protobuf versions load it only with their pure-Python implementation,
+which is selected here before protobuf is imported; nothing else in a node uses protobuf. The etcd3 client supports one
+endpoint and loses its watches with it, so only its stubs are used.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.security.text_files import read_normalized
 
 os.environ.setdefault("PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION", "python")
-os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # a member that is away is reported by the store, once
+os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # the store logs an unreachable member itself, once
 with warnings.catch_warnings():
-    warnings.simplefilter("ignore", DeprecationWarning)  # of protobuf, about how etcd3's messages were generated
+    warnings.simplefilter("ignore", DeprecationWarning)  # protobuf warns about etcd3's generated code
     import etcd3  # type: ignore[import-not-found, import-untyped, unused-ignore]
     import grpc  # type: ignore[import-not-found, import-untyped, unused-ignore]
 
@@ -42,37 +42,37 @@ _CHANNEL_OPTIONS: Final = [
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.min_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1000),
-    # A member that is gone without a word is noticed by its watches within 15 s.
+    # Watches detect an unresponsive member within 15 s.
     ("grpc.keepalive_time_ms", 10_000),
     ("grpc.keepalive_timeout_ms", 5_000),
     ("grpc.http2.max_pings_without_data", 0),
 ]
 _NEEDS_LEADER: Final = (("hasleader", "true"),)
-"""Asked of a watch, so that a member that is cut off from the others ends it."""
+"""Sent with a watch, so that a partitioned member ends it."""
 
-_PASSING: Final = frozenset({"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL"})
-"""Codes with which another member may do better."""
-_IN_DOUBT: Final = _PASSING | {"RESOURCE_EXHAUSTED"}
-"""Codes that may come after a change was made; with any other etcd has understood and refused."""
+_TRANSIENT: Final = frozenset({"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL"})
+"""Status codes after which another member may succeed."""
+_IN_DOUBT: Final = _TRANSIENT | {"RESOURCE_EXHAUSTED"}
+"""Status codes that may follow an applied change; any other code means that etcd rejected it."""
 FULL: Final = "database space exceeded"
-"""Said of a change that was refused, and also of the one by which it is noticed, which has been made."""
+"""Returned for a rejected change, but also for the applied change that first exceeds the quota."""
 _NOT_SENT: Final = ("failed to connect", "connection refused", "no route to host", "name resolution", "dns resolution")
-_NOT_DONE: Final = (
+_NOT_APPLIED: Final = (
     "etcdserver: no leader",
     "etcdserver: too many requests",
-    "grpc: received message larger than max",  # says the server, of a request
+    "grpc: received message larger than max",  # the server's response to an oversized request
 )
 
 
 class EtcdSettings(msgspec.Struct, frozen=True):
-    """Where etcd is and how it is spoken to.
+    """How to connect to etcd.
 
     Args:
         endpoints: HOST:PORT of its members, at least one.
-        ca: PEM file with the CA of its servers; empty: plain text.
-        cert: PEM file with the certificate to show, empty for none.
+        ca: PEM file with the CA of its servers; empty for plaintext.
+        cert: PEM file with the client certificate; empty for none.
         key: PEM file with its private key.
-        timeout_s: How long a call may take, all attempts together.
+        timeout_s: The time limit of a call, including retries.
     """
 
     endpoints: tuple[str, ...]
@@ -82,21 +82,21 @@ class EtcdSettings(msgspec.Struct, frozen=True):
     timeout_s: float = 3.0
 
 
-class Failed(Exception):
-    """A call that etcd did not carry out as asked.
+class EtcdError(Exception):
+    """A failed etcd call.
 
-    `sure` tells that nothing was done; `code` is gRPC's, by name.
+    `not_applied` is true if the call certainly had no effect; `code` is the name of the gRPC status code.
     """
 
-    def __init__(self, code: str, detail: str, *, sure: bool) -> None:
+    def __init__(self, code: str, detail: str, *, not_applied: bool) -> None:
         super().__init__(f"{code}: {detail}")
         self.code = code
         self.detail = detail
-        self.sure = sure
+        self.not_applied = not_applied
 
 
 class Member:
-    """The stubs of one member of the etcd cluster; the channel connects at the first use, and again after a break."""
+    """The stubs of one etcd member; the channel connects on first use and reconnects automatically."""
 
     def __init__(self, endpoint: str, credentials: Any) -> None:
         self.endpoint = endpoint
@@ -111,74 +111,78 @@ class Member:
 
 
 class EtcdConnection:
-    """Carries calls out in worker threads. Belongs to the event loop; `close` it at the end."""
+    """Runs etcd calls in worker threads. Event loop only; must be closed."""
 
     def __init__(self, settings: EtcdSettings) -> None:
         if not settings.endpoints:
-            raise ValueError("an etcd cluster has at least one endpoint")
+            raise ValueError("at least one etcd endpoint is required")
         self._settings = settings
         credentials = _credentials(settings)
         self._members = [Member(endpoint, credentials) for endpoint in settings.endpoints]
-        self._at = 0
+        self._attempt = 0
         self._threads = ThreadPoolExecutor(_THREADS, thread_name_prefix="etcd")
 
-    async def call(self, what: Callable[[Member, float], T], *, again: bool) -> T:
-        """Carry out a call, at the next member when one fails.
+    async def call(self, operation: Callable[[Member, float], T], *, idempotent: bool) -> T:
+        """Run a call, failing over to the next member.
 
         Args:
-            what: Makes the call in a worker thread; given the member and the seconds that it may take.
-            again: Whether the call may be made twice, as a read may. One that may not is repeated only while it is
-                sure that nothing was done.
+            operation: Makes the call in a worker thread, given the member and a timeout in seconds.
+            idempotent: Whether the call may run twice. If not, it is retried only when it certainly had no effect.
 
         Raises:
-            ThemisServerError: metadata_unavailable, if nothing was done; outcome_unknown, if it may have been.
-            Failed: etcd refused, and another member would, too.
+            ThemisServerError: metadata_unavailable if the call had no effect; outcome_unknown if it may have had one.
+            EtcdError: etcd rejected the call, and so would any other member.
         """
         loop = asyncio.get_running_loop()
         deadline_s = loop.time() + self._settings.timeout_s
         while True:
-            at = self._at
-            member = self._members[at % len(self._members)]
-            left_s = deadline_s - loop.time()
-            # A read leaves time to ask another member. A write that is given up is one whose end nobody knows.
-            allowed_s = max(0.05, min(left_s, self._settings.timeout_s / 2) if again and self._several else left_s)
+            attempt = self._attempt
+            member = self._members[attempt % len(self._members)]
+            remaining_s = deadline_s - loop.time()
+            # A read leaves time to try another member. A write gets all of it: a timeout makes its outcome unknown.
+            timeout_s = max(
+                0.05,
+                min(remaining_s, self._settings.timeout_s / 2)
+                if idempotent and self._has_multiple_members
+                else remaining_s,
+            )
             try:
-                return await loop.run_in_executor(self._threads, _made, what, member, allowed_s)
-            except Failed as failed:
-                if failed.code in _PASSING:
-                    self.turn_away(at)
-                if not failed.sure and not again:
+                return await loop.run_in_executor(self._threads, _invoke, operation, member, timeout_s)
+            except EtcdError as error:
+                if error.code in _TRANSIENT:
+                    self.fail_over(attempt)
+                if not error.not_applied and not idempotent:
                     raise ThemisServerError(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        f"etcd at {member.endpoint} did not confirm a change: {failed.detail}",
-                    ) from failed
-                if failed.code not in _PASSING:
+                        f"etcd at {member.endpoint} did not confirm a change: {error.detail}",
+                    ) from error
+                if error.code not in _TRANSIENT:
                     raise
                 if loop.time() + _PAUSE_S >= deadline_s:
                     raise ThemisServerError(
                         ErrorCode.METADATA_UNAVAILABLE,
-                        f"etcd does not answer, last {member.endpoint}: {failed.detail}",
+                        f"etcd is not responding (last tried {member.endpoint}): {error.detail}",
                         retry_after_s=1,
-                    ) from failed
+                    ) from error
                 await asyncio.sleep(_PAUSE_S)
 
     @property
-    def _several(self) -> bool:
+    def _has_multiple_members(self) -> bool:
         return len(self._members) > 1
 
     @property
-    def at(self) -> int:
-        """Which attempt at a member is the current one; what `turn_away` is told."""
-        return self._at
+    def attempt(self) -> int:
+        """The failover counter that selects the current member; pass it to `fail_over`."""
+        return self._attempt
 
-    def turn_away(self, at: int) -> None:
-        """Ask the next member from now on, unless somebody has turned away from this one already."""
-        if at == self._at:
-            self._at += 1
+    def fail_over(self, attempt: int) -> None:
+        """Switch to the next member, unless a concurrent call already has."""
+        if attempt == self._attempt:
+            self._attempt += 1
 
     def stream(self, request: Any) -> WatchStream:
-        """Open a watch at the current member; raises `Failed`."""
-        return WatchStream(self._members[self._at % len(self._members)], request, asyncio.get_running_loop())
+        """Open a watch on the current member; raises `EtcdError`."""
+        return WatchStream(self._members[self._attempt % len(self._members)], request, asyncio.get_running_loop())
 
     async def close(self) -> None:
         """Close the channels; watches end."""
@@ -192,21 +196,21 @@ class WatchStream:
 
     def __init__(self, member: Member, request: Any, loop: asyncio.AbstractEventLoop) -> None:
         self._loop = loop
-        self._arrived: asyncio.Queue[Any] = asyncio.Queue()
+        self._queue: asyncio.Queue[Any] = asyncio.Queue()
         self._done = threading.Event()
         try:
             self._call = member.watch.Watch(self._requests(request), metadata=_NEEDS_LEADER)
         except ValueError as error:  # the channel is closed
-            raise Failed("UNAVAILABLE", str(error), sure=True) from error
+            raise EtcdError("UNAVAILABLE", str(error), not_applied=True) from error
         self._thread = threading.Thread(target=self._read, name=f"etcd-watch-{member.endpoint}", daemon=True)
         self._thread.start()
 
     async def next(self) -> Any:
-        """Return the next `WatchResponse`; raises `Failed` when the stream has ended, for whatever reason."""
-        arrived = await self._arrived.get()
-        if isinstance(arrived, Failed):
-            raise arrived
-        return arrived
+        """Return the next `WatchResponse`; raises `EtcdError` when the stream has ended for any reason."""
+        item = await self._queue.get()
+        if isinstance(item, EtcdError):
+            raise item
+        return item
 
     def cancel(self) -> None:
         """End the stream."""
@@ -220,31 +224,33 @@ class WatchStream:
     def _read(self) -> None:
         try:
             for response in self._call:
-                self._hand(response)
-            self._hand(Failed("UNAVAILABLE", "the watch ended", sure=True))
+                self._deliver(response)
+            self._deliver(EtcdError("UNAVAILABLE", "the watch ended", not_applied=True))
         except grpc.RpcError as error:
-            self._hand(_failed(error))
+            self._deliver(_to_etcd_error(error))
         finally:
             self._done.set()
 
-    def _hand(self, arrived: object) -> None:
-        with suppress(RuntimeError):  # the loop is closed: nobody waits any more
-            self._loop.call_soon_threadsafe(self._arrived.put_nowait, arrived)
+    def _deliver(self, item: object) -> None:
+        with suppress(RuntimeError):  # the loop is closed, so there is no reader
+            self._loop.call_soon_threadsafe(self._queue.put_nowait, item)
 
 
-def _made(what: Callable[[Member, float], T], member: Member, allowed_s: float) -> T:
+def _invoke(operation: Callable[[Member, float], T], member: Member, timeout_s: float) -> T:
     try:
-        return what(member, allowed_s)
+        return operation(member, timeout_s)
     except grpc.RpcError as error:
-        raise _failed(error) from error
+        raise _to_etcd_error(error) from error
     except ValueError as error:  # the channel is closed
-        raise Failed("UNAVAILABLE", str(error), sure=True) from error
+        raise EtcdError("UNAVAILABLE", str(error), not_applied=True) from error
 
 
-def _failed(error: Any) -> Failed:
+def _to_etcd_error(error: Any) -> EtcdError:
     code, detail = error.code().name, error.details() or "no details"
     lower = detail.lower()
-    return Failed(code, detail, sure=code not in _IN_DOUBT or any(sign in lower for sign in _NOT_SENT + _NOT_DONE))
+    return EtcdError(
+        code, detail, not_applied=code not in _IN_DOUBT or any(sign in lower for sign in _NOT_SENT + _NOT_APPLIED)
+    )
 
 
 def _credentials(settings: EtcdSettings) -> Any:

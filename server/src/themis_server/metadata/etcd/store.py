@@ -1,10 +1,10 @@
-"""`MetadataStore` on etcd.
+"""The `MetadataStore` implementation on etcd.
 
-Keys stand under a prefix that ends with the name of the cluster, `/themis/{cluster}/topology`. Every change also sets
-`/themis/{cluster}#last-change`, beside them, and compares it: its revision must not be below what this node has seen.
-So an etcd that was restored from an old backup refuses every change of a node that knew it before, in the transaction
-itself; nothing is overwritten and no id is used twice, however old or new the watch of that node is. What was seen
-outlasts restarts.
+Keys are prefixed with the cluster name, as in `/themis/{cluster}/topology`. Every transaction also writes
+`/themis/{cluster}#last-change` and requires its revision to be at least the one this node has seen. An etcd restored
+from an old backup therefore rejects, within the transaction, every change from a node that knew the newer state.
+Nothing is overwritten and no id is reused, regardless of the state of that node's watch. The high-water mark survives
+restarts.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.etcd.connection import (
     FULL,
     EtcdConnection,
+    EtcdError,
     EtcdSettings,
-    Failed,
     Member,
     WatchStream,
     rpc,
 )
 from themis_server.metadata.fencing import OLDER, outdated
-from themis_server.metadata.lastknown import InMemory, LastKnown
+from themis_server.metadata.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.observability.log import get_logger
 
@@ -42,38 +42,38 @@ _TOO_MANY_OPS: Final = "too many operations"
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
-class _Seen(msgspec.Struct, frozen=True):
-    """What a node has seen of etcd: its revision, and that of `last-change`."""
+class _HighWaterMark(msgspec.Struct, frozen=True):
+    """The highest revisions that a node has seen: of etcd as a whole, and of the `last-change` key."""
 
     revision: int = 0
     last_change: int = 0
 
 
 class EtcdStore:
-    """A `MetadataStore` in etcd. Belongs to the event loop; `close` it at the end.
+    """A `MetadataStore` in etcd. Event loop only; must be closed.
 
     Args:
-        settings: Where etcd is.
-        prefix: What all keys begin with, for example `/themis/mycluster`.
-        local: Where it is kept how far this node has seen the store.
+        settings: How to connect.
+        prefix: The prefix of all keys, for example `/themis/mycluster`.
+        local: Persists the high-water mark.
     """
 
-    def __init__(self, settings: EtcdSettings, prefix: str, local: LastKnown | None = None) -> None:
+    def __init__(self, settings: EtcdSettings, prefix: str, local: LocalCache | None = None) -> None:
         self._connection = EtcdConnection(settings)
         self._prefix = prefix.rstrip("/")
-        self._local: LastKnown = InMemory() if local is None else local
-        self._seen = _Seen(*seen_in(self._local))
-        self._saving: asyncio.TimerHandle | None = None
+        self._local: LocalCache = InMemoryCache() if local is None else local
+        self._seen = _HighWaterMark(*load_high_water_mark(self._local))
+        self._save_timer: asyncio.TimerHandle | None = None
 
     @property
     def seen(self) -> tuple[int, int]:
-        """How far this node has seen the store: its revision, and that of the last change that a node made."""
+        """The high-water mark: the store's revision, and that of the last change made by any node."""
         return self._seen.revision, self._seen.last_change
 
     async def close(self) -> None:
         """Close the connections; watches end."""
-        if self._saving is not None:
-            self._saving.cancel()
+        if self._save_timer is not None:
+            self._save_timer.cancel()
             self._save()
         await self._connection.close()
 
@@ -88,30 +88,30 @@ class EtcdStore:
         """Return everything under `prefix`, in key order."""
         start = self._key(prefix)
         header, found = await self._range(
-            rpc.RangeRequest(key=start, range_end=after(start), sort_order=rpc.RangeRequest.ASCEND)
+            rpc.RangeRequest(key=start, range_end=prefix_end(start), sort_order=rpc.RangeRequest.ASCEND)
         )
         return Listing({self._name(kv.key): Value(kv.value, kv.mod_revision) for kv in found}, header.revision)
 
     async def _range(self, request: Any) -> tuple[Any, Any]:
-        """Read a range, and then how far the store is: if that is as far as ever, so it was for the range.
+        """Read a range, then `last-change`: if the store is not rolled back now, it was not for the range either.
 
-        Not in one transaction: an etcd that is full refuses those, too, in many releases.
+        This is not one transaction because many etcd releases reject even read-only transactions when full.
         """
 
-        def read(member: Member, allowed_s: float) -> Any:
-            deadline_s = time.monotonic() + allowed_s
-            answer = member.kv.Range(request, allowed_s)
-            return answer, member.kv.Range(self._last_change_range(), max(0.05, deadline_s - time.monotonic()))
+        def read(member: Member, timeout_s: float) -> Any:
+            deadline_s = time.monotonic() + timeout_s
+            response = member.kv.Range(request, timeout_s)
+            return response, member.kv.Range(self._last_change_range(), max(0.05, deadline_s - time.monotonic()))
 
         before = self._seen
-        answer, after_it = await self._call(read, again=True)
-        self._note(before, after_it.header.revision, after_it.kvs[0].mod_revision if after_it.kvs else 0)
-        return answer.header, answer.kvs
+        response, marker = await self._call(read, idempotent=True)
+        self._advance_mark(before, marker.header.revision, marker.kvs[0].mod_revision if marker.kvs else 0)
+        return response.header, response.kvs
 
-    # Changing
+    # Writing
 
     async def put(self, key: str, data: bytes, *, lease: int = 0) -> int:
-        """Set `key` whatever it was; return the revision. Raises `LeaseLost`."""
+        """Set `key` unconditionally and return the revision. Raises `LeaseLost`."""
         revision = await self._change({}, [Put(key, data, lease)])
         if revision is None:
             raise LeaseLost(f"lease {lease} has ended")
@@ -129,7 +129,7 @@ class EtcdStore:
 
     async def _change(self, compares: dict[str, int], ops: Sequence[Put | Delete]) -> int | None:
         before = self._seen
-        last = {op.key: op for op in ops}  # etcd takes a key once in a transaction, and the last change of it counts
+        last = {op.key: op for op in ops}  # etcd allows each key once per transaction; the last operation wins
         request = rpc.TxnRequest(
             compare=[
                 *[_compare(self._key(key), rpc.Compare.EQUAL, revision) for key, revision in compares.items()],
@@ -142,29 +142,29 @@ class EtcdStore:
             failure=[rpc.RequestOp(request_range=self._last_change_range())],
         )
 
-        def change(member: Member, allowed_s: float) -> Any:
-            return member.kv.Txn(request, allowed_s)
+        def change(member: Member, timeout_s: float) -> Any:
+            return member.kv.Txn(request, timeout_s)
 
         try:
-            answer = await self._call(change, again=False)
-        except Failed as failed:
+            response = await self._call(change, idempotent=False)
+        except EtcdError as failed:
             if LEASE_LOST in failed.detail:
                 return None
             raise unavailable(failed) from failed
         except ThemisServerError as error:
-            if FULL in error.detail and isinstance(error.__cause__, Failed) and await self._stands_still(before):
+            if FULL in error.detail and isinstance(error.__cause__, EtcdError) and await self._unchanged_since(before):
                 raise unavailable(error.__cause__) from error
             raise
-        revision: int = answer.header.revision
-        if answer.succeeded:
-            self._note(before, revision, revision)
+        revision: int = response.header.revision
+        if response.succeeded:
+            self._advance_mark(before, revision, revision)
             return revision
-        found = answer.responses[0].response_range.kvs
-        self._note(before, revision, found[0].mod_revision if found else 0)
+        found = response.responses[0].response_range.kvs
+        self._advance_mark(before, revision, found[0].mod_revision if found else 0)
         return None
 
-    async def _stands_still(self, before: _Seen) -> bool:
-        """Tell whether nobody has changed anything since `before`, as far as the store can be asked."""
+    async def _unchanged_since(self, before: _HighWaterMark) -> bool:
+        """Return whether the store is reachable and unchanged since `before`."""
         try:
             _, last = await self._range(self._last_change_range())
         except ThemisServerError:
@@ -182,93 +182,94 @@ class EtcdStore:
     async def grant_lease(self, ttl_s: float) -> int:
         """Start a lease that ends unless it is kept alive; etcd counts whole seconds."""
 
-        def grant(member: Member, allowed_s: float) -> Any:
-            return member.lease.LeaseGrant(rpc.LeaseGrantRequest(TTL=math.ceil(ttl_s)), allowed_s)
+        def grant(member: Member, timeout_s: float) -> Any:
+            return member.lease.LeaseGrant(rpc.LeaseGrantRequest(TTL=math.ceil(ttl_s)), timeout_s)
 
-        # Granted twice, the first one ends by itself.
-        granted: int = (await self._call(grant, again=True)).ID
+        # If a retry grants a second lease, the first one expires unused.
+        granted: int = (await self._call(grant, idempotent=True)).ID
         return granted
 
     async def keep_lease(self, lease: int, ttl_s: float) -> bool:
         """Keep a lease alive for as long as it was granted for; False if it has ended."""
 
-        def keep(member: Member, allowed_s: float) -> Any:
-            answers = member.lease.LeaseKeepAlive(iter([rpc.LeaseKeepAliveRequest(ID=lease)]), allowed_s)
-            return next(iter(answers)).TTL
+        def keep(member: Member, timeout_s: float) -> Any:
+            responses = member.lease.LeaseKeepAlive(iter([rpc.LeaseKeepAliveRequest(ID=lease)]), timeout_s)
+            return next(iter(responses)).TTL
 
-        alive: int = await self._call(keep, again=True)
+        alive: int = await self._call(keep, idempotent=True)
         return alive > 0
 
     async def end_lease(self, lease: int) -> None:
         """End a lease and remove its keys."""
 
-        def end(member: Member, allowed_s: float) -> Any:
-            return member.lease.LeaseRevoke(rpc.LeaseRevokeRequest(ID=lease), allowed_s)
+        def end(member: Member, timeout_s: float) -> Any:
+            return member.lease.LeaseRevoke(rpc.LeaseRevokeRequest(ID=lease), timeout_s)
 
         try:
-            await self._call(end, again=True)
-        except Failed as failed:
+            await self._call(end, idempotent=True)
+        except EtcdError as failed:
             if LEASE_LOST not in failed.detail:
                 raise unavailable(failed) from failed
 
     # Watching
 
     async def watch(self, prefix: str, after_revision: int) -> AsyncIterator[WatchEvent]:
-        """Yield the changes under `prefix` after a revision, in order, without end; raises `Compacted`.
+        """Yield the changes under `prefix` after a revision, in order and indefinitely; raises `Compacted`.
 
-        Whatever ends the stream (a member that stops, restarts or is cut off), it is opened again, at the next member,
-        after the last revision that was read from it: etcd never splits a revision over two answers. Raises
-        metadata_outdated when the store turns out to be an older one than before.
+        A broken stream (a member stops, restarts or is partitioned) is reopened on the next member after the last
+        revision read; etcd never splits a revision across responses. Raises metadata_outdated if the store was rolled
+        back.
         """
         seen = after_revision
         start = self._key(prefix)
         while True:
-            at = self._connection.at
-            create = rpc.WatchCreateRequest(key=start, range_end=after(start), start_revision=seen + 1)
+            attempt = self._connection.attempt
+            create = rpc.WatchCreateRequest(key=start, range_end=prefix_end(start), start_revision=seen + 1)
             stream: WatchStream | None = None
             try:
                 stream = self._connection.stream(rpc.WatchRequest(create_request=create))
                 while True:
-                    answer = await stream.next()
-                    if answer.compact_revision:
-                        raise Compacted(f"etcd has compacted the changes up to revision {answer.compact_revision}")
-                    if answer.canceled:
-                        raise Failed("UNAVAILABLE", answer.cancel_reason or "the watch was cancelled", sure=True)
-                    if answer.created:
-                        # Is it still the store that it was? Asked once the watch stands, so that it cannot be exchanged
-                        # in between: a watch on an older one would wait in silence until that one has caught up.
-                        await self._reassure()
-                    for event in answer.events:
-                        gone = event.type == event.DELETE
-                        yield WatchEvent(
-                            self._name(event.kv.key), None if gone else event.kv.value, event.kv.mod_revision
+                    response = await stream.next()
+                    if response.compact_revision:
+                        raise Compacted(f"etcd has compacted the changes up to revision {response.compact_revision}")
+                    if response.canceled:
+                        raise EtcdError(
+                            "UNAVAILABLE", response.cancel_reason or "the watch was cancelled", not_applied=True
                         )
-                    if answer.events:
-                        seen = answer.events[-1].kv.mod_revision
-            except Failed as failed:
+                    if response.created:
+                        # Check for a rollback only now that the watch exists, so that the store cannot be swapped in
+                        # between. A watch on a rolled-back store would stay silent until that store caught up.
+                        await self._check_not_rolled_back()
+                    for event in response.events:
+                        deleted = event.type == event.DELETE
+                        yield WatchEvent(
+                            self._name(event.kv.key), None if deleted else event.kv.value, event.kv.mod_revision
+                        )
+                    if response.events:
+                        seen = response.events[-1].kv.mod_revision
+            except EtcdError as failed:
                 _log.warning("etcd.watch.broken", prefix=prefix, why=failed.detail, after_revision=seen)
-                self._connection.turn_away(at)
+                self._connection.fail_over(attempt)
                 await asyncio.sleep(_REWATCH_S)
             finally:
                 if stream is not None:
                     stream.cancel()
 
-    async def _reassure(self) -> None:
-        """Raise metadata_outdated if the store is an older one than before, `Failed` if it cannot be asked."""
+    async def _check_not_rolled_back(self) -> None:
+        """Raise metadata_outdated if the store was rolled back, or `EtcdError` if it is unreachable."""
         try:
             await self.get(_LAST_CHANGE)
         except ThemisServerError as error:
             if error.code != ErrorCode.METADATA_UNAVAILABLE:
                 raise
-            raise Failed("UNAVAILABLE", error.detail, sure=True) from error
+            raise EtcdError("UNAVAILABLE", error.detail, not_applied=True) from error
 
-    # How far the store was seen
+    # The high-water mark
 
-    def _note(self, before: _Seen, revision: int, last_change: int) -> None:
-        """Take what an answer says of how far the store is.
+    def _advance_mark(self, before: _HighWaterMark, revision: int, last_change: int) -> None:
+        """Advance the high-water mark from a response; raises metadata_outdated if the store was rolled back.
 
-        Answers to calls that were made at the same time come in any order, so one is held against what was known
-        when its call began. Raises metadata_outdated if the store was further then.
+        Responses to concurrent calls arrive in any order, so each is compared with the mark at the start of its call.
         """
         if revision < before.revision or last_change < before.last_change:
             raise outdated(
@@ -276,19 +277,19 @@ class EtcdStore:
                 f"{before.revision} and {before.last_change}"
             )
         known = self._seen
-        self._seen = _Seen(max(revision, known.revision), max(last_change, known.last_change))
-        if last_change > known.last_change and self._saving is None:
-            self._saving = asyncio.get_running_loop().call_later(_SAVE_AFTER_S, self._save)
+        self._seen = _HighWaterMark(max(revision, known.revision), max(last_change, known.last_change))
+        if last_change > known.last_change and self._save_timer is None:
+            self._save_timer = asyncio.get_running_loop().call_later(_SAVE_AFTER_S, self._save)
 
     def _save(self) -> None:
-        self._saving = None
+        self._save_timer = None
         self._local.save(NAME, msgspec.msgpack.encode(self._seen))
 
-    async def _call(self, what: Any, *, again: bool) -> Any:
+    async def _call(self, operation: Any, *, idempotent: bool) -> Any:
         try:
-            return await self._connection.call(what, again=again)
-        except Failed as failed:
-            if LEASE_LOST in failed.detail or not again:
+            return await self._connection.call(operation, idempotent=idempotent)
+        except EtcdError as failed:
+            if LEASE_LOST in failed.detail or not idempotent:
                 raise
             raise unavailable(failed) from failed
 
@@ -309,21 +310,21 @@ def _compare(key: bytes, result: Any, revision: int) -> Any:
     return rpc.Compare(key=key, target=rpc.Compare.MOD, result=result, mod_revision=revision)
 
 
-def seen_in(local: LastKnown) -> tuple[int, int]:
-    """Return how far a node has noted that it saw the store (`EtcdStore.seen`), zeros if it never has."""
-    kept = local.load(NAME)
-    seen = _Seen() if kept is None else msgspec.msgpack.decode(kept, type=_Seen)
+def load_high_water_mark(local: LocalCache) -> tuple[int, int]:
+    """Return the persisted high-water mark (`EtcdStore.seen`), or zeros if there is none."""
+    saved = local.load(NAME)
+    seen = _HighWaterMark() if saved is None else msgspec.msgpack.decode(saved, type=_HighWaterMark)
     return seen.revision, seen.last_change
 
 
-def after(prefix: bytes) -> bytes:
+def prefix_end(prefix: bytes) -> bytes:
     """Return the smallest key above every key that begins with `prefix`, which is text and so has no byte 0xff."""
     return prefix[:-1] + bytes([prefix[-1] + 1])
 
 
-def unavailable(failed: Failed) -> ThemisServerError:
-    """Say for a client of the store that etcd refused a call."""
-    detail = f"etcd refused a call: {failed.detail}"
+def unavailable(failed: EtcdError) -> ThemisServerError:
+    """Convert an etcd rejection to a metadata_unavailable error."""
+    detail = f"etcd rejected a request: {failed.detail}"
     if _TOO_MANY_OPS in failed.detail:
         detail += "; start etcd with a larger --max-txn-ops"
     return ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, detail, retry_after_s=1)

@@ -1,11 +1,13 @@
-"""Which node shall hold which replica and who should lead: planned from what the nodes report.
+"""Replica placement and leader balancing, planned from the topology and the node reports.
 
-Its one job: from a topology and the reports, say the next topology and which leaders should move. Invariant: no step
-takes away the majority of a group, and a shard has one change under way at a time. Must not know: clocks, sockets,
-stores; it computes, and `coordinator` carries out.
+Computes the next topology and the leadership transfers. Invariants: no step costs a group its quorum, and a shard has
+one change in progress at a time. Uses no clocks, sockets or stores; `metadata.controller` applies the plan.
+
+    plan: the entry point | cluster_state: the indexed input | draft: the changes collected so far
+    replicas, balance: shard replicas | members: the metadata group | leaders: leadership transfers
 """
 
+from themis_server.metadata.placer.cluster_state import Observations, Settings
 from themis_server.metadata.placer.plan import Plan, plan
-from themis_server.metadata.placer.survey import Observed, Settings
 
-__all__ = ["Observed", "Plan", "Settings", "plan"]
+__all__ = ["Observations", "Plan", "Settings", "plan"]

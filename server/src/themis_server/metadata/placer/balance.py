@@ -1,107 +1,109 @@
-"""Replicas moved for balance: out of a rack that two of a shard share, and from full nodes to empty ones.
+"""Rebalances replicas: out of racks shared by two voters of a shard, then from the most to the least loaded nodes.
 
-A move either separates two voters of a shard or brings the numbers of two nodes closer, and never undoes the one for
-the other: so balancing ends, and a node that joins costs no more moves than it has replicas in the end.
+A move either separates two voters or evens out two replica counts, and never undoes one for the other. Balancing
+therefore terminates, and a new node costs no more moves than the replicas it ends up with.
 """
 
 from __future__ import annotations
 
-from themis_server.metadata.placer.draft import Draft, moved
+from themis_server.metadata.placer.draft import Draft, with_replica_moved
 from themis_server.metadata.topology import Shard
 
 
 def balance(draft: Draft) -> None:
-    """Draft as many moves as may be under way at once; none while a node that is away holds voters."""
-    survey = draft.survey
-    if draft.moves <= 0 or _voters_are_away(draft):
+    """Draft moves up to the concurrency limit; none while a node that holds voters is down."""
+    cluster = draft.cluster
+    if draft.moves <= 0 or _any_voter_down(draft):
         return
-    # A shard with too few replicas waits for nodes to grow to; moving it about meanwhile helps nobody.
-    complete = [shard for shard in draft.settled if len(survey.voters[shard.group]) >= survey.topology.replicas]
-    _separate(draft, complete)
-    if draft.moves > 0 and len(survey.targets) > 1:
-        _level(draft, complete)
+    # An under-replicated shard is waiting for more nodes; moving it meanwhile gains nothing.
+    complete = [shard for shard in draft.settled if len(cluster.voters[shard.group]) >= cluster.topology.replicas]
+    _spread_racks(draft, complete)
+    if draft.moves > 0 and len(cluster.targets) > 1:
+        _balance_load(draft, complete)
 
 
-def _voters_are_away(draft: Draft) -> bool:
-    away = {node_id for node_id in draft.survey.load if not draft.survey.lives(node_id)}
-    return bool(away) and any(away & shard.voters for shard in draft.survey.topology.shards)
+def _any_voter_down(draft: Draft) -> bool:
+    down = {node_id for node_id in draft.cluster.load if not draft.cluster.is_alive(node_id)}
+    return bool(down) and any(down & shard.voters for shard in draft.cluster.topology.shards)
 
 
-def _separate(draft: Draft, complete: list[Shard]) -> None:
-    survey = draft.survey
+def _spread_racks(draft: Draft, complete: list[Shard]) -> None:
+    cluster = draft.cluster
     for shard in complete:
         if draft.moves <= 0:
             return
-        crowded, _ = survey.crowding(survey.voters[shard.group])
-        if not crowded or len(shard.voters) - crowded >= survey.rack_count or not draft.open(shard):
+        crowded, _ = cluster.colocation(cluster.voters[shard.group])
+        if not crowded or len(shard.voters) - crowded >= cluster.rack_count or not draft.is_unchanged(shard):
             continue
-        # Of those that share a rack, one that does not lead; it goes where it stands alone.
-        for source in sorted(shard.voters, key=lambda node_id: (_leads(draft, shard, node_id), -survey.load[node_id])):
+        # Prefer to move a follower, to a rack with no other voter of the shard.
+        for source in sorted(shard.voters, key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id])):
             others = shard.voters - {source}
-            target = survey.best(shard.node_ids, others)
-            if target is None or survey.crowding({*others, target})[0] >= crowded:
+            target = cluster.best_target(shard.node_ids, others)
+            if target is None or cluster.colocation({*others, target})[0] >= crowded:
                 continue
-            if draft.change(shard, moved(shard, source, target), f"{source} shares a rack, {target} does not"):
+            if draft.change(
+                shard, with_replica_moved(shard, source, target), f"{source} shares a rack, {target} does not"
+            ):
                 break
 
 
-def _level(draft: Draft, complete: list[Shard]) -> None:
-    """Move replicas one at a time from whichever node is fullest to the emptiest that may take it."""
-    survey = draft.survey
-    load = survey.load
-    held: dict[str, list[Shard]] = {node.node_id: [] for node in survey.targets}
+def _balance_load(draft: Draft, complete: list[Shard]) -> None:
+    """Move replicas one at a time from the most loaded node to the least loaded eligible one."""
+    cluster = draft.cluster
+    load = cluster.load
+    shards_by_node: dict[str, list[Shard]] = {node.node_id: [] for node in cluster.targets}
     for shard in complete:
-        for node_id in survey.voters[shard.group]:
-            if node_id in held:
-                held[node_id].append(shard)
-    for source, shards in held.items():
-        # Taken from the end: rather a replica that the node does not lead, as moving that one troubles nobody.
+        for node_id in cluster.voters[shard.group]:
+            if node_id in shards_by_node:
+                shards_by_node[node_id].append(shard)
+    for source, shards in shards_by_node.items():
+        # Popped from the end: followers first, since moving them does not disturb clients.
         shards.sort(key=lambda shard: (not _leads(draft, shard, source), -shard.group))
-    least = min(load[node_id] for node_id in held)
-    emptiest = _emptiest(draft)
-    while held and draft.moves > 0:
-        source = min(held, key=lambda node_id: (-load[node_id], node_id))
+    least = min(load[node_id] for node_id in shards_by_node)
+    emptiest = _least_loaded(draft)
+    while shards_by_node and draft.moves > 0:
+        source = min(shards_by_node, key=lambda node_id: (-load[node_id], node_id))
         if load[source] - least < 2:
             return
-        shards = held[source]
+        shards = shards_by_node[source]
         while shards:
             if _move(draft, shards.pop(), source, emptiest):
-                emptiest = _emptiest(draft)
+                emptiest = _least_loaded(draft)
                 break
         else:
-            del held[source]
+            del shards_by_node[source]
 
 
-def _emptiest(draft: Draft) -> list[str]:
-    """Return the node with the least load of each rack, the least of all first."""
-    survey = draft.survey
+def _least_loaded(draft: Draft) -> list[str]:
+    """Return the least loaded node of each rack, in ascending order of load."""
+    cluster = draft.cluster
     found: dict[tuple[str, str], str] = {}
-    for node in sorted(survey.targets, key=lambda node: (survey.load[node.node_id], node.node_id)):
-        found.setdefault(survey.racks[node.node_id], node.node_id)
+    for node in sorted(cluster.targets, key=lambda node: (cluster.load[node.node_id], node.node_id)):
+        found.setdefault(cluster.racks[node.node_id], node.node_id)
     return list(found.values())
 
 
 def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
-    """Move a shard's replica from a node to the first of others that has two fewer, unless that crowds a rack."""
-    survey = draft.survey
-    if not draft.open(shard):
+    """Move a replica to the first target with at least two fewer replicas, unless rack diversity suffers."""
+    cluster = draft.cluster
+    if not draft.is_unchanged(shard):
         return False
-    others = [survey.racks[node_id] for node_id in survey.voters[shard.group] if node_id != source]
-    shared_now = _shares(survey.racks[source], others)
+    others = [cluster.racks[node_id] for node_id in cluster.voters[shard.group] if node_id != source]
+    shared_now = _shares(cluster.racks[source], others)
     for target in targets:
-        if survey.load[source] - survey.load[target] < 2:
+        if cluster.load[source] - cluster.load[target] < 2:
             return False
-        if _shares(survey.racks[target], others) > shared_now or target in shard.node_ids:
+        if _shares(cluster.racks[target], others) > shared_now or target in shard.node_ids:
             continue
-        if draft.change(shard, moved(shard, source, target), f"{target} has fewer replicas than {source}"):
+        if draft.change(shard, with_replica_moved(shard, source, target), f"{target} has fewer replicas than {source}"):
             return True
     return False
 
 
 def _shares(rack: tuple[str, str], others: list[tuple[str, str]]) -> tuple[bool, bool]:
-    """Tell whether a rack, and whether a datacenter, is also that of another voter."""
+    """Return whether another voter is in the same rack, and whether one is in the same datacenter."""
     return rack in others, any(rack[0] == other[0] for other in others)
 
 
 def _leads(draft: Draft, shard: Shard, node_id: str) -> bool:
-    return draft.survey.leaders[shard.group].node_id == node_id
+    return draft.cluster.leaders[shard.group].node_id == node_id

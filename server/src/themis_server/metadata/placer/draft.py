@@ -1,68 +1,70 @@
-"""The next topology in the making: which shards change, and how many more may."""
+"""Collects the replica changes for the next topology and enforces the limits on concurrent changes."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
 from themis_server.metadata import transitions
-from themis_server.metadata.placer.survey import Survey, voters_of
-from themis_server.metadata.topology import ReplicaPlace, Shard, Topology
+from themis_server.metadata.placer.cluster_state import ClusterState, voters_of
+from themis_server.metadata.topology import ReplicaPlacement, Shard, Topology
 
 
 class Draft:
-    """Collects changes, each checked for the majority that it needs; a shard is changed once.
+    """The planned changes, at most one per shard, each checked for quorum safety.
 
-    `moves` and `growth` are how many more shards may be changed for the one and the other purpose, counting those
-    whose last change is still under way. `waiting` has, by group, the real replicas of those of them whose leader waits
-    for a node that does not take its replica yet: only these can be changed before they are settled.
+    `moves` and `growth` are the remaining budgets for moving and for adding replicas, net of changes still in progress.
+    `waiting` maps each group whose leader is waiting for an unavailable new member to its actual replicas; only these
+    groups may be changed before they are settled.
     """
 
-    def __init__(self, survey: Survey) -> None:
-        self.survey = survey
+    def __init__(self, cluster: ClusterState) -> None:
+        self.cluster = cluster
         self.reasons: list[str] = []
-        self.metadata: tuple[ReplicaPlace, ...] | None = None
-        self._changed: dict[int, tuple[ReplicaPlace, ...]] = {}
+        self.metadata: tuple[ReplicaPlacement, ...] | None = None
+        self._changed: dict[int, tuple[ReplicaPlacement, ...]] = {}
         self._replacing: dict[int, str] = {}
-        self._before: dict[int, tuple[ReplicaPlace, ...]] = {}
-        shards = survey.topology.shards
-        self.settled = [shard for shard in shards if survey.settled(shard)]
+        self._before: dict[int, tuple[ReplicaPlacement, ...]] = {}
+        shards = cluster.topology.shards
+        self.settled = [shard for shard in shards if cluster.settled(shard)]
         self.waiting = {
-            shard.group: places for shard in shards if (places := survey.in_force(shard.group, shard.since)) is not None
+            shard.group: actual
+            for shard in shards
+            if (actual := cluster.active_members(shard.group, shard.since)) is not None
         }
         moving = sum(
-            shard.since > 0 and not survey.settled(shard) and survey.can_elect(survey.voters[shard.group])
+            shard.since > 0 and not cluster.settled(shard) and cluster.has_quorum(cluster.voters[shard.group])
             for shard in shards
         )
-        self.moves = survey.settings.moves_max - moving
-        self.growth = survey.settings.grow_max - moving
+        self.moves = cluster.settings.moves_max - moving
+        self.growth = cluster.settings.grow_max - moving
 
-    def open(self, shard: Shard) -> bool:
-        """Tell whether nothing is decided for a shard yet."""
+    def is_unchanged(self, shard: Shard) -> bool:
+        """Return whether no change has been drafted for a shard."""
         return shard.group not in self._changed
 
     def change(
         self,
         shard: Shard,
-        replicas: Sequence[ReplicaPlace],
-        why: str,
+        replicas: Sequence[ReplicaPlacement],
+        reason: str,
         *,
         replacing: str = "",
         grows: bool = False,
         free: bool = False,
     ) -> bool:
-        """Note the new replicas of a shard, unless that would be unsafe or too much at once; tell whether it was.
+        """Draft new replicas for a shard unless that is unsafe or over budget; return whether they were drafted.
 
         Args:
-            shard: Which; nothing may be decided for it yet.
-            replicas: What it shall have.
-            why: For the log.
-            replacing: The node whose absence is the reason.
-            grows: Whether it is counted as growth rather than as a move.
-            free: Whether it is not counted: it ends a change or mends one.
+            shard: The shard; it must not have a drafted change yet.
+            replicas: Its new replicas.
+            reason: For the log.
+            replacing: The node whose absence caused the change.
+            grows: Whether to charge the growth budget instead of the move budget.
+            free: Whether to charge no budget, because it cancels or redirects a change in progress.
         """
-        survey = self.survey
+        cluster = self.cluster
         before = self.waiting.get(shard.group, shard.replicas)
-        if not self.open(shard) or not survey.safe(voters_of(before), voters_of(replicas)):
+        if not self.is_unchanged(shard) or not cluster.is_safe_change(voters_of(before), voters_of(replicas)):
             return False
         if not free and (self.growth if grows else self.moves) <= 0:
             return False
@@ -72,10 +74,10 @@ class Draft:
         self._changed[shard.group] = tuple(replicas)
         if replacing:
             self._replacing[shard.group] = replacing
-        self._before[shard.group] = tuple(place for place in before if place.node_id in survey.nodes)
-        survey.load.subtract(place.node_id for place in shard.replicas)
-        survey.load.update(place.node_id for place in replicas)
-        self.reasons.append(f"{shard.shard_id}: {why}")
+        self._before[shard.group] = tuple(replica for replica in before if replica.node_id in cluster.nodes)
+        cluster.load.subtract(replica.node_id for replica in shard.replicas)
+        cluster.load.update(replica.node_id for replica in replicas)
+        self.reasons.append(f"{shard.shard_id}: {reason}")
         return True
 
     def topology(self) -> Topology | None:
@@ -83,7 +85,7 @@ class Draft:
         if not self._changed and self.metadata is None:
             return None
         return transitions.place(
-            self.survey.topology,
+            self.cluster.topology,
             self._changed,
             metadata=self.metadata,
             replacing=self._replacing,
@@ -91,6 +93,8 @@ class Draft:
         )
 
 
-def moved(shard: Shard, source: str, target: str) -> tuple[ReplicaPlace, ...]:
+def with_replica_moved(shard: Shard, source: str, target: str) -> tuple[ReplicaPlacement, ...]:
     """Return the replicas of a shard with one of them on another node."""
-    return tuple(ReplicaPlace(target, place.role) if place.node_id == source else place for place in shard.replicas)
+    return tuple(
+        ReplicaPlacement(target, replica.role) if replica.node_id == source else replica for replica in shard.replicas
+    )

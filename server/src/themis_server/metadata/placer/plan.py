@@ -1,4 +1,4 @@
-"""One plan: what is urgent first, and balance with what is left of the moves that may be under way at once."""
+"""The placer's entry point: plans urgent repairs first, then rebalances with the remaining move budget."""
 
 from __future__ import annotations
 
@@ -6,20 +6,20 @@ from typing import NamedTuple
 
 from themis_server.metadata.placer import replicas
 from themis_server.metadata.placer.balance import balance
+from themis_server.metadata.placer.cluster_state import ClusterState, Observations, Settings
 from themis_server.metadata.placer.draft import Draft
-from themis_server.metadata.placer.leaders import Transfer, transfers
-from themis_server.metadata.placer.members import members
-from themis_server.metadata.placer.survey import Observed, Settings, Survey
+from themis_server.metadata.placer.leaders import Transfer, plan_transfers
+from themis_server.metadata.placer.members import plan_members
 from themis_server.metadata.topology import Topology
 
 
 class Plan(NamedTuple):
-    """What to do next.
+    """The next placement step.
 
     Args:
-        topology: The next topology, one epoch on; None to leave it as it is.
-        transfers: Which leaders should move.
-        reasons: Why the topology changes, a line a group, for the log.
+        topology: The topology of the next epoch; None if nothing changes.
+        transfers: The leadership transfers to request.
+        reasons: One log line for each changed group.
     """
 
     topology: Topology | None
@@ -27,17 +27,17 @@ class Plan(NamedTuple):
     reasons: tuple[str, ...]
 
 
-def plan(topology: Topology, observed: Observed, now_s: float, settings: Settings) -> Plan:
-    """Return the next step towards where every shard has its replicas where they should be. Pure.
+def plan(topology: Topology, observed: Observations, now_s: float, settings: Settings) -> Plan:
+    """Return the next step toward the ideal placement. Pure.
 
     Args:
-        topology: The current one.
-        observed: What the nodes report, and since when some don't.
-        now_s: The clock that the times in `observed` were read from.
-        settings: Limits and times.
+        topology: The current topology.
+        observed: The node reports, and since when nodes have been down.
+        now_s: The current time, on the clock used in `observed`.
+        settings: Limits and delays.
     """
-    survey = Survey(topology, observed, now_s, settings)
-    draft = Draft(survey)
+    cluster = ClusterState(topology, observed, now_s, settings)
+    draft = Draft(cluster)
     replicas.cancel(draft)
     replicas.redirect(draft)
     replicas.replace_absent(draft)
@@ -46,5 +46,5 @@ def plan(topology: Topology, observed: Observed, now_s: float, settings: Setting
     replicas.shrink(draft)
     replicas.read_replicas(draft)
     balance(draft)
-    members(draft)
-    return Plan(draft.topology(), transfers(survey), tuple(draft.reasons))
+    plan_members(draft)
+    return Plan(draft.topology(), plan_transfers(cluster), tuple(draft.reasons))

@@ -1,10 +1,10 @@
-"""How a node comes into a cluster: it asks any member, shows a join token, and is in the topology from then on.
+"""The seed side of the join protocol: a new node presents a join token to any member and is added to the topology.
 
-    joiner --cluster.join (token, who it is)--> seed: token? cluster? release? name free? -> topology, epoch + 1
-           <-- the topology that it is in --
+    joiner --cluster.join (token, identity)--> seed: token? cluster? release? name free? -> topology, epoch + 1
+           <-- the topology that includes it --
 
-The seed may be any node, and the joiner asks again when it gets no answer: the same node is admitted once. It has
-proved its name and the cluster's by its certificate before; the token says that an operator wants it now.
+Joining is idempotent, so the joiner retries when it gets no response. Its certificate has already authenticated its
+node and cluster names; the token shows that an operator authorized the join.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.ids import raft_id
 from themis_server.metadata import topology as topologies
 from themis_server.metadata import transitions
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.releases import compatible
 from themis_server.metadata.topology import Node, Topology
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.peer import Identity
 
 METHOD: Final = "cluster.join"
@@ -29,13 +29,13 @@ StoreKind: TypeAlias = Literal["embedded", "etcd"]
 
 
 class JoinRequest(msgspec.Struct, frozen=True):
-    """What a node says that asks to join.
+    """A node's request to join.
 
     Args:
         token: The join token.
-        cluster: The name of the cluster that it means.
-        node: Its own entry.
-        metadata: Which store it is configured for.
+        cluster: The name of the cluster to join.
+        node: The node's topology entry.
+        metadata: The kind of metadata store it is configured for.
     """
 
     token: str
@@ -44,17 +44,17 @@ class JoinRequest(msgspec.Struct, frozen=True):
     metadata: StoreKind = "embedded"
 
     def encoded(self) -> bytes:
-        """Return it as it is sent."""
+        """Return the wire encoding."""
         return msgspec.msgpack.encode(self)
 
 
-class JoinAnswer(msgspec.Struct, frozen=True):
-    """What the node needs to begin: the topology that it is in, as stored. Its fence begins with these bytes."""
+class JoinResponse(msgspec.Struct, frozen=True):
+    """The stored encoding of the topology that includes the new node; it initializes the node's fence."""
 
     topology: bytes
 
     def encoded(self) -> bytes:
-        """Return it as it is sent."""
+        """Return the wire encoding."""
         return msgspec.msgpack.encode(self)
 
     def decoded(self) -> Topology:
@@ -63,52 +63,51 @@ class JoinAnswer(msgspec.Struct, frozen=True):
 
 
 _request_decoder = msgspec.msgpack.Decoder(JoinRequest)
-_answer_decoder = msgspec.msgpack.Decoder(JoinAnswer)
+_response_decoder = msgspec.msgpack.Decoder(JoinResponse)
 
 
-class Joining:
-    """Admits nodes. Belongs to the event loop; `handle` is the handler of `cluster.join`.
+class JoinService:
+    """Admits nodes to the cluster; `handle` serves `cluster.join`. Event loop only.
 
     Args:
-        keeper: Changes the topology.
+        topology_manager: Changes the topology.
         cluster: The cluster's name.
         release: The release of this node.
-        metadata: Which store the cluster uses.
-        check: Returns if a join token is good, raises join_token_invalid if not.
+        metadata: The kind of metadata store that the cluster uses.
+        check: Validates a join token; raises join_token_invalid.
     """
 
     def __init__(
         self,
-        keeper: TopologyKeeper,
+        topology_manager: TopologyManager,
         cluster: str,
         release: str,
         metadata: StoreKind,
         check: Callable[[str], Awaitable[None]],
     ) -> None:
-        self._keeper = keeper
+        self._topology_manager = topology_manager
         self._cluster = cluster
         self._release = release
         self._metadata = metadata
         self._check = check
 
     async def handle(self, caller: Identity, payload: bytes) -> bytes:
-        """Admit the caller, and answer a `JoinAnswer`.
+        """Admit the caller and return an encoded `JoinResponse`.
 
         Raises:
-            ThemisServerError: bad_request, if the request does not decode or is not about the caller; wrong_cluster,
-                version_unsupported, join_token_invalid, duplicate_node, node_removed; and what changing the topology
-                raises.
+            ThemisServerError: bad_request if the request is malformed or describes another node; wrong_cluster,
+                version_unsupported, join_token_invalid, duplicate_node, node_removed; any error of a topology change.
         """
         try:
             request = _request_decoder.decode(payload)
         except msgspec.MsgspecError as error:
-            raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the request to join does not decode: {error}") from error
-        self._examine(caller, request)
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, f"cannot decode the join request: {error}") from error
+        self._validate(caller, request)
         await self._check(request.token)
-        topology = await self._keeper.change(lambda known: transitions.admit(known, request.node))
-        return JoinAnswer(topologies.encode(topology)).encoded()
+        topology = await self._topology_manager.change(lambda current: transitions.admit(current, request.node))
+        return JoinResponse(topologies.encode(topology)).encoded()
 
-    def _examine(self, caller: Identity, request: JoinRequest) -> None:
+    def _validate(self, caller: Identity, request: JoinRequest) -> None:
         node = request.node
         if request.cluster != self._cluster:
             raise ThemisServerError(
@@ -116,7 +115,8 @@ class Joining:
             )
         if (caller.node_id, caller.raft_id, caller.instance) != (node.node_id, node.raft_id, node.instance):
             raise ThemisServerError(
-                ErrorCode.BAD_REQUEST, f"{caller.node_id!r} asks for {node.node_id!r}; a node joins for itself only"
+                ErrorCode.BAD_REQUEST,
+                f"{caller.node_id!r} sent a join request for {node.node_id!r}; a node can only join as itself",
             )
         if node.raft_id != raft_id(node.node_id) or not node.instance or not node.peer:
             raise ThemisServerError(
@@ -125,8 +125,8 @@ class Joining:
         if not compatible(self._release, node.version):
             raise ThemisServerError(
                 ErrorCode.VERSION_UNSUPPORTED,
-                f"{node.node_id} runs release {node.version}, this cluster {self._release}; only releases next to "
-                "each other work together",
+                f"{node.node_id} runs release {node.version}, this cluster {self._release}; only adjacent minor "
+                "releases are compatible",
             )
         if request.metadata != self._metadata:
             raise ThemisServerError(
@@ -135,6 +135,6 @@ class Joining:
             )
 
 
-def decode_answer(payload: bytes) -> JoinAnswer:
-    """Return what `cluster.join` answered; raises `msgspec.MsgspecError`."""
-    return _answer_decoder.decode(payload)
+def decode_response(payload: bytes) -> JoinResponse:
+    """Decode the response of `cluster.join`; raises `msgspec.MsgspecError`."""
+    return _response_decoder.decode(payload)

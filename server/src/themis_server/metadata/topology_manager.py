@@ -1,6 +1,6 @@
-"""The topology as one node keeps it: loaded at the start, followed, and changed by compare-and-swap.
+"""Loads the topology at startup, watches it, and changes it by compare-and-swap.
 
-store --watch--> fence --> view (what the node routes by)
+store --watch--> fence --> view (used for routing)
 change(transition): read -> fence -> transition -> compare-and-swap -> fence -> view
 """
 
@@ -18,17 +18,17 @@ from themis_server.metadata.store import Compacted, MetadataStore, Put, Value
 from themis_server.metadata.topology import KEY, Node, Topology, TopologyView
 from themis_server.observability.log import get_logger
 
-_REPEATS_MAX = 16
+_ATTEMPTS_MAX = 16
 _RETRY_S = 0.5
-_ENTRY_AGAIN_S = 60.0
-_PATIENCE_S = 5.0
+_ENTRY_CHECK_S = 60.0
+_LOAD_TIMEOUT_S = 5.0
 _EXCLUDED = {
     ErrorCode.NODE_REMOVED,
     ErrorCode.NODE_NOT_FOUND,
     ErrorCode.DUPLICATE_NODE,
     ErrorCode.VERSION_UNSUPPORTED,
 }
-"""With which the topology itself does not have a node; whatever else is refused may pass."""
+"""Errors that mean the topology excludes this node; any other error may be transient."""
 
 Transition = Callable[[Topology], Topology]
 
@@ -36,33 +36,34 @@ _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 async def change(store: MetadataStore, fence: Fence, transition: Transition) -> Topology:
-    """Change the stored topology, whoever else changes it at the same time; return the one that came of it.
+    """Apply a transition to the stored topology, retrying on conflicts, and return the result.
 
     Args:
-        store: Where it is.
-        fence: What the store must not contradict.
-        transition: Returns the next topology, or the same object when there is nothing to change; refuses with a
-            `ThemisServerError`. It is called again when somebody else was faster.
+        store: Holds the topology.
+        fence: Rejects a rolled-back store.
+        transition: Returns the next topology, or the same object if nothing changes; may raise a
+            `ThemisServerError`. Called again after each conflict.
 
     Raises:
-        ThemisServerError: what the transition refuses with, metadata_outdated, topology_conflict, outcome_unknown, and
-            what the store raises.
+        ThemisServerError: metadata_outdated, topology_conflict, outcome_unknown, or any error of the transition or
+            the store.
     """
-    for _ in range(_REPEATS_MAX):
+    for _ in range(_ATTEMPTS_MAX):
         stored = await _read(store, fence)
-        known = _believed(fence, stored)
+        known = _validated(fence, stored)
         assert stored is not None
-        following = transition(known)
-        if following is known:
+        updated = transition(known)
+        if updated is known:
             return known
-        if following.epoch != known.epoch + 1:
-            raise AssertionError(f"a transition from epoch {known.epoch} led to {following.epoch}")
-        data = topologies.encode(following)
-        if await _swapped(store, stored, data):
-            _note(fence, data)
-            return following
+        if updated.epoch != known.epoch + 1:
+            raise AssertionError(f"a transition from epoch {known.epoch} led to {updated.epoch}")
+        data = topologies.encode(updated)
+        if await _compare_and_swap(store, stored, data):
+            _persist(fence, data)
+            return updated
     raise ThemisServerError(
-        ErrorCode.TOPOLOGY_CONFLICT, f"the topology changed {_REPEATS_MAX} times meanwhile; nothing was done"
+        ErrorCode.TOPOLOGY_CONFLICT,
+        f"the topology was modified concurrently in all {_ATTEMPTS_MAX} attempts; nothing was changed",
     )
 
 
@@ -76,27 +77,27 @@ async def load_or_create(
     cluster: str = "",
     embedded: bool = True,
     fence: Fence | None = None,
-    patience_s: float = _PATIENCE_S,
+    timeout_s: float = _LOAD_TIMEOUT_S,
 ) -> Topology:
-    """Return the topology, with `node`'s own entry brought up to date; on an empty store, create a cluster of one.
+    """Return the topology with `node`'s entry updated; on an empty store, create a single-node cluster.
 
-    A store that does not answer within `patience_s`, or is not believed, keeps no node from starting that has seen a
-    topology before: it starts with that one, and `TopologyKeeper.follow` goes on trying.
+    If the store times out or is rejected, a node that has seen a topology before starts with that one, and
+    `TopologyManager.follow` keeps retrying.
 
     Args:
-        store: Where the topology is.
+        store: Holds the topology.
         node: This node.
-        shard_count: How many shards a new cluster has.
-        virtual_nodes: Tokens of each shard on the ring of a new cluster.
-        replicas: How many voters the shards of a new cluster shall have.
+        shard_count: The number of shards of a new cluster.
+        virtual_nodes: Ring tokens per shard of a new cluster.
+        replicas: Voters per shard of a new cluster.
         cluster: The random id of a new cluster.
-        embedded: Whether the metadata is in the cluster itself.
-        fence: What this node has seen before.
-        patience_s: How long to wait for the store.
+        embedded: Whether the cluster uses the embedded metadata store.
+        fence: Holds the last topology that this node saw.
+        timeout_s: How long to wait for the store.
 
     Raises:
-        ThemisServerError: node_not_found, node_removed or duplicate_node, if the cluster exists and this is none of
-            its nodes; what the store raises, if this node has never seen a topology.
+        ThemisServerError: node_not_found, node_removed or duplicate_node if the cluster exists and this node is not
+            a member; any store error if this node has never seen a topology.
     """
     fence = Fence() if fence is None else fence
 
@@ -106,7 +107,7 @@ async def load_or_create(
         )
 
     try:
-        async with asyncio.timeout(patience_s):
+        async with asyncio.timeout(timeout_s):
             if fence.seen is None:
                 await _create(store, fence, first)
             known = await change(store, fence, lambda known: transitions.enter(known, node))
@@ -116,21 +117,21 @@ async def load_or_create(
     except (ThemisServerError, TimeoutError) as error:
         if isinstance(error, ThemisServerError) and error.code in _EXCLUDED:
             raise
-        last = await _known(store, fence)
+        last = await _local_topology(store, fence)
         if last is None:
             raise
-        _log.warning("topology.store.unreachable", why=str(error) or "it does not answer", epoch=last.epoch)
+        _log.warning("topology.store.unreachable", why=str(error) or "the request timed out", epoch=last.epoch)
         return last
 
 
-class TopologyKeeper:
-    """Keeps a node's view of the topology current, and changes the stored one. Belongs to the event loop.
+class TopologyManager:
+    """Keeps a node's view of the topology current, and changes the stored topology. Event loop only.
 
     Args:
-        store: Where it is.
-        view: What the node routes by.
-        fence: What this node has seen before.
-        me: Returns this node's own entry as it should be.
+        store: Holds the topology.
+        view: The topology used for routing.
+        fence: Holds the last topology that this node saw.
+        me: Returns this node's desired topology entry.
     """
 
     def __init__(self, store: MetadataStore, view: TopologyView, fence: Fence, me: Callable[[], Node]) -> None:
@@ -139,54 +140,54 @@ class TopologyKeeper:
         self._me = me
         self.fence = fence
         self.excluded: ThemisServerError | None = None
-        """Why the cluster does not have this node any more: it was removed while it was away."""
+        """Set if this node is no longer a member, for example because it was removed while down."""
 
     async def change(self, transition: Transition) -> Topology:
-        """Change the stored topology as `keeper.change` does, and take it up at once."""
+        """Change the stored topology (see the function `change`) and update the view immediately."""
         topology = await change(self._store, self.fence, transition)
         self._view.update(topology)
         return topology
 
     async def follow(self) -> None:
-        """Follow the stored topology, without end; what the fence refuses does not reach the view."""
-        # Beside it, not before it: a node whose entry cannot be changed just now must follow what others change, or it
-        # may never learn where those are without whom nothing can be changed.
-        entering = asyncio.create_task(self._keep_entered(), name="topology-entry")
+        """Watch the stored topology until canceled; a topology rejected by the fence does not reach the view."""
+        # Update the entry concurrently, not first: a node that cannot update it yet must still follow changes, or it
+        # may never learn the addresses of the quorum that the update needs.
+        entry_task = asyncio.create_task(self._maintain_entry(), name="topology-entry")
         try:
             await self._follow()
         finally:
-            entering.cancel()
+            entry_task.cancel()
 
-    async def _keep_entered(self) -> None:
+    async def _maintain_entry(self) -> None:
         while True:
             try:
-                await self._enter()
+                await self._update_entry()
             except ThemisServerError as error:
                 _log.warning("topology.entry.failed", why=str(error))
                 await asyncio.sleep(_RETRY_S)
                 continue
             with suppress(TimeoutError):
-                async with asyncio.timeout(_ENTRY_AGAIN_S):
+                async with asyncio.timeout(_ENTRY_CHECK_S):
                     await self._view.newer(self._view.epoch)
 
     async def _follow(self) -> None:
         while True:
             try:
                 listing = await self._store.list(KEY, stale=True)
-                await self._take(listing.values.get(KEY))
+                await self._apply(listing.values.get(KEY))
                 async for event in self._store.watch(KEY, listing.revision):
                     if event.key == KEY:
-                        await self._take(None if event.data is None else Value(event.data, event.revision))
+                        await self._apply(None if event.data is None else Value(event.data, event.revision))
             except Compacted:
                 continue
             except ThemisServerError as error:
                 if error.code == ErrorCode.METADATA_OUTDATED:
-                    self.fence.outdated(error.detail)
+                    self.fence.mark_outdated(error.detail)
                 _log.warning("topology.follow.failed", why=str(error))
             await asyncio.sleep(_RETRY_S)
 
-    async def _enter(self) -> None:
-        """Bring this node's own entry up to date, if it is not."""
+    async def _update_entry(self) -> None:
+        """Update this node's topology entry if it is out of date."""
         me = self._me()
         known = self._view.current.node(me.node_id)
         if known is not None and transitions.enter(self._view.current, me) is self._view.current:
@@ -199,20 +200,20 @@ class TopologyKeeper:
                 self.excluded = error
             raise
 
-    async def _take(self, stored: Value | None) -> None:
-        if self.fence.doubts(None if stored is None else stored.data):
-            # What a watch tells may be late: a change of this node's own has shown it more since. Only the store as it
-            # is now can be said to have gone back in time.
+    async def _apply(self, stored: Value | None) -> None:
+        if self.fence.would_reject(None if stored is None else stored.data):
+            # A watch event may be older than a change that this node made since. Only a fresh read can show that the
+            # store was rolled back.
             stored = await _read(self._store, self.fence)
         if stored is None:
-            self.fence.missing()
+            self.fence.mark_missing()
             return
-        shown = self.fence.admit(stored.data)
-        if shown is None:
-            _log.error("topology.refused", why=self.fence.refused)
+        accepted = self.fence.admit(stored.data)
+        if accepted is None:
+            _log.error("topology.refused", why=self.fence.rejection)
             return
-        self._view.update(shown)
-        me = shown.node(self._me().node_id)
+        self._view.update(accepted)
+        me = accepted.node(self._me().node_id)
         if me is None or (me.instance and me.instance != self._me().instance):
             self.excluded = transitions.node_removed(self._me().node_id)
 
@@ -225,43 +226,44 @@ async def _create(store: MetadataStore, fence: Fence, first: Callable[[], Topolo
         fence.admit(data)
 
 
-async def _known(store: MetadataStore, fence: Fence) -> Topology | None:
-    """Return what this node knows of the topology without anybody's help."""
+async def _local_topology(store: MetadataStore, fence: Fence) -> Topology | None:
+    """Return the latest topology available locally."""
     try:
         stored = await store.get(KEY, stale=True)
     except ThemisServerError:
         stored = None
     if stored is not None:
-        with suppress(ThemisServerError):  # it cannot be noted: what was noted before will do
+        with suppress(ThemisServerError):  # it cannot be persisted; use the previous one
             fence.admit(stored.data)
     return fence.seen
 
 
 async def _read(store: MetadataStore, fence: Fence) -> Value | None:
-    """Return the stored topology, read after all that this node has seen.
+    """Read the stored topology, at least as recent as everything this node has seen.
 
-    Others change it, and this node may have seen that before an earlier answer arrives: that is no store that has gone
-    back in time.
+    The node may see a newer topology while the read is in flight. That is not a rollback, so the read is repeated.
     """
     while True:
         seen = fence.seen
         stored = await store.get(KEY)
-        if fence.seen is seen or not fence.doubts(None if stored is None else stored.data):
+        if fence.seen is seen or not fence.would_reject(None if stored is None else stored.data):
             return stored
 
 
-def _note(fence: Fence, made: bytes) -> None:
-    """Note a topology that was put into the store just now; raises outcome_unknown if that fails: it is made."""
+def _persist(fence: Fence, data: bytes) -> None:
+    """Persist a topology that was just committed; a failure raises outcome_unknown, since the change stands."""
     try:
-        fence.admit(made)
+        fence.admit(data)
     except ThemisServerError as error:
-        raise outcome_unknown(f"the topology was changed, which this node could not note: {error.detail}") from error
+        raise outcome_unknown(
+            f"the topology was changed, but this node could not persist it: {error.detail}"
+        ) from error
 
 
-def _believed(fence: Fence, stored: Value | None) -> Topology:
+def _validated(fence: Fence, stored: Value | None) -> Topology:
     """Return the stored topology, or raise metadata_outdated."""
     if stored is None:
-        fence.missing()
+        fence.mark_missing()
         fence.check()
         raise ThemisServerError(ErrorCode.NOT_READY, "the metadata store has no topology yet")
     known = fence.admit(stored.data)
@@ -270,8 +272,8 @@ def _believed(fence: Fence, stored: Value | None) -> Topology:
     return known
 
 
-async def _swapped(store: MetadataStore, stored: Value, data: bytes) -> bool:
-    """Put a topology in the place of the stored one; False if somebody else was faster."""
+async def _compare_and_swap(store: MetadataStore, stored: Value, data: bytes) -> bool:
+    """Compare-and-swap the stored topology; return False on a conflict."""
     try:
         return await store.transaction({KEY: stored.revision}, [Put(KEY, data)]) is not None
     except ThemisServerError as error:
@@ -280,9 +282,9 @@ async def _swapped(store: MetadataStore, stored: Value, data: bytes) -> bool:
         try:
             now = await store.get(KEY)
         except ThemisServerError:
-            raise error from None  # what became of the change is unknown, whyever it cannot be looked up
+            raise error from None  # the outcome stays unknown, whatever made the read fail
         if now is not None and now.data == data:
             return True
         if now is not None and now.revision == stored.revision:
-            return False  # not yet, and never after the next attempt: both compare with the same revision
+            return False  # not applied, and it cannot apply after the retry: both compare the same revision
         raise

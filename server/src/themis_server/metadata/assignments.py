@@ -1,11 +1,11 @@
-"""What one node has to do for a topology: which groups it replicates, with whom, and which it is done with. Pure."""
+"""Derives a node's replica assignments from the topology: which Raft groups to host, and which to remove. Pure."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from themis_server.metadata.topology import NodeReport, ReplicaPlace, Shard, Topology
+from themis_server.metadata.topology import NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.statemachine.meta import GROUP
 
 
@@ -21,18 +21,18 @@ def memberships(topology: Topology) -> dict[int, Membership]:
     """Return the desired members of every group, 0 (the metadata) included where it is in the cluster."""
     raft_ids = {node.node_id: node.raft_id for node in topology.nodes}
 
-    def members(places: Iterable[ReplicaPlace], epoch: int) -> Membership:
-        of = {role: frozenset(raft_ids[p.node_id] for p in places if p.role == role) for role in ("voter", "learner")}
+    def members(replicas: Iterable[ReplicaPlacement], epoch: int) -> Membership:
+        of = {role: frozenset(raft_ids[p.node_id] for p in replicas if p.role == role) for role in ("voter", "learner")}
         return Membership(of["voter"], of["learner"], epoch)
 
-    wanted = {shard.group: members(shard.replicas, shard.since) for shard in topology.shards}
+    desired = {shard.group: members(shard.replicas, shard.since) for shard in topology.shards}
     if topology.metadata:
-        wanted[GROUP] = members(topology.metadata, topology.metadata_since)
-    return wanted
+        desired[GROUP] = members(topology.metadata, topology.metadata_since)
+    return desired
 
 
 def memberships_of(topology: Topology, node_id: str) -> dict[int, Membership]:
-    """Return the groups that a node shall have a replica of, with their desired members."""
+    """Return the groups that a node should host a replica of, with their desired members."""
     node = topology.node(node_id)
     if node is None:
         return {}
@@ -43,11 +43,11 @@ def memberships_of(topology: Topology, node_id: str) -> dict[int, Membership]:
     }
 
 
-def witnessed_epoch(topology: Topology, led: Iterable[int]) -> int:
-    """Return the epoch for a node's report: the latest that changed one of the groups that it leads.
+def report_epoch(topology: Topology, led: Iterable[int]) -> int:
+    """Return the epoch for a node's report: the latest one that changed a group it leads.
 
-    So a report says that its node knows the desired members of what it leads, and need not be written again for every
-    epoch that changes something else.
+    The report thus shows that the node knows the desired members of those groups, and need not be rewritten for epochs
+    that change something else.
     """
     since = {shard.group: shard.since for shard in topology.shards}
     since[GROUP] = topology.metadata_since
@@ -55,31 +55,31 @@ def witnessed_epoch(topology: Topology, led: Iterable[int]) -> int:
 
 
 def is_settled(shard: Shard, reports: Iterable[NodeReport]) -> bool:
-    """Tell whether the desired replicas of a shard are the real ones, as its leader says it.
+    """Return whether the shard's leader reports that the actual replicas match the desired ones.
 
-    A report that was made by an older topology than the one that changed the shard proves nothing.
+    Reports based on an epoch before the shard's last change are ignored.
     """
     return group_is_settled(shard.group, shard.since, reports)
 
 
 def group_is_settled(group: int, since: int, reports: Iterable[NodeReport]) -> bool:
-    """Tell the same of a group whose members were last changed at epoch `since`."""
+    """Like `is_settled`, for a group whose members last changed at epoch `since`."""
     return any(group in report.led and group not in report.unsettled and report.epoch >= since for report in reports)
 
 
-def retired(
+def removable_groups(
     topology: Topology, reports: Mapping[str, NodeReport], node_id: str, hosted: Iterable[int]
 ) -> frozenset[int]:
-    """Return which of the groups that a node hosts it is done with: their data may be removed from it.
+    """Return the hosted groups whose data the node may remove.
 
-    A replica that the topology does not name any more stays until the leader reports that the change is made: until
-    then its vote may be needed, and it may be the leader that makes the change.
+    A replica that the topology no longer lists stays until the leader reports the membership change complete: until
+    then its vote may be needed, and it may itself be the leader making the change.
     """
-    wanted = memberships_of(topology, node_id)
+    desired = memberships_of(topology, node_id)
     shards = {shard.group: shard for shard in topology.shards}
     done: set[int] = set()
     for group in hosted:
-        if group in wanted:
+        if group in desired:
             continue
         since = topology.metadata_since if group == GROUP else shards[group].since if group in shards else 0
         others = [report for report in reports.values() if report.node_id != node_id]

@@ -1,9 +1,10 @@
-"""The coordinator: the one node that runs the placer, chosen by a leased key, alike in both stores.
+"""The placement controller: runs the placer on one node of the cluster, elected through a leased key.
 
-    /coordinator   the name of the node, under its lease
+    /coordinator   the id of the elected node, under its lease
 
-Two that both believe to be it do no harm: the topology changes by compare-and-swap, and the second plans anew from what
-the first one made of it.
+The key, log events and status output call this role "coordinator"; it is unrelated to the query coordinator. Two nodes
+that both believe they are elected do no harm: the topology changes by compare-and-swap, and the loser replans from the
+winner's result.
 """
 
 from __future__ import annotations
@@ -16,12 +17,12 @@ from typing import Final
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.metadata import placer, transitions
-from themis_server.metadata.keeper import TopologyKeeper
 from themis_server.metadata.nodes import NodesView
-from themis_server.metadata.placer import Observed, Settings
+from themis_server.metadata.placer import Observations, Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.store import MetadataStore, Put
 from themis_server.metadata.topology import Topology, TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.log import get_logger
 
 KEY: Final = "/coordinator"
@@ -30,32 +31,32 @@ _STEP_S: Final = 1.0
 _IDLE_PLANS_EVERY_S: Final = 10.0
 _REASONS_LOGGED_MAX: Final = 20
 _FAILURES_MAX: Final = 3
-_REST_S: Final = 10.0
+_BACKOFF_S: Final = 10.0
 
 _log = get_logger(__name__)
 _warnings = _log.limited(burst=3, interval_s=60.0)
 
 
-class Coordinator:
-    """Tries to be the coordinator, and while it is, plans and carries out. Belongs to the event loop.
+class PlacementController:
+    """Runs for election and, while elected, computes placement plans and applies them. Event loop only.
 
     Args:
-        store: Where the key is.
-        view: The topology as this node knows it.
-        keeper: Changes the topology.
-        nodes: Who lives; its `changed` should call `wake`.
+        store: Holds the election key.
+        view: This node's view of the topology.
+        topology_manager: Changes the topology.
+        nodes: The node reports; its `changed` callback should call `wake`.
         node_id: This node.
-        settings: The placer's.
-        clock: Measures.
-        lease_s: After how long another node takes over from one that is silent.
-        transfer: Asks the leader of a group to hand over; what goes wrong is no loss, it is asked again.
+        settings: The placer's settings.
+        clock: The monotonic clock.
+        lease_s: How long an unresponsive controller keeps the role.
+        transfer: Requests a leadership transfer; a failed one is retried by a later plan.
     """
 
     def __init__(
         self,
         store: MetadataStore,
         view: TopologyView,
-        keeper: TopologyKeeper,
+        topology_manager: TopologyManager,
         nodes: NodesView,
         node_id: str,
         settings: Settings,
@@ -65,7 +66,7 @@ class Coordinator:
     ) -> None:
         self._store = store
         self._view = view
-        self._keeper = keeper
+        self._topology_manager = topology_manager
         self._nodes = nodes
         self._node_id = node_id
         self._settings = settings
@@ -74,37 +75,37 @@ class Coordinator:
         self._transfer = transfer
         self._lease = 0
         self._renew_at_s = 0.0
-        self._asked: dict[int, tuple[float, str]] = {}
+        self._requested_transfers: dict[int, tuple[float, str]] = {}
         self._transfers: set[asyncio.Task[None]] = set()
-        self._wanted = asyncio.Event()
+        self._wakeup = asyncio.Event()
         self._plan_at_s = 0.0
         self._planned_epoch = 0
         self._failures = 0
-        self._rests_until_s = 0.0
+        self._backoff_until_s = 0.0
 
     @property
     def active(self) -> bool:
-        """Whether this node is the coordinator, as far as it knows."""
+        """Whether this node believes it is the elected controller."""
         return self._lease != 0
 
     def wake(self) -> None:
-        """Plan soon: something has changed."""
+        """Schedule a new plan because something changed."""
         self._plan_at_s = 0.0
-        self._wanted.set()
+        self._wakeup.set()
 
     async def run(self) -> None:
-        """Do a step a second, or sooner when woken, without end."""
+        """Run one step per second, or sooner when woken, until canceled."""
         while True:
             await self.step()
             # Before Python 3.12 wait_for swallows a cancellation that comes together with the wake-up.
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(_STEP_S):
-                    await self._wanted.wait()
-            await asyncio.sleep(_STEP_S / 10)  # what changes together is planned together
-            self._wanted.clear()
+                    await self._wakeup.wait()
+            await asyncio.sleep(_STEP_S / 10)  # batch changes that arrive together into one plan
+            self._wakeup.clear()
 
     async def step(self) -> None:
-        """Become or stay the coordinator, and plan if it is due."""
+        """Acquire or renew the lease, and plan if a plan is due."""
         try:
             await (self._renew() if self._lease else self._acquire())
             if self._lease and self._nodes.loaded and self._due():
@@ -116,8 +117,8 @@ class Coordinator:
             if self._lease and self._failures >= _FAILURES_MAX:
                 await self._resign()
 
-    async def end(self) -> None:
-        """Give the office up: the node stops."""
+    async def stop(self) -> None:
+        """Release the lease at shutdown."""
         lease, self._lease = self._lease, 0
         for task in self._transfers:
             task.cancel()
@@ -125,42 +126,42 @@ class Coordinator:
             with contextlib.suppress(ThemisServerError):
                 await self._store.end_lease(lease)
 
-    # The office
+    # Election
 
     async def _acquire(self) -> None:
-        if self._clock.monotonic_s() < self._rests_until_s or await self._store.get(KEY, stale=True) is not None:
+        if self._clock.monotonic_s() < self._backoff_until_s or await self._store.get(KEY, stale=True) is not None:
             return
-        asked_s = self._clock.monotonic_s()
+        requested_s = self._clock.monotonic_s()
         lease = await self._store.grant_lease(self._lease_s)
         if await self._store.transaction({KEY: 0}, [Put(KEY, self._node_id.encode(), lease)]) is None:
             await self._store.end_lease(lease)
             return
         self._lease = lease
-        self._renew_at_s = asked_s + self._lease_s / 3
+        self._renew_at_s = requested_s + self._lease_s / 3
         self.wake()
         _log.info("coordinator.elected", node=self._node_id)
 
     async def _resign(self) -> None:
-        """Leave the office to others for a while: what fails here, for want of disk space say, may work there."""
+        """Step down for a while: what fails here (on a full disk, for example) may succeed on another node."""
         self._failures = 0
-        self._rests_until_s = self._clock.monotonic_s() + _REST_S
+        self._backoff_until_s = self._clock.monotonic_s() + _BACKOFF_S
         _warnings.warning("coordinator.resigned", node=self._node_id)
-        await self.end()
+        await self.stop()
 
     async def _renew(self) -> None:
         if self._clock.monotonic_s() < self._renew_at_s:
             return
-        asked_s = self._clock.monotonic_s()
+        requested_s = self._clock.monotonic_s()
         if await self._store.keep_lease(self._lease, self._lease_s):
-            self._renew_at_s = asked_s + self._lease_s / 3
+            self._renew_at_s = requested_s + self._lease_s / 3
         else:
             self._lease = 0
             _log.info("coordinator.lost", node=self._node_id)
 
-    # The work
+    # Planning
 
     def _due(self) -> bool:
-        """Tell whether to plan: always while there is something on the way, now and then while there is not."""
+        """Return whether to plan: on every step while changes are in progress, periodically otherwise."""
         return (
             self._clock.monotonic_s() >= self._plan_at_s
             or self._view.epoch != self._planned_epoch
@@ -170,26 +171,28 @@ class Coordinator:
     async def _plan(self) -> None:
         now_s = self._clock.monotonic_s()
         if transitions.raise_release(self._view.current) is not self._view.current:
-            reached = await self._keeper.change(transitions.raise_release)
+            reached = await self._topology_manager.change(transitions.raise_release)
             _log.info("cluster.release.reached", release=reached.release, epoch=reached.epoch)
-        made = self._made(self._view.current, now_s)
+        plan = self._compute_plan(self._view.current, now_s)
         self._planned_epoch = self._view.epoch
-        if made.topology is not None:
-            topology = await self._keeper.change(lambda known: self._made(known, now_s).topology or known)
-            for reason in made.reasons[:_REASONS_LOGGED_MAX]:
+        if plan.topology is not None:
+            topology = await self._topology_manager.change(
+                lambda current: self._compute_plan(current, now_s).topology or current
+            )
+            for reason in plan.reasons[:_REASONS_LOGGED_MAX]:
                 _log.info("placement.changed", epoch=topology.epoch, why=reason)
-            if len(made.reasons) > _REASONS_LOGGED_MAX:
-                _log.info("placement.changed", epoch=topology.epoch, more=len(made.reasons) - _REASONS_LOGGED_MAX)
-        for transfer in made.transfers:
-            self._asked[transfer.group] = (now_s, transfer.target)
+            if len(plan.reasons) > _REASONS_LOGGED_MAX:
+                _log.info("placement.changed", epoch=topology.epoch, more=len(plan.reasons) - _REASONS_LOGGED_MAX)
+        for transfer in plan.transfers:
+            self._requested_transfers[transfer.group] = (now_s, transfer.target)
             task = asyncio.create_task(self._move_leader(transfer), name=f"transfer-{transfer.group}")
             self._transfers.add(task)
             task.add_done_callback(self._transfers.discard)
-        idle = made.topology is None and not made.transfers
+        idle = plan.topology is None and not plan.transfers
         self._plan_at_s = now_s + (_IDLE_PLANS_EVERY_S if idle else 0.0)
 
-    def _made(self, topology: Topology, now_s: float) -> placer.Plan:
-        observed = Observed(self._nodes.reports, self._nodes.absent_since_s(topology), self._asked)
+    def _compute_plan(self, topology: Topology, now_s: float) -> placer.Plan:
+        observed = Observations(self._nodes.reports, self._nodes.absent_since_s(topology), self._requested_transfers)
         return placer.plan(topology, observed, now_s, self._settings)
 
     async def _move_leader(self, transfer: Transfer) -> None:

@@ -1,7 +1,7 @@
-"""What a node has seen of the metadata last, kept on its own disk: so that it starts and serves while etcd is away.
+"""An on-disk cache of the last known metadata, so that a node can start and serve while etcd is unreachable.
 
-With the embedded store the replica of group 0 is that copy already, and only the topology is kept beside it, for the
-fence (`fencing`). With etcd the catalog is kept too.
+With the embedded store the replica of group 0 serves this purpose, and only the topology is cached, for `fencing`. With
+etcd the catalog is cached too.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ from themis_server.metadata.store import Delete, Listing, MetadataStore, Put, Va
 from themis_server.storage.engine import DiskFull
 
 _SAVE_AFTER_S = 0.5
-_AWAY = (ErrorCode.METADATA_UNAVAILABLE, ErrorCode.METADATA_OUTDATED)
-"""The store cannot be asked, or must not be believed."""
+_UNUSABLE = (ErrorCode.METADATA_UNAVAILABLE, ErrorCode.METADATA_OUTDATED)
+"""The store is unreachable or was rolled back."""
 
 
-class LastKnown(Protocol):
+class LocalCache(Protocol):
     """A few small named values on the node's own disk."""
 
     def load(self, name: str) -> bytes | None:
@@ -31,12 +31,12 @@ class LastKnown(Protocol):
         ...
 
     def save(self, name: str, data: bytes) -> None:
-        """Keep a value, in place of the one before, over restarts; raises `DiskFull`."""
+        """Durably replace a value; raises `DiskFull`."""
         ...
 
 
-class InMemory:
-    """Values that a restart forgets: for tests, and for whoever keeps nothing."""
+class InMemoryCache:
+    """A `LocalCache` that does not survive restarts: for tests, and the default where none is given."""
 
     def __init__(self) -> None:
         self.values: dict[str, bytes] = {}
@@ -46,7 +46,7 @@ class InMemory:
         return self.values.get(name)
 
     def save(self, name: str, data: bytes) -> None:
-        """Keep a value."""
+        """Store a value."""
         self.values[name] = data
 
 
@@ -58,8 +58,8 @@ class _Copy(msgspec.Struct, frozen=True):
 _decoder = msgspec.msgpack.Decoder(_Copy)
 
 
-def copied(local: LastKnown, prefix: str) -> Listing | None:
-    """Return the copy of a prefix that `Remembering` has saved, None if there is none."""
+def load_listing(local: LocalCache, prefix: str) -> Listing | None:
+    """Return the copy of a prefix saved by `CachingStore`, or None."""
     data = local.load(prefix.strip("/"))
     if data is None:
         return None
@@ -68,32 +68,32 @@ def copied(local: LastKnown, prefix: str) -> Listing | None:
 
 
 def fingerprint(values: Mapping[str, bytes]) -> str:
-    """Return what tells two copies apart that are not the same, 32 hex digits."""
+    """Return a digest of a copy's contents, as 32 hex digits."""
     digest = hashlib.blake2b(digest_size=16)
     for key in sorted(values):
         digest.update(msgspec.msgpack.encode((key, values[key])))
     return digest.hexdigest()
 
 
-class Remembering:
-    """A `MetadataStore` that keeps a copy of one prefix and lists it from there while the store cannot be reached.
+class CachingStore:
+    """A `MetadataStore` wrapper that caches one prefix on disk and lists it from there during an outage.
 
-    Only listings that may be stale are answered so. Whoever watches the prefix keeps the copy current; it is saved
-    half a second after a change, so that a thousand changes are not a thousand writes of everything.
+    Only `stale` listings are served from the cache. A watch on the prefix keeps it current. Saves are delayed by half a
+    second, so that a burst of changes causes one write.
 
     Args:
-        store: What is asked.
-        local: Where the copy is kept.
-        prefix: Of which keys, for example `/catalog/`.
+        store: The underlying store.
+        local: Persists the copy.
+        prefix: The prefix to cache, for example `/catalog/`.
     """
 
-    def __init__(self, store: MetadataStore, local: LastKnown, prefix: str) -> None:
+    def __init__(self, store: MetadataStore, local: LocalCache, prefix: str) -> None:
         self._store = store
         self._local = local
         self._prefix = prefix
         self._name = prefix.strip("/")
         self._listing: Listing | None = None
-        self._saving: asyncio.TimerHandle | None = None
+        self._save_timer: asyncio.TimerHandle | None = None
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
         """Return the value at `key`, from the store."""
@@ -101,15 +101,15 @@ class Remembering:
 
     async def list(self, prefix: str, *, stale: bool = False) -> Listing:
         """Return everything under `prefix`, with `stale` from the copy when the store cannot be reached."""
-        kept = prefix == self._prefix
+        is_cached = prefix == self._prefix
         try:
             listing = await self._store.list(prefix, stale=stale)
         except ThemisServerError as error:
-            copy = self._kept() if kept and stale and error.code in _AWAY else None
+            copy = self._cached_listing() if is_cached and stale and error.code in _UNUSABLE else None
             if copy is None:
                 raise
             return copy
-        if kept:
+        if is_cached:
             self._listing = Listing(dict(listing.values), listing.revision)
             self._save_soon()
         return listing
@@ -127,10 +127,10 @@ class Remembering:
         return await self._store.transaction(compares, ops)
 
     async def watch(self, prefix: str, after_revision: int) -> AsyncIterator[WatchEvent]:
-        """Yield the store's changes, noting those of the prefix in the copy."""
+        """Yield the store's changes, and apply those of the cached prefix to the copy."""
         async for event in self._store.watch(prefix, after_revision):
             if prefix == self._prefix:
-                self._note(event)
+                self._apply(event)
             yield event
 
     async def grant_lease(self, ttl_s: float) -> int:
@@ -148,26 +148,26 @@ class Remembering:
     @property
     def fingerprint(self) -> str:
         """The `fingerprint` of the copy."""
-        listing = self._kept()
+        listing = self._cached_listing()
         return fingerprint({} if listing is None else {key: value.data for key, value in listing.values.items()})
 
     def flush(self) -> None:
-        """Save the copy now, if there is anything new in it: the node stops. On a full disk the older copy stays."""
-        if self._saving is not None:
-            self._saving.cancel()
+        """Save pending changes now, at shutdown. On a full disk the older copy stays."""
+        if self._save_timer is not None:
+            self._save_timer.cancel()
             with suppress(DiskFull):
                 self._save()
 
-    def _kept(self) -> Listing | None:
+    def _cached_listing(self) -> Listing | None:
         if self._listing is None:
-            self._listing = copied(self._local, self._prefix)
+            self._listing = load_listing(self._local, self._prefix)
         return self._listing
 
-    def _note(self, event: WatchEvent) -> None:
-        known = self._listing
-        if known is None or event.revision < known.revision:
+    def _apply(self, event: WatchEvent) -> None:
+        cached = self._listing
+        if cached is None or event.revision < cached.revision:
             return
-        values = known.values
+        values = cached.values
         if event.data is None:
             values.pop(event.key, None)
         else:
@@ -176,8 +176,8 @@ class Remembering:
         self._save_soon()
 
     def _save_soon(self) -> None:
-        if self._saving is None:
-            self._saving = asyncio.get_running_loop().call_later(_SAVE_AFTER_S, self._try_to_save)
+        if self._save_timer is None:
+            self._save_timer = asyncio.get_running_loop().call_later(_SAVE_AFTER_S, self._try_to_save)
 
     def _try_to_save(self) -> None:
         try:
@@ -186,7 +186,7 @@ class Remembering:
             self._save_soon()  # the older copy serves until there is space
 
     def _save(self) -> None:
-        self._saving = None
+        self._save_timer = None
         listing = self._listing
         assert listing is not None
         values = {key: (value.data, value.revision) for key, value in listing.values.items()}

@@ -1,0 +1,203 @@
+"""The placer's input, indexed once per plan: live nodes, eligible targets, leaders and settled shards."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+import msgspec
+
+from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.metadata.transitions import may_hold_voters
+
+_STUCK_S = 30.0
+
+
+class Settings(msgspec.Struct, frozen=True):
+    """The limits and delays of the placer.
+
+    Args:
+        replace_after_s: How long a node may be down before its replicas are replaced.
+        moves_max: The most shards changed concurrently to replace, drain or balance.
+        grow_max: The most shards changed concurrently to reach the replication factor.
+        voters_max: The most voters of group 0.
+        transfers_max: The most leadership transfers in one plan.
+        transfer_pause_s: The minimum interval between leadership transfers of one shard.
+    """
+
+    replace_after_s: float = 600.0
+    moves_max: int = 4
+    grow_max: int = 64
+    voters_max: int = 5
+    transfers_max: int = 8
+    transfer_pause_s: float = 10.0
+
+
+class Observations(NamedTuple):
+    """What the placement controller has observed.
+
+    Args:
+        reports: The reports of the live nodes, by node.
+        absent_since_s: Since when, on the clock of `now_s`, nodes have had no report.
+        requested_transfers: The time, on the same clock, and target of each group's last leadership transfer.
+    """
+
+    reports: Mapping[str, NodeReport]
+    absent_since_s: Mapping[str, float] = {}
+    requested_transfers: Mapping[int, tuple[float, str]] = {}
+
+
+class ClusterState:
+    """The topology and the reports, indexed. `load` counts replicas by node, including drafted changes."""
+
+    def __init__(self, topology: Topology, observed: Observations, now_s: float, settings: Settings) -> None:
+        self.topology = topology
+        self.settings = settings
+        self.now_s = now_s
+        self._requested_transfers = observed.requested_transfers
+        self.nodes = {node.node_id: node for node in topology.nodes}
+        self.reports = {
+            node_id: report
+            for node_id, report in observed.reports.items()
+            if (node := self.nodes.get(node_id)) is not None and node.instance in ("", report.instance)
+        }
+        self._absent_since_s = observed.absent_since_s
+        self.leaders = self._leaders()
+        self.load = Counter(replica.node_id for shard in topology.shards for replica in shard.replicas)
+        self.targets = [node for node in topology.nodes if self.accepts_voters(node)]
+        self.racks = {node.node_id: (node.datacenter, node.rack) for node in topology.nodes}
+        self.rack_count = len({self.racks[node.node_id] for node in self.targets})
+        self.voters = {shard.group: shard.voters for shard in topology.shards}
+
+    def _leaders(self) -> dict[int, NodeReport]:
+        leaders: dict[int, NodeReport] = {}
+        disputed: set[int] = set()
+        for report in self.reports.values():
+            for group in report.led:
+                if group in leaders:
+                    disputed.add(group)
+                leaders[group] = report
+        for group in disputed:  # one of the two is a deposed leader that does not know it yet
+            del leaders[group]
+        return leaders
+
+    # Nodes
+
+    def is_alive(self, node_id: str) -> bool:
+        """Tell whether a node reports."""
+        return node_id in self.reports
+
+    def accepts_voters(self, node: Node) -> bool:
+        """Tell whether new voters may be placed on a node now."""
+        report = self.reports.get(node.node_id)
+        return report is not None and report.health == "healthy" and may_hold_voters(node)
+
+    def absent_s(self, node_id: str) -> float:
+        """Return how long a node has been down; 0 while it reports."""
+        if self.is_alive(node_id):
+            return 0.0
+        return self.now_s - self._absent_since_s.get(node_id, self.now_s)
+
+    def needs_replacement(self, node_id: str) -> bool:
+        """Return whether a node is unknown, has been down too long, or is draining and has been down for a while."""
+        if self.is_alive(node_id):
+            return False
+        node = self.nodes.get(node_id)
+        if node is None:
+            return True
+        return self.absent_s(node_id) >= self.settings.replace_after_s or (
+            node.state == "leaving" and self.is_stuck(node_id)
+        )
+
+    def cannot_accept(self, node_id: str) -> bool:
+        """Return whether a node cannot receive a new replica: it has been down for a while, or its disk is full.
+
+        A node degraded for another reason still can, if slowly; the transfer itself may be what slows its disk.
+        """
+        report = self.reports.get(node_id)
+        return self.is_stuck(node_id) if report is None else report.full
+
+    def is_stuck(self, node_id: str) -> bool:
+        """Return whether a node has been down for longer than a restart takes."""
+        return self.absent_s(node_id) >= min(_STUCK_S, self.settings.replace_after_s)
+
+    # Shards
+
+    def active_members(self, group: int, since: int) -> tuple[ReplicaPlacement, ...] | None:
+        """Return a group's actual members while it waits for an unavailable new member; otherwise None.
+
+        They come from the report of the group's sole leader, if it has seen the latest desired membership. A member
+        that is no longer in the topology is named #RAFT_ID, which is not a valid node name.
+        """
+        report = self.leaders.get(group)
+        if report is None or report.epoch < since or group not in report.in_force:
+            return None
+        names = {node.raft_id: node.node_id for node in self.topology.nodes}
+        voters, learners = report.in_force[group]
+        return (
+            *(ReplicaPlacement(names.get(member, f"#{member}"), "voter") for member in voters),
+            *(ReplicaPlacement(names.get(member, f"#{member}"), "learner") for member in learners),
+        )
+
+    def pending_transfer(self, group: int) -> str | None:
+        """Return the target of a recently requested leadership transfer of a group, or None."""
+        at_s, target = self._requested_transfers.get(group, (float("-inf"), ""))
+        return target if self.now_s - at_s < self.settings.transfer_pause_s else None
+
+    def settled(self, shard: Shard) -> bool:
+        """Return whether the shard's sole leader reports that the actual replicas match the desired ones."""
+        return self.group_settled(shard.group, shard.since)
+
+    def group_settled(self, group: int, since: int) -> bool:
+        """Like `settled`, for a group whose members last changed at epoch `since`."""
+        report = self.leaders.get(group)
+        return report is not None and report.epoch >= since and group not in report.unsettled
+
+    def has_quorum(self, voters: Iterable[str]) -> bool:
+        """Return whether a majority of the voters is alive."""
+        lives = [self.is_alive(node_id) for node_id in voters]
+        return 2 * sum(lives) > len(lives)
+
+    def is_safe_change(self, old_voters: Iterable[str], new_voters: Iterable[str]) -> bool:
+        """Return whether a group can change its voters without coming within one failure of losing its quorum.
+
+        Removing a live voter requires all other voters to be alive. A down voter may be removed as long as both the old
+        and the new configuration have a live majority.
+        """
+        old, new = set(old_voters), set(new_voters)
+        if not self.has_quorum(old) or not self.has_quorum(new):
+            return False
+        removes_live_voter = any(self.is_alive(node_id) for node_id in old - new)
+        return not removes_live_voter or all(self.is_alive(node_id) for node_id in old | new)
+
+    # Failure domains
+
+    def colocation(self, voters: Iterable[str]) -> tuple[int, int]:
+        """Return how many voters share a rack with another, and how many a datacenter; lower is better."""
+        racks = [self.racks[node_id] for node_id in voters if node_id in self.racks]
+        return len(racks) - len(set(racks)), len(racks) - len({datacenter for datacenter, _ in racks})
+
+    def best_target(self, holding: Iterable[str], voters: Iterable[str]) -> str | None:
+        """Return the best node for another voter, preferring a new rack, then a new datacenter, then low load.
+
+        Args:
+            holding: The nodes that already have a replica of the shard; they are excluded.
+            voters: The shard's other voters.
+        """
+        taken = set(holding)
+        others = list(voters)
+        racks = Counter(self.racks[node_id] for node_id in others if node_id in self.racks)
+        datacenters = Counter(rack[0] for rack in racks.elements())
+
+        def cost(node: Node) -> tuple[int, int, int, str]:
+            rack = self.racks[node.node_id]
+            return racks[rack], datacenters[rack[0]], self.load[node.node_id], node.node_id
+
+        free = [node for node in self.targets if node.node_id not in taken]
+        return min(free, key=cost).node_id if free else None
+
+
+def voters_of(replicas: Iterable[ReplicaPlacement]) -> list[str]:
+    """Return the nodes that vote."""
+    return [replica.node_id for replica in replicas if replica.role == "voter"]
