@@ -375,7 +375,7 @@ errors:
     remedy: Get a new address with createExport, and fetch its `url`.
     retryable: "no"
     example:
-      detail: "there is no such export: an address is good once, for 60 s, on the node that made it"
+      detail: "there is no such export: a download URL is valid once, for 60 s, on the node that created it"
   - code: import_not_found
     status: 404
     title: Import not found
@@ -384,7 +384,7 @@ errors:
     remedy: Import the file again; rows that are stored already are not stored twice.
     retryable: "no"
     example:
-      detail: "there is no such import: it was deleted, left alone for too long, or its node was restarted"
+      detail: "there is no such import: it was deleted, was idle for too long, or its node was restarted"
   # 405, 408 ----------------------------------------------------------------------------------------------------------
   - code: method_not_allowed
     status: 405
@@ -578,7 +578,7 @@ errors:
     remedy: Pack the file, delete other imports, or use `themis import`, which has no such limits.
     retryable: "no"
     example:
-      detail: "the file has 2,000,000,000 bytes, and one may have 1,073,741,824 (files.import_bytes_max)"
+      detail: "the file is too large: 2,000,000,000 bytes (limit 1,073,741,824, files.import_bytes_max)"
       limit: 1073741824
   - code: query_conflict
     status: 409

@@ -95,7 +95,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "schema.patterns:SECONDS_MAX",
             "s",
         ),
-        Limit("an attribute name, if `patternProperties` has such", "schema.shapes:NAME_MAX", "characters"),
+        Limit("an attribute name, if `patternProperties` has such", "schema.validator:NAME_MAX", "characters"),
     ),
     "Graphs and vectors": (
         Limit("vertices that `graph_traverse` returns", "GraphTraversal/limit/maximum"),
@@ -115,7 +115,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("series that one query reads", "gateway.series.reading:SERIES_MAX"),
         Limit("stored points that one query reads", "gateway.series.reading:_BYTES_MAX", "bytes"),
         Limit("fields that aggregated series lack of each other's", "gateway.series.asking:MISSING_FIELDS_MAX"),
-        Limit("windows that a fill makes", "timeseries.steps:WINDOWS_MAX"),
+        Limit("windows that a fill makes", "timeseries.grids:WINDOWS_MAX"),
         Limit("aggregates of one query", "PointsQuery/aggregates/maxItems"),
     ),
     "Imports and exports over HTTP": (

@@ -22,8 +22,8 @@ from benchmarks.peers.peer import Contender, PeerMissingError
 from benchmarks.peers.victoria import Victoria, victoria
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.timeseries.blocks import count_of
-from themis_server.timeseries.rows import MANY
+from themis_server.timeseries.blocks import point_count
+from themis_server.timeseries.rows import MULTI_SERIES
 
 WRITTEN: Final = Bar(150_000)
 ASKED: Final = Bar(100, at_least=False)
@@ -75,9 +75,9 @@ def _size(data: Path) -> Figure:
     with closing(RocksEngine(data, Role.STATE)) as state:
         for key, block in state.scan(b"W", b"X"):  # W shard collection:4 bucket:4 series:16 version:8
             collection, series = key[-32:-28], key[-24:-8]
-            is_packed = series != MANY
+            is_packed = series != MULTI_SERIES
             sizes[collection] += len(key) + len(block) if is_packed else 0
-            counts[collection] += count_of(block) if is_packed else 0
+            counts[collection] += point_count(block) if is_packed else 0
     day = max(counts)
     if not counts[day]:
         raise servers.ServerError("no point of the day was packed")

@@ -1,19 +1,25 @@
-"""The reference server of ThemisDB: one process is one node.
+"""The ThemisDB reference server: one process is one node.
 
-Its packages form layers, and imports go down only::
+Its packages form layers, and imports only go down::
 
-    main, cli
-    api                          the HTTP edge
-    files                        exports and imports
-    gateway                      from a URN to the shard that owns it
-    shard                        one replica: proposals and reads
-    replication | statemachine   Raft and its log | the deterministic commands
-    metadata                     topology and catalogue
-    storage                      the engine protocol, the key layout, RocksDB
-    observability                logs and metrics
-    config, clock, ids, errors
+    main, cli, node          entry points and the assembly of a node
+    api                      HTTP server and request handlers
+    admin | files            cluster administration | exports and imports
+    coordinator              distributed query execution
+    gateway                  the data-access layer: routes reads and writes to shards
+    derived                  column, vector and full-text files built from the data
+    shard                    one replica: proposals and reads
+    replication              Raft and its log
+    cache | metadata         entity cache | topology and catalog
+    statemachine             the deterministic commands that Raft applies
+    worker, query            query worker processes; the AQL parser, planner and executor
+    schema | timeseries      JSON Schema validation | time series formats and aggregation
+    indexes, storage         index formats; the key layout and RocksDB
+    peer                     node-to-node transport
+    security | observability TLS and certificates | logs and metrics
+    config, clock, errors, ids, lru
 
-The package itself holds nothing but the version, so that importing it costs nothing.
+This module holds only the version, so that importing it is cheap.
 """
 
 __version__ = "0.4.0"

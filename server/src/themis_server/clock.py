@@ -1,11 +1,11 @@
-"""Time, handed in: whoever needs a clock is given one.
+"""Injectable clocks.
 
-Two readings, never mixed: `monotonic_s` measures how long something took and never goes back; `unix_ms` says what
-the calendar shows and may jump either way. The layers that must be deterministic (state machine, simulator) get a
-`ManualClock` or plain numbers and never read the machine's time themselves.
+`monotonic_s` measures durations and never goes back; `unix_ms` is wall-clock time and may jump either way. Never mix
+them. Deterministic layers (state machine, simulator) get a `ManualClock` or plain numbers and never read the system
+time.
 
-`monotonic_s` goes on while the machine is suspended, as CLOCK_MONOTONIC does not: a leader that wakes up must find
-that its lease has run out, and a replica that what it has is as old as it is.
+Unlike CLOCK_MONOTONIC, `monotonic_s` keeps counting while the machine is suspended: after a resume, a leader must see
+that its lease has expired, and a replica must see how stale its data is.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ __all__ = ["Clock", "ManualClock", "SystemClock"]
 
 _NS_PER_MS = 1_000_000
 _NS_PER_S = 1_000_000_000
-_PASSING: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""Where the system has no such clock, as macOS has not, the one that stands still has to do."""
+_ELAPSED_CLOCK: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+"""Without CLOCK_BOOTTIME (macOS), fall back to a clock that stops during suspend."""
 
 
 class Clock(Protocol):
@@ -34,13 +34,13 @@ class Clock(Protocol):
 
 
 class SystemClock:
-    """The machine's own clocks."""
+    """The operating system's clocks."""
 
     __slots__ = ()
 
     def monotonic_s(self) -> float:
-        """Return the seconds since the machine was started, those of its sleep included."""
-        return time.clock_gettime(_PASSING)
+        """Return the seconds since boot, including time suspended."""
+        return time.clock_gettime(_ELAPSED_CLOCK)
 
     def unix_ms(self) -> int:
         """Return the machine's wall clock in whole milliseconds."""
@@ -48,7 +48,7 @@ class SystemClock:
 
 
 class ManualClock:
-    """A clock that moves only when told to; both readings are kept in whole nanoseconds, so no rounding creeps in."""
+    """A clock that advances only on request. Both readings are integer nanoseconds, to avoid rounding drift."""
 
     __slots__ = ("_monotonic_ns", "_unix_ns")
 
@@ -65,9 +65,9 @@ class ManualClock:
         return self._unix_ns // _NS_PER_MS
 
     def advance(self, seconds: float) -> None:
-        """Let `seconds` pass on both readings.
+        """Advance both readings by `seconds`.
 
-        Raises ValueError when `seconds` is negative: time passes forwards; `set_unix_ms` is how a wall clock jumps.
+        Raises ValueError if `seconds` is negative; use `set_unix_ms` to move the wall clock back.
         """
         if seconds < 0:
             raise ValueError(f"time cannot pass backwards: {seconds}")

@@ -1,7 +1,7 @@
-"""Names for requests, nodes and entities.
+"""Identifiers for requests, nodes and entities.
 
-A request id must be unique across restarts and cheap; a raft id must be the same on every start of the same node;
-a UUID must be the lower-case text that URNs and the hash ring are defined on.
+A request id must be cheap and unique across restarts; a Raft id must be stable across restarts of a node; a UUID must
+be in the lower-case form on which URNs and the hash ring are defined.
 """
 
 from __future__ import annotations
@@ -20,16 +20,16 @@ _BOOT_BYTES: Final = 6
 
 
 class RequestIds:
-    """Makes request ids: a random prefix drawn once a start, then a counter in hex (`9f3c52ab01d4-1a`).
+    """Generates request ids: a random per-process prefix, then a hex counter (`9f3c52ab01d4-1a`).
 
-    Two starts collide with probability 2^-48 each; within a start ids are unique by counting. `next` is atomic in
-    CPython (one call into `itertools.count`), so threads may share an instance.
+    Two prefixes collide with probability 2^-48. `next` is atomic in CPython (one call into `itertools.count`), so
+    threads may share an instance.
     """
 
     __slots__ = ("_counter", "_prefix")
 
     def __init__(self, boot: bytes | None = None) -> None:
-        """Draw the prefix, or take `boot` (1..32 bytes) as it: the simulator and tests need a known one."""
+        """Use `boot` (1..32 bytes) as the prefix, for the simulator and tests; by default it is random."""
         chosen = os.urandom(_BOOT_BYTES) if boot is None else boot
         if not 1 <= len(chosen) <= 32:
             raise ValueError(f"a boot prefix has 1 to 32 bytes, this one has {len(chosen)}")
@@ -42,10 +42,10 @@ class RequestIds:
 
 
 def raft_id(node_name: str) -> int:
-    """Return the raft id of a node: XXH64 (seed 0) of its UTF-8 name, cut to 63 bits, never 0.
+    """Return the Raft id of a node: XXH64 (seed 0) of its UTF-8 name, truncated to 63 bits, never 0.
 
-    Raft reserves 0 for "nobody", and 63 bits fit every signed integer on the way (etcd, JSON of other languages,
-    SQL). Two names of one cluster must not share an id; whoever admits a node to a cluster checks that.
+    Raft reserves 0 for "none", and 63 bits fit every signed integer type on the way (etcd, JSON in other languages,
+    SQL). Ids must be unique within a cluster; that is checked when a node joins.
     """
     return (xxhash.xxh64_intdigest(node_name.encode()) & _RAFT_ID_MASK) or 1
 

@@ -1,4 +1,4 @@
-"""Run a node in the foreground until it is told to stop."""
+"""Runs a node in the foreground: event loop, signal handling and systemd notifications."""
 
 from __future__ import annotations
 
@@ -18,68 +18,67 @@ from themis_server.observability import log
 
 _log = log.get_logger(__name__)
 
-# A request makes few objects that refer to one another; the default of 700 would run the collector every 20 requests.
+# Requests create few reference cycles; the default of 700 would run the collector every 20 requests.
 _GC_THRESHOLDS = (20_000, 20, 50)
-_NOBODY_ELSE = 0o077
+_OWNER_ONLY_UMASK = 0o077
 
 
-def run(config: Config, notes: Sequence[str] = (), *, read_again: Callable[[], Config] | None = None) -> int:
-    """Serve until SIGTERM or SIGINT, then stop cleanly and return 0; 1 if the cluster has dismissed the node.
+def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[], Config] | None = None) -> int:
+    """Serve until SIGTERM or SIGINT, then stop cleanly and return 0; return 1 if the cluster removed the node.
 
-    `notes` are of whoever read the configuration, and are logged with its warnings.
-
-    Raises `StartRefusedError` if the node cannot start.
+    `notes` come from the configuration loader and are logged as warnings. Raises `StartRefusedError` if the node cannot
+    start.
     """
-    os.umask(_NOBODY_ELSE)  # also in a data directory that somebody else made, and for the files that RocksDB makes
+    os.umask(_OWNER_ONLY_UMASK)  # also covers an existing data directory and RocksDB's files
     handler = log.configure(format=config.log.format, level=config.log.level)
     for warning in (*notes, *warnings(config)):
         _log.warning("config.warning", warning=warning)
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-            dismissed = runner.run(_serve(config, handler, read_again or (lambda: config)))
+            dismissed = runner.run(_serve(config, handler, reload_config or (lambda: config)))
         log.write_suppressed()
     finally:
-        handler.flush()  # before anybody else writes there why the node does not start
+        handler.flush()  # before the CLI prints a startup error to the same stream
     return 1 if dismissed else 0
 
 
-async def _serve(config: Config, handler: log.LogHandler, read_again: Callable[[], Config]) -> bool:
-    """Return whether the cluster has dismissed the node."""
-    told_to_stop = asyncio.Event()
+async def _serve(config: Config, handler: log.LogHandler, reload_config: Callable[[], Config]) -> bool:
+    """Run the node and return whether the cluster removed it."""
+    stop_requested = asyncio.Event()
     loop = asyncio.get_running_loop()
     for number in (signal.SIGTERM, signal.SIGINT):
-        loop.add_signal_handler(number, told_to_stop.set)
+        loop.add_signal_handler(number, stop_requested.set)
     node = Node(config)
-    loop.add_signal_handler(signal.SIGHUP, node.reload, read_again)
+    loop.add_signal_handler(signal.SIGHUP, node.reload, reload_config)
     node.watch_log(handler)
-    if not await _started(node, told_to_stop):
+    if not await _start_unless_stopped(node, stop_requested):
         return False
     gc.collect()
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)
     systemd.notify("READY=1")
-    ends = [asyncio.ensure_future(event.wait()) for event in (told_to_stop, node.dismissed)]
-    watching = asyncio.ensure_future(systemd.watch())
+    ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.dismissed)]
+    watchdog = asyncio.ensure_future(systemd.run_watchdog())
     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
     for end in ends:
         end.cancel()
     systemd.notify("STOPPING=1")
     await node.stop()
-    watching.cancel()
+    watchdog.cancel()
     return node.dismissed.is_set()
 
 
-async def _started(node: Node, told_to_stop: asyncio.Event) -> bool:
-    """Start a node; False if it was told to stop before it was there. To join may take as long as a cluster is away."""
+async def _start_unless_stopped(node: Node, stop_requested: asyncio.Event) -> bool:
+    """Start a node; return False if a stop signal came first. Joining blocks while the cluster is unreachable."""
     starting = asyncio.ensure_future(node.start())
-    told = asyncio.ensure_future(told_to_stop.wait())
-    await asyncio.wait({starting, told}, return_when=asyncio.FIRST_COMPLETED)
-    told.cancel()
+    stopping = asyncio.ensure_future(stop_requested.wait())
+    await asyncio.wait({starting, stopping}, return_when=asyncio.FIRST_COMPLETED)
+    stopping.cancel()
     if not starting.done():
         starting.cancel()
         with suppress(asyncio.CancelledError):
             await starting
-        _log.info("node.start.ended", why="the node was told to stop")
+        _log.info("node.start.ended", why="the node received a stop signal")
         return False
     await starting
     return True

@@ -83,7 +83,7 @@ def test_a_precondition_and_a_key_count_whichever_node_is_asked(cluster: Cluster
 
 
 def test_themis_admin_shows_the_cluster_in_every_format(cluster: Cluster) -> None:
-    until(lambda: "All is well." in cluster.admin("status").stdout, "a cluster without findings")
+    until(lambda: "No problems found." in cluster.admin("status").stdout, "a cluster without findings")
     nodes = json.loads(cluster.admin("nodes", "-o", "json").stdout)
     assert [node["node_id"] for node in nodes["items"]] == ["node-1", "node-2", "node-3"]
     shards = yaml.safe_load(cluster.admin("shards", "-o", "yaml").stdout)

@@ -160,7 +160,7 @@ def test_the_image_starts_without_any_settings_and_is_well(tmp_path: Path) -> No
     ended = place.run(check)
 
     assert ended.returncode == 1
-    assert "no answer from 127.0.0.1" in ended.stderr
+    assert "no response from 127.0.0.1" in ended.stderr
     assert (place.at(HOME) / "data").is_dir()
     assert float(assigned(made["ENV"])["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) * 1.5 < 10  # what an engine waits
 

@@ -128,7 +128,7 @@ def test_a_damaged_file_fails_with_the_cause(db: ThemisClient) -> None:
     failed = ended(db, db.preview_import(sent(db, gzip.compress(PEOPLE.encode())[:-20], "../a.csv.gz")))
 
     assert failed.state == "failed"
-    assert str(failed.error).startswith("../a.csv.gz is damaged or cut off")
+    assert str(failed.error).startswith("../a.csv.gz is damaged or truncated")
 
 
 def test_an_import_is_cancelled_and_deleted(node: Node, db: ThemisClient) -> None:
@@ -136,7 +136,7 @@ def test_an_import_is_cancelled_and_deleted(node: Node, db: ThemisClient) -> Non
     db.preview_import(file)
     db.start_import(file, "endless", encoding="utf-8")  # it takes the place of the preview
     wait_for(lambda: db.get_import(file, max_wait_ms=50).progress, "the first rows", 60)
-    with pytest.raises(ApiError, match="being stored"):
+    with pytest.raises(ApiError, match="is loading rows"):
         db.preview_import(file)
 
     cancelled = db.cancel_import(file)

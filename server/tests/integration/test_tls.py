@@ -114,9 +114,9 @@ def test_themis_admin_says_which_certificate_is_missing_or_has_expired(
 
     assert admin(command) == 1
     assert "certificate required" in (said := capsys.readouterr().err)
-    assert "name one with --cert and --key" in said
+    assert "pass --cert and --key" in said
     assert admin([*command, "--cert", str(past.certificate), "--key", str(past.key)]) == 1
-    assert "the certificate that --cert (or THEMIS_CERT) names has expired" in capsys.readouterr().err
+    assert "the certificate in --cert (or THEMIS_CERT) has expired" in capsys.readouterr().err
 
 
 def test_a_refused_client_that_does_not_go_is_cut_off(fleet: Fleet, authority: Authority) -> None:

@@ -16,8 +16,8 @@ from themis_server.metadata.catalog import CollectionOptions
 from themis_server.observability import catalogue
 from themis_server.observability.metrics import Counter
 from themis_server.shard.packing import Packing
-from themis_server.timeseries.answers import as_json
-from themis_server.timeseries.given import given
+from themis_server.timeseries.json_input import parse_points
+from themis_server.timeseries.json_output import as_json
 
 DAY_MS = 86_400_000
 
@@ -39,7 +39,7 @@ class SeriesNode(InProcess):
 
     async def write(self, collection: str, tags: Mapping[str, str], times: Sequence[int], **values: list[Any]) -> None:
         """Append points of one series."""
-        await self.appending().append_given("app", collection, [GivenSeries(tags, given(times, "ms", values))])
+        await self.appending().append_given("app", collection, [GivenSeries(tags, parse_points(times, "ms", values))])
 
     async def find(self, collection: str, **options: Any) -> list[dict[str, Any]]:
         """Return series as the API does."""

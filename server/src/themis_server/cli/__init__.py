@@ -1,8 +1,7 @@
-"""The command `themis-server`: what an operator types, turned into a `Config` and one call.
+"""The `themis-server` command line.
 
-Its one job is argv in, exit code out: 0 clean, 1 the node did not start or a file was refused (plain lines on standard
-error), 2 wrong usage. It holds no behaviour of the node and imports the node only when it is to start, so that `--help`
-and `config check` answer at once.
+Exit codes: 0 success, 1 the node did not start or a file was rejected (message on standard error), 2 usage error. The
+node's packages are imported only to start it, so that `--help` and `config check` return quickly.
 """
 
 from themis_server.cli.parser import main

@@ -13,31 +13,31 @@ from themis_server.security.configured import try_tls_files
 
 __all__ = ["check_file", "print_config"]
 
-_REFUSED = 1
+_EXIT_FAILURE = 1
 
 
 def check_file(arguments: argparse.Namespace) -> int:
-    """Load a file; print what is wrong with it or that it is fine."""
+    """Validate a configuration file and print the result."""
     try:
         loaded = load_with_origins(arguments.file, os.environ, {})
         notes = (*loaded.notes, *try_tls_files(loaded.config))
-    except ConfigError as refused:
-        print(refused, file=sys.stderr)
-        return _REFUSED
+    except ConfigError as error:
+        print(error, file=sys.stderr)
+        return _EXIT_FAILURE
     for warning in (*notes, *warnings(loaded.config)):
         print(f"warning: {warning}", file=sys.stderr)
-    return print_text(f"{arguments.file}: a node starts with this configuration\n")
+    return print_text(f"{arguments.file}: the configuration is valid\n")
 
 
 def print_config(arguments: argparse.Namespace) -> int:
-    """Print the configuration in force, or the defaults."""
+    """Print the effective configuration, or the defaults."""
     if arguments.defaults:
         return print_text(render_toml(Config()))
     try:
         loaded = load_config(arguments)
-    except ConfigError as refused:
-        print(refused, file=sys.stderr)
-        return _REFUSED
+    except ConfigError as error:
+        print(error, file=sys.stderr)
+        return _EXIT_FAILURE
     for note in loaded.notes:
         print(f"warning: {note}", file=sys.stderr)
     return print_text(render_toml(loaded.config, loaded.origins))

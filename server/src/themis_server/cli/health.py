@@ -1,4 +1,4 @@
-"""`themis-server health`: asks the node that runs with this configuration, for supervisors that run a command."""
+"""`themis-server health`: probes the local node, for supervisors with command-based health checks."""
 
 from __future__ import annotations
 
@@ -17,35 +17,37 @@ from themis_server.security.pem import PemFile, TlsFilesError, load_pair
 
 __all__ = ["run"]
 
-_REFUSED: Final = 1
+_EXIT_FAILURE: Final = 1
 _TIMEOUT_S: Final = 5.0
 
 
 def run(arguments: argparse.Namespace) -> int:
-    """Print how the node is, and return 0 if it is well."""
+    """Print the node's health and return 0 if it is healthy."""
     path = "/health/ready" if arguments.ready else "/health/live"
     try:
         config = load_config(arguments).config.http
         if not config.port:
-            raise ConfigError(["http.port: is 0, so nobody but the node knows its port"])
+            raise ConfigError(["http.port: is 0 (chosen at startup), so the port to probe is unknown"])
         connection = _connection(config)
         try:
             connection.request("GET", path)
-            answer = connection.getresponse()
-            said = answer.read().decode(errors="replace").strip()
+            response = connection.getresponse()
+            body = response.read().decode(errors="replace").strip()
         finally:
             connection.close()
     except (ssl.SSLError, ConnectionResetError, BrokenPipeError) as error:
-        if not arguments.ready and config.tls and _is_refusal(error):
-            return print_text("the node answers, and does not take its own certificate for a client's\n")
-        return _refuse(f"{config.host}:{config.port}: {error}")
-    except (ConfigError, TlsFilesError) as refused:
-        return _refuse(str(refused))
+        if not arguments.ready and config.tls and _is_tls_rejection(error):
+            return print_text(
+                "the node is responding, but does not accept its own certificate as a client certificate\n"
+            )
+        return _fail(f"{config.host}:{config.port}: {error}")
+    except (ConfigError, TlsFilesError) as problem:
+        return _fail(str(problem))
     except (OSError, http.client.HTTPException) as error:
-        return _refuse(f"no answer from {config.host}:{config.port}: {str(error) or type(error).__name__}")
-    if answer.status == http.client.OK:
-        return print_text(f"{said}\n")
-    return _refuse(_detail(said) or f"{path} was answered {answer.status}")
+        return _fail(f"no response from {config.host}:{config.port}: {str(error) or type(error).__name__}")
+    if response.status == http.client.OK:
+        return print_text(f"{body}\n")
+    return _fail(_detail(body) or f"{path} returned {response.status}")
 
 
 def _connection(config: Http) -> http.client.HTTPConnection:
@@ -59,7 +61,7 @@ def _connection(config: Http) -> http.client.HTTPConnection:
     if not config.tls:
         return http.client.HTTPConnection(host, config.port, timeout=_TIMEOUT_S)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # The port is this machine's own, and nothing secret is said: an old certificate is no reason to restart a node.
+    # The port is local and nothing secret is sent; an expired certificate is no reason to restart a node.
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     if config.tls_client_ca:
@@ -67,20 +69,20 @@ def _connection(config: Http) -> http.client.HTTPConnection:
     return http.client.HTTPSConnection(host, config.port, timeout=_TIMEOUT_S, context=context)
 
 
-def _is_refusal(error: OSError) -> bool:
-    """Whether the other side has ended TLS: it says why, but that may be lost with the connection."""
-    # An end without a word has a class of its own, and a reason only where OpenSSL was reading.
+def _is_tls_rejection(error: OSError) -> bool:
+    """Return whether the server aborted TLS. It sends an alert, but that may be lost with the connection."""
+    # An EOF without an alert has its own class, and a reason only if OpenSSL was reading.
     return not isinstance(error, ssl.SSLError) or isinstance(error, ssl.SSLEOFError) or "ALERT" in (error.reason or "")
 
 
-def _detail(said: str) -> str:
+def _detail(body: str) -> str:
     try:
-        document = json.loads(said)
+        document = json.loads(body)
     except ValueError:
         return ""
     return str(document.get("detail", "")) if isinstance(document, dict) else ""
 
 
-def _refuse(why: str) -> int:
-    print(f"themis-server: {why}", file=sys.stderr)
-    return _REFUSED
+def _fail(message: str) -> int:
+    print(f"themis-server: {message}", file=sys.stderr)
+    return _EXIT_FAILURE

@@ -13,11 +13,11 @@ from themis_server.errors import StartRefusedError
 
 __all__ = ["write_back"]
 
-_REFUSED = 1
+_EXIT_FAILURE = 1
 
 
 def write_back(arguments: argparse.Namespace) -> int:
-    """Write what a stopped node knows back to an etcd that was restored; show it only, without --yes."""
+    """Write a stopped node's metadata back to a restored etcd; a dry run without --yes."""
     try:
         config = load_config(arguments).config
         from themis_server.node import writeback
@@ -28,17 +28,17 @@ def write_back(arguments: argparse.Namespace) -> int:
                     config,
                     arguments.without,
                     really=arguments.yes,
-                    say=_say,
+                    say=_print_line,
                 )
             )
-        except writeback.WriteBackRefused as refused:
-            print(f"themis-server: {refused}", file=sys.stderr)
-            return _REFUSED
-    except (ConfigError, StartRefusedError) as refused:
-        print(f"themis-server: {refused}", file=sys.stderr)
-        return _REFUSED
+        except writeback.WriteBackRefused as error:
+            print(f"themis-server: {error}", file=sys.stderr)
+            return _EXIT_FAILURE
+    except (ConfigError, StartRefusedError) as error:
+        print(f"themis-server: {error}", file=sys.stderr)
+        return _EXIT_FAILURE
     return 0
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     print_text(line + "\n")

@@ -1,4 +1,4 @@
-"""Standard output, for the verbs that print."""
+"""Writes command output to standard output."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ __all__ = ["print_text"]
 
 
 def print_text(text: str) -> int:
-    """Print `text` and return the exit code 0; a reader that has gone (`| head`) is no error."""
+    """Print `text` and return exit code 0; a closed pipe (`| head`) is not an error."""
     try:
         sys.stdout.write(text)
         sys.stdout.flush()

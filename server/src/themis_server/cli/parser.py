@@ -1,4 +1,4 @@
-"""The verbs and their flags."""
+"""Argument parser and entry point of `themis-server`."""
 
 from __future__ import annotations
 
@@ -11,162 +11,171 @@ from themis_server.cli import certs, configuration, health, metadata, recover, s
 
 __all__ = ["main"]
 
-_STOPPED_BY_CTRL_C: Final = 130
-_EPILOG: Final = "Settings: flags win over THEMIS_<SECTION>_<KEY> variables, variables win over the file."
+_EXIT_INTERRUPTED: Final = 130
+_EPILOG: Final = "Settings: flags override THEMIS_<SECTION>_<KEY> variables, which override the file."
 
 
 def main(argv: Sequence[str] | None = None) -> int:
-    """Run the command; `argv` is without the program's name.
+    """Run the command; `argv` excludes the program name.
 
-    Returns the exit code; wrong usage raises SystemExit(2).
+    Returns the exit code; a usage error raises SystemExit(2).
     """
     arguments = _parser().parse_args(argv)
     verb: Callable[[argparse.Namespace], int] = arguments.verb
     try:
         return verb(arguments)
     except KeyboardInterrupt:
-        return _STOPPED_BY_CTRL_C
+        return _EXIT_INTERRUPTED
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog="themis-server", description="One node of ThemisDB.", epilog=_EPILOG, allow_abbrev=False
+        prog="themis-server", description="Run and maintain a ThemisDB node.", epilog=_EPILOG, allow_abbrev=False
     )
-    verbs = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    _add_start(verbs)
-    _add_health(verbs)
-    _add_config(verbs)
-    _add_certs(verbs)
-    _add_metadata(verbs)
-    _add_recover(verbs)
-    _add_version(verbs)
+    commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    _add_start(commands)
+    _add_health(commands)
+    _add_config(commands)
+    _add_certs(commands)
+    _add_metadata(commands)
+    _add_recover(commands)
+    _add_version(commands)
     return parser
 
 
-def _add_start(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    about = "start a node in the foreground"
-    command = verbs.add_parser("start", help=about, description=about, epilog=_EPILOG, allow_abbrev=False)
+def _add_start(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "start a node in the foreground"
+    command = commands.add_parser("start", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     _add_source_flags(command)
     command.set_defaults(verb=start.run)
 
 
-def _add_health(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    about = (
-        "ask the node that runs here with this configuration whether it is alive; for supervisors that run a command"
-    )
-    command = verbs.add_parser("health", help=about, description=about, epilog=_EPILOG, allow_abbrev=False)
-    command.add_argument("--ready", action="store_true", help="whether it takes requests")
+def _add_health(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "check whether the local node with this configuration is alive (for command-based health checks)"
+    command = commands.add_parser("health", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    command.add_argument("--ready", action="store_true", help="check readiness to serve requests instead of liveness")
     _add_source_flags(command)
     command.set_defaults(verb=health.run)
 
 
-def _add_config(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    config = verbs.add_parser("config", help="check or print the configuration", allow_abbrev=False)
+def _add_config(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    config = commands.add_parser("config", help="check or print the configuration", allow_abbrev=False)
     actions = config.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    about = "say whether a node would start with this file (environment included)"
-    check = actions.add_parser("check", help=about, description=about, allow_abbrev=False)
+    summary = "validate a configuration file, together with the environment"
+    check = actions.add_parser("check", help=summary, description=summary, allow_abbrev=False)
     check.add_argument("file", type=Path, metavar="FILE", help="a TOML file")
     check.set_defaults(verb=configuration.check_file)
 
-    about = "print the configuration in force as commented TOML, with where each value came from"
-    show = actions.add_parser("print", help=about, description=about, epilog=_EPILOG, allow_abbrev=False)
-    show.add_argument("--defaults", action="store_true", help="print the defaults instead, a file to start from")
+    summary = "print the effective configuration as commented TOML, with the source of each value"
+    show = actions.add_parser("print", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    show.add_argument("--defaults", action="store_true", help="print the defaults instead, as a template")
     _add_source_flags(show)
     show.set_defaults(verb=configuration.print_config)
 
 
-def _add_certs(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    group = verbs.add_parser("certs", help="make certificates to try TLS with", allow_abbrev=False)
+def _add_certs(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    group = commands.add_parser("certs", help="generate TLS certificates for development", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    about = "make all that another machine needs to connect to a node on this one, and say how it is used"
-    command = actions.add_parser("dev", help=about, description=about, allow_abbrev=False)
-    command.add_argument("--dir", metavar="DIR", type=Path, default=Path("certs"), help="where it goes (certs)")
+    summary = "generate the certificates and settings for connecting from another machine, and print instructions"
+    command = actions.add_parser("dev", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument(
+        "--dir", metavar="DIR", type=Path, default=Path("certs"), help="output directory (default: certs)"
+    )
     command.add_argument(
         "--host",
         metavar="NAME",
         action="append",
         default=[],
-        help="a name or address of this machine that it does not know itself; may be repeated, the first is the one "
-        "that others are told",
+        help="extra host name or address of this machine; repeatable, the first is advertised to clients",
     )
-    command.add_argument("--port", metavar="N", type=int, default=8080, help="of the node (8080)")
+    command.add_argument("--port", metavar="N", type=int, default=8080, help="the node's HTTP port (default: 8080)")
     command.set_defaults(verb=certs.dev)
 
 
-def _add_metadata(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    group = verbs.add_parser("metadata", help="what a stopped node knows of the metadata", allow_abbrev=False)
+def _add_metadata(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    group = commands.add_parser("metadata", help="restore cluster metadata from a stopped node", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    about = "write the topology and the catalogue that a stopped node has seen last back to an etcd that was restored"
-    command = actions.add_parser("write-back", help=about, description=about, epilog=_EPILOG, allow_abbrev=False)
-    how = command.add_mutually_exclusive_group()
-    how.add_argument("--dry-run", action="store_true", help="show what would be written (the default)")
-    how.add_argument("--yes", action="store_true", help="do it")
+    summary = "write a stopped node's last known topology and catalog back to an etcd restored from backup"
+    command = actions.add_parser("write-back", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
+    mode = command.add_mutually_exclusive_group()
+    mode.add_argument("--dry-run", action="store_true", help="show what would be written (the default)")
+    mode.add_argument("--yes", action="store_true", help="perform the write")
     command.add_argument(
         "--without",
         metavar="NODE",
         action="append",
         default=[],
-        help="a node that is lost and cannot be asked whether it knows more; may be repeated",
+        help="a lost node that cannot be checked for newer metadata; repeatable",
     )
     _add_source_flags(command)
     command.set_defaults(verb=metadata.write_back)
 
 
-def _add_recover(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    about = "go on after the majority of the voters was lost for good; the last resort, acknowledged writes may be lost"
-    group = verbs.add_parser("recover", help=about, description=about, allow_abbrev=False)
+def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "recover from permanent loss of quorum; a last resort that may lose acknowledged writes"
+    group = commands.add_parser("recover", help=summary, description=summary, allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    about = "print what the directory of a stopped node has, as JSON; do this on every survivor"
-    command = actions.add_parser("survey", help=about, description=about, allow_abbrev=False)
+    summary = "print the state of a stopped node's data directory as JSON; run it on every surviving node"
+    command = actions.add_parser("survey", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
     command.set_defaults(verb=recover.survey)
 
-    about = "decide from the surveys of all survivors how each group goes on, and say what may be lost; changes nothing"
-    command = actions.add_parser("plan", help=about, description=about, allow_abbrev=False)
-    command.add_argument("surveys", type=Path, nargs="+", metavar="SURVEY", help="what `recover survey` printed")
+    summary = "compute a recovery plan from the surveys of all survivors and show what may be lost; changes nothing"
+    command = actions.add_parser("plan", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument("surveys", type=Path, nargs="+", metavar="SURVEY", help="output file of `recover survey`")
     command.add_argument(
         "--lost",
         metavar="NODE[,...]",
         action="append",
         default=[],
-        help="the nodes whose directories are gone for good; may be repeated",
+        help="nodes whose data directories are permanently lost; repeatable",
     )
     command.add_argument(
         "--accept-empty-shards",
         metavar="SHARD[,...]",
         action="append",
         default=[],
-        help="shards of which no survivor has a copy, to begin anew without data; may be repeated",
+        help="shards with no surviving replica, to be recreated empty; repeatable",
     )
-    command.add_argument("--out", type=Path, metavar="FILE", help="keep the plan in a file, which must not exist yet")
-    command.add_argument("-o", "--output", choices=("text", "json"), default="text", help="how to print it")
+    command.add_argument("--out", type=Path, metavar="FILE", help="save the plan to a file, which must not exist yet")
+    command.add_argument(
+        "-o", "--output", choices=("text", "json"), default="text", help="output format (default: text)"
+    )
     command.set_defaults(verb=recover.plan)
 
-    about = "do in the directory of a stopped node what the plan says of it; may be repeated"
-    command = actions.add_parser("apply", help=about, description=about, allow_abbrev=False)
-    command.add_argument("plan", type=Path, metavar="PLAN", help="what `recover plan --out` kept")
+    summary = "apply a recovery plan to a stopped node's data directory; safe to rerun"
+    command = actions.add_parser("apply", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument("plan", type=Path, metavar="PLAN", help="file saved by `recover plan --out`")
     command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
     command.add_argument(
-        "--yes-data-may-be-lost", dest="confirmed", action="store_true", help="do it; without, the plan is only shown"
+        "--yes-data-may-be-lost",
+        dest="confirmed",
+        action="store_true",
+        help="apply the plan; otherwise it is only shown",
     )
     command.set_defaults(verb=recover.apply)
 
 
-def _add_version(verbs: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    about = "print the version"
-    command = verbs.add_parser("version", help=about, description=about, allow_abbrev=False)
-    command.add_argument("-o", "--output", choices=("text", "json"), default="text", help="how to print it")
+def _add_version(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "print the version"
+    command = commands.add_parser("version", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument(
+        "-o", "--output", choices=("text", "json"), default="text", help="output format (default: text)"
+    )
     command.set_defaults(verb=version.run)
 
 
 def _add_source_flags(command: argparse.ArgumentParser) -> None:
-    """Add the flags that say where the configuration comes from; `sources.load_config` reads them."""
+    """Add the flags that select configuration sources; `sources.load_config` reads them."""
     command.add_argument(
-        "--config", type=Path, metavar="FILE", help="a TOML file; without it, defaults and environment"
+        "--config",
+        type=Path,
+        metavar="FILE",
+        help="TOML configuration file (default: built-in defaults and environment)",
     )
     shortcuts = (
         ("--data", "DIR", "node.data_dir"),
@@ -186,7 +195,7 @@ def _add_source_flags(command: argparse.ArgumentParser) -> None:
         default=[],
         type=_override,
         metavar="SECTION.KEY=VALUE",
-        help="set anything; may be repeated (lists are separated by commas)",
+        help="override any setting; repeatable (separate list items with commas)",
     )
 
 

@@ -1,4 +1,4 @@
-"""`themis-server recover survey|plan|apply`: going on after the majority of the voters was lost for good."""
+"""`themis-server recover survey|plan|apply`: offline recovery after a permanent loss of quorum."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ if TYPE_CHECKING:
 
 __all__ = ["apply", "plan", "survey"]
 
-_REFUSED: Final = 1
-_HEADS: Final = (
+_EXIT_FAILURE: Final = 1
+_HEADERS: Final = (
     "GROUP",
     "ACTION",
     "VOTERS",
     "GONE",
-    "GOES ON WITH",
+    "SOURCE NODE",
     "LAST ENTRY",
     "LAST WRITE",
     "UNDECIDED",
@@ -32,71 +32,71 @@ _CONFIRM: Final = "--yes-data-may-be-lost"
 
 
 def survey(arguments: argparse.Namespace) -> int:
-    """Print what the directory of a stopped node has, as JSON."""
+    """Print the state of a stopped node's data directory as JSON."""
     from themis_server.metadata import recovery as decisions
     from themis_server.node import recovery
 
     try:
         found = recovery.survey(arguments.data)
-    except decisions.RecoveryRefused as refused:
-        return _refuse(str(refused))
+    except decisions.RecoveryRefused as error:
+        return _fail(str(error))
     return print_text(decisions.encode(found).decode())
 
 
 def plan(arguments: argparse.Namespace) -> int:
-    """Decide from the surveys what becomes of each group; show it, and with --out keep it."""
+    """Compute and print a recovery plan from the surveys; save it with --out."""
     from themis_server.metadata import recovery as decisions
 
     try:
-        surveys = [decisions.decode(_content(file), decisions.Survey, str(file)) for file in arguments.surveys]
-        made = decisions.make_plan(surveys, _names(arguments.lost), _names(arguments.accept_empty_shards))
+        surveys = [decisions.decode(_read_file(file), decisions.Survey, str(file)) for file in arguments.surveys]
+        new_plan = decisions.make_plan(surveys, _names(arguments.lost), _names(arguments.accept_empty_shards))
         if arguments.out is not None:
-            _keep(arguments.out, decisions.encode(made))
-    except decisions.RecoveryRefused as refused:
-        return _refuse(str(refused))
+            _write_new_file(arguments.out, decisions.encode(new_plan))
+    except decisions.RecoveryRefused as error:
+        return _fail(str(error))
     if arguments.output == "json":
-        return print_text(decisions.encode(made).decode())
-    kept = f"It is in {arguments.out}" if arguments.out is not None else "With --out FILE it is kept"
-    return print_text(f"{_drawn(made)}\nNothing was changed. {kept}.\n")
+        return print_text(decisions.encode(new_plan).decode())
+    hint = f"The plan is saved in {arguments.out}" if arguments.out is not None else "Use --out FILE to save the plan"
+    return print_text(f"{_format_plan(new_plan)}\nNothing was changed. {hint}.\n")
 
 
 def apply(arguments: argparse.Namespace) -> int:
-    """Do in the directory of a stopped node what a plan says of it; show the plan only, without the confirmation."""
+    """Apply a plan to a stopped node's data directory; without the confirmation flag, only print it."""
     from themis_server.metadata import recovery as decisions
     from themis_server.node import recovery
 
     try:
-        known = decisions.decode(_content(arguments.plan), decisions.Plan, str(arguments.plan))
+        saved_plan = decisions.decode(_read_file(arguments.plan), decisions.Plan, str(arguments.plan))
         if not arguments.confirmed:
-            known.check()
-            print_text(_drawn(known))
-            return _refuse(f"nothing was changed: copy the directory, and say {_CONFIRM} if this is what you want")
-        recovery.apply(arguments.data, known, _say)
-    except decisions.RecoveryRefused as refused:
-        return _refuse(str(refused))
+            saved_plan.check()
+            print_text(_format_plan(saved_plan))
+            return _fail(f"nothing was changed: back up the directory, then pass {_CONFIRM} to apply this plan")
+        recovery.apply(arguments.data, saved_plan, _print_line)
+    except decisions.RecoveryRefused as error:
+        return _fail(str(error))
     return 0
 
 
-def _drawn(plan: Plan) -> str:
-    rows = [_HEADS, *(_row(group) for group in plan.groups)]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(_HEADS))]
+def _format_plan(plan: Plan) -> str:
+    rows = [_HEADERS, *(_row(group) for group in plan.groups)]
+    widths = [max(len(row[column]) for row in rows) for column in range(len(_HEADERS))]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
     lines.append("")
     missing: dict[str, list[str]] = {}
     for group in plan.groups:
         if group.missing:
             missing.setdefault(group.missing, []).append(group.name)
-    lines += [f"May be lost of {', '.join(names)}: {what}." for what, names in missing.items()]
+    lines += [f"Possible data loss in {', '.join(names)}: {what}." for what, names in missing.items()]
     if any(group.undecided for group in plan.groups):
         lines.append("UNDECIDED entries are not known to have been committed: they take effect, acknowledged or not.")
     survivors = ", ".join(survivor.node_id for survivor in plan.survivors)
     lines.append(f"Plan {plan.plan_id} for cluster {plan.cluster}, to be applied to: {survivors}.")
     if plan.topology is not None:
         lines.append(
-            f"Taken out of the cluster for good: {', '.join(plan.lost)}. The epoch becomes {plan.topology.epoch}."
+            f"Permanently removed from the cluster: {', '.join(plan.lost)}. The epoch becomes {plan.topology.epoch}."
         )
     else:
-        lines.append("The metadata is not lost: the topology stays as it is.")
+        lines.append("The metadata is intact: the topology is unchanged.")
     return "\n".join(lines) + "\n"
 
 
@@ -122,7 +122,7 @@ def _names(lists: Iterable[str]) -> frozenset[str]:
     return frozenset(name.strip() for names in lists for name in names.split(",") if name.strip())
 
 
-def _content(file: Path) -> bytes:
+def _read_file(file: Path) -> bytes:
     from themis_server.metadata.recovery import RecoveryRefused
 
     try:
@@ -131,7 +131,7 @@ def _content(file: Path) -> bytes:
         raise RecoveryRefused(f"{file} cannot be read: {error.strerror}") from error
 
 
-def _keep(file: Path, content: bytes) -> None:
+def _write_new_file(file: Path, content: bytes) -> None:
     from themis_server.metadata.recovery import RecoveryRefused
 
     try:
@@ -141,10 +141,10 @@ def _keep(file: Path, content: bytes) -> None:
         raise RecoveryRefused(f"{file} cannot be written: {error.strerror}") from error
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     print_text(line + "\n")
 
 
-def _refuse(why: str) -> int:
-    print(f"themis-server: {why}", file=sys.stderr)
-    return _REFUSED
+def _fail(message: str) -> int:
+    print(f"themis-server: {message}", file=sys.stderr)
+    return _EXIT_FAILURE

@@ -1,4 +1,4 @@
-"""From parsed flags to a loaded configuration."""
+"""Loads the configuration selected by the command-line flags."""
 
 from __future__ import annotations
 
@@ -6,17 +6,17 @@ import argparse
 import os
 
 from themis_server.cli import systemd
-from themis_server.config import Loaded, load_with_origins
+from themis_server.config import LoadedConfig, load_with_origins
 
 __all__ = ["load_config"]
 
 _SHORTCUT: str = "set "
 
 
-def load_config(arguments: argparse.Namespace) -> Loaded:
-    """Load what the flags, the environment and the file say; a short flag and `--set` of the same setting: --set wins.
+def load_config(arguments: argparse.Namespace) -> LoadedConfig:
+    """Load the configuration from flags, environment and file. `--set` overrides a shortcut flag.
 
-    Without --config, a service of systemd has the file in its unit's ConfigurationDirectory. Raises ConfigError.
+    Without --config, a systemd service uses the file in its ConfigurationDirectory. Raises ConfigError.
     """
     overrides = {
         name.removeprefix(_SHORTCUT): text

@@ -12,7 +12,7 @@ from themis_server.security.configured import try_tls_files
 
 __all__ = ["run"]
 
-_REFUSED = 1
+_EXIT_FAILURE = 1
 
 
 def run(arguments: argparse.Namespace) -> int:
@@ -20,10 +20,10 @@ def run(arguments: argparse.Namespace) -> int:
     try:
         loaded = load_config(arguments)
         notes = (*loaded.notes, *try_tls_files(loaded.config))
-        # The node with all its packages takes a while to import; a wrong configuration is told before.
+        # Importing the node is slow, so configuration errors are reported first.
         from themis_server.main import run as run_node
 
-        return run_node(loaded.config, notes, read_again=lambda: load_config(arguments).config)
-    except (ConfigError, StartRefusedError) as refused:
-        print(f"themis-server: the node does not start\n{refused}", file=sys.stderr)
-        return _REFUSED
+        return run_node(loaded.config, notes, reload_config=lambda: load_config(arguments).config)
+    except (ConfigError, StartRefusedError) as error:
+        print(f"themis-server: the node does not start\n{error}", file=sys.stderr)
+        return _EXIT_FAILURE

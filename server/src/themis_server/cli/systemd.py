@@ -1,4 +1,4 @@
-"""What systemd tells a service that it starts, and wants to hear from it. Others may set the same variables."""
+"""systemd integration: ConfigurationDirectory, sd_notify and the watchdog. Other supervisors may use it too."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-__all__ = ["configuration_file", "notify", "watch"]
+__all__ = ["configuration_file", "notify", "run_watchdog"]
 
 _FILE: Final = "themis.toml"
-_TURNS_PER_LIMIT: Final = 3
+_PINGS_PER_TIMEOUT: Final = 3
 
 
 def configuration_file() -> Path | None:
@@ -23,20 +23,20 @@ def configuration_file() -> Path | None:
 
 
 def notify(state: str) -> None:
-    """Tell a state, such as `READY=1`, to a unit with Type=notify."""
+    """Send a state, such as `READY=1`, to a unit with Type=notify."""
     address = os.environ.get("NOTIFY_SOCKET")
     if not address:
         return
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as messages:
         messages.setblocking(False)
-        with suppress(OSError):  # nobody listens, or cannot now: the node serves all the same
+        with suppress(OSError):  # no listener, or it is busy: keep serving
             messages.connect("\0" + address[1:] if address.startswith("@") else address)
             messages.send(state.encode())
 
 
-async def watch() -> None:
-    """Say again and again that the event loop turns, if the unit has a WatchdogSec; runs until it is cancelled."""
+async def run_watchdog() -> None:
+    """Ping the watchdog from the event loop until canceled, if the unit has a WatchdogSec."""
     limit_us = os.environ.get("WATCHDOG_USEC")
     while limit_us:
         notify("WATCHDOG=1")
-        await asyncio.sleep(int(limit_us) / 1_000_000 / _TURNS_PER_LIMIT)
+        await asyncio.sleep(int(limit_us) / 1_000_000 / _PINGS_PER_TIMEOUT)

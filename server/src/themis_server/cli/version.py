@@ -15,7 +15,7 @@ __all__ = ["run"]
 
 
 def run(arguments: argparse.Namespace) -> int:
-    """Print the version of the server, the commit it was built of, and what it runs on."""
+    """Print the server version, its commit, and the Python version and platform."""
     facts = {
         "server": themis_server.__version__,
         "commit": _commit(),
@@ -29,6 +29,6 @@ def run(arguments: argparse.Namespace) -> int:
 
 
 def _commit() -> str:
-    """Read what the build wrote beside the package; empty where it runs from its source tree."""
+    """Return the commit recorded by the build; "" when running from the source tree."""
     written = Path(themis_server.__file__).with_name("commit.txt")
     return written.read_text(encoding="utf-8").strip() if written.exists() else ""

@@ -1,13 +1,13 @@
-"""The configuration of a node: one documented TOML file, `THEMIS_<SECTION>_<KEY>` variables, flags.
+"""Node configuration: a TOML file, `THEMIS_<SECTION>_<KEY>` variables and flags, merged into a frozen `Config`.
 
-Its one job is to turn those three into one frozen `Config` or to say exactly what is wrong: an unknown name is an error
-that suggests the nearest one, a wrong value is an error that says where it stands and what is allowed. What comes out
-has been checked, so nobody behind it checks again. It knows no part of the server that reads it.
+An unknown name is an error that suggests the nearest one; an invalid value is an error that gives its source and the
+allowed values. The result is fully validated, so its users need not check it again. This package imports no other part
+of the server.
 """
 
 from themis_server.config.checks import check, warnings
 from themis_server.config.errors import ConfigError
-from themis_server.config.load import Loaded, load, load_with_origins
+from themis_server.config.load import LoadedConfig, load, load_with_origins
 from themis_server.config.render import render_reference, render_toml
 from themis_server.config.sections import (
     Catalog,
@@ -37,7 +37,7 @@ __all__ = [
     "Http",
     "Idempotency",
     "Limits",
-    "Loaded",
+    "LoadedConfig",
     "Log",
     "Metadata",
     "Node",

@@ -1,4 +1,4 @@
-"""HOST:PORT, as settings and the topology write an address."""
+"""Parses and formats the HOST:PORT addresses used in settings and the topology."""
 
 from __future__ import annotations
 

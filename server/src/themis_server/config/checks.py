@@ -1,22 +1,22 @@
-"""What no single setting can tell: combinations that contradict each other, files that are not there."""
+"""Validation across settings: conflicting combinations and missing files."""
 
 from __future__ import annotations
 
 from urllib.parse import urlsplit
 
 from themis_server.config.cluster_checks import check_cluster, check_metadata, check_peer, check_shards, is_wildcard
-from themis_server.config.files import open_to_others, unreadable
+from themis_server.config.files import check_key_permissions, check_readable
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
 from themis_server.config.settings import SETTINGS
-from themis_server.config.values import bare
+from themis_server.config.values import strip_quotes
 
 __all__ = ["check", "warnings"]
 
 
 def check(config: Config) -> list[str]:
-    """Return every reason why a node must not start with `config`, one plain line each; empty when there is none.
+    """Return one line for each problem that prevents a node from starting with `config`.
 
-    Looks at the file system only for the TLS files that are named.
+    Accesses the file system only to check the configured TLS files.
     """
     return [
         *_check_bind(config.http),
@@ -33,38 +33,38 @@ def check(config: Config) -> list[str]:
 
 
 def warnings(config: Config) -> list[str]:
-    """Return what an operator should know but may want, one plain line each; the node logs them at the start."""
+    """Return one line for each risky but allowed setting; the node logs them at startup."""
     found = []
     if not config.http.tls and not config.http.allow_insecure:
         found.append(
-            f"http.host: {config.http.host} is served without TLS and without a login, to every user of this machine "
-            "(http.allow_insecure = true says that this is meant)"
+            f"http.host: {config.http.host} is served without TLS or authentication to every user of this machine "
+            "(set http.allow_insecure = true to silence this warning)"
         )
     if not config.raft.fsync:
-        found.append("raft.fsync: switched off, a power failure loses acknowledged writes")
+        found.append("raft.fsync: disabled, a power failure loses acknowledged writes")
     if config.storage.disk_reserve_bytes == 0:
         found.append("storage.disk_reserve_bytes: 0, a full disk stops the node instead of refusing writes")
     if config.peer.allow_insecure:
         found.append(
-            "peer.allow_insecure: other nodes are spoken to without TLS; whoever reaches the port can do everything"
+            "peer.allow_insecure: peer traffic does not use TLS; anyone who can reach the port has full access"
         )
-    found += _odd_ends(config)
-    found += open_to_others("http.tls_key", config.http.tls_key)
-    found += open_to_others("peer.tls_key", config.peer.tls_key)
-    found += open_to_others("metadata.etcd_key", config.metadata.etcd_key)
+    found += _verbatim_warnings(config)
+    found += check_key_permissions("http.tls_key", config.http.tls_key)
+    found += check_key_permissions("peer.tls_key", config.peer.tls_key)
+    found += check_key_permissions("metadata.etcd_key", config.metadata.etcd_key)
     return found
 
 
-def _odd_ends(config: Config) -> list[str]:
-    """Name the values that keep blanks or quotes around them, because something may be stored under that very name."""
-    kept = []
+def _verbatim_warnings(config: Config) -> list[str]:
+    """Warn about verbatim values that keep their surrounding whitespace or quotes."""
+    found = []
     for setting in SETTINGS.values():
         value = getattr(getattr(config, setting.section), setting.key)
-        if isinstance(value, str) and (plain := bare(value)) != value:
-            kept.append(
-                f"{setting.name}: {value!r} is taken with the blanks and quotes around it; {plain!r} is another"
+        if isinstance(value, str) and (plain := strip_quotes(value)) != value:
+            found.append(
+                f"{setting.name}: {value!r} is used with its surrounding spaces and quotes; it differs from {plain!r}"
             )
-    return kept
+    return found
 
 
 def _check_bind(http: Http) -> list[str]:
@@ -73,7 +73,7 @@ def _check_bind(http: Http) -> list[str]:
     return [
         f"http.host: {http.host} is not a loopback address. Plain HTTP is accepted on loopback only (127.0.0.1, ::1, "
         "localhost); for any other bind, set http.tls_cert, http.tls_key and http.tls_client_ca: client certificates "
-        "are the login until users come with a later release."
+        "are the only authentication in this release."
     ]
 
 
@@ -84,11 +84,9 @@ def _check_tls(http: Http) -> list[str]:
     if http.tls_key and not http.tls_cert:
         problems.append("http.tls_cert: is empty although http.tls_key is set; TLS needs both")
     if http.tls_client_ca and not http.tls_cert:
-        problems.append(
-            "http.tls_client_ca: needs http.tls_cert and http.tls_key, client certificates exist in TLS only"
-        )
+        problems.append("http.tls_client_ca: needs http.tls_cert and http.tls_key; client certificates require TLS")
     named = {"tls_cert": http.tls_cert, "tls_key": http.tls_key, "tls_client_ca": http.tls_client_ca}
-    return problems + unreadable("http", named)
+    return problems + check_readable("http", named)
 
 
 def _check_urls(http: Http) -> list[str]:
@@ -120,7 +118,7 @@ def _is_origin(text: str) -> bool:
         return False
     if parts.scheme not in ("http", "https") or not parts.hostname or (port is not None and port == 0):
         return False
-    # An origin is nothing but scheme, host and port; what else there is (a path, a user) shows in the reassembly.
+    # An origin is only scheme, host and port; reassembling it exposes any path or user info.
     host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
     return text.lower() == f"{parts.scheme}://{host}" + ("" if port is None else f":{port}")
 
@@ -128,13 +126,13 @@ def _is_origin(text: str) -> bool:
 def _check_limits(limits: Limits) -> list[str]:
     must_hold = (
         ("body_bytes_max", "batch_bytes_max", "a batch of one entity must fit"),
-        ("body_bytes_max", "batch_response_bytes_max", "an answer of one entity must fit"),
+        ("body_bytes_max", "batch_response_bytes_max", "a response of one entity must fit"),
         ("batch_bytes_max", "bodies_bytes_max", "otherwise the largest batch could never be received"),
         ("batch_bytes_max", "proposal_bytes_max", "otherwise the largest batch could never be accepted"),
     )
     return [
-        f"limits.{larger}: {getattr(limits, larger)} is below limits.{smaller} = {getattr(limits, smaller)}; {why}"
-        for smaller, larger, why in must_hold
+        f"limits.{larger}: {getattr(limits, larger)} is below limits.{smaller} = {getattr(limits, smaller)}; {reason}"
+        for smaller, larger, reason in must_hold
         if getattr(limits, larger) < getattr(limits, smaller)
     ]
 
@@ -144,7 +142,7 @@ def _check_raft(raft: Raft) -> list[str]:
         return []
     return [
         f"raft.election_ticks: {raft.election_ticks} is not above raft.heartbeat_ticks = {raft.heartbeat_ticks}; "
-        "followers would stand for election between two heartbeats (ten times as many is usual)"
+        "followers would start elections between heartbeats (ten times heartbeat_ticks is typical)"
     ]
 
 
@@ -152,6 +150,6 @@ def _check_query(query: Query) -> list[str]:
     if query.memory_total_bytes_max >= query.memory_bytes_max:
         return []
     return [
-        f"query.memory_total_bytes_max: {query.memory_total_bytes_max} is less than one query may take "
+        f"query.memory_total_bytes_max: {query.memory_total_bytes_max} is less than the limit of one query "
         f"(query.memory_bytes_max = {query.memory_bytes_max})"
     ]

@@ -1,4 +1,4 @@
-"""What no single setting of a node among others can tell: see `checks`."""
+"""Validation across the `[peer]`, `[cluster]`, `[metadata]` and `[shards]` settings; called by `checks`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from themis_server.config.addresses import format_host_port, parse_host_port
 from themis_server.config.cluster_sections import Cluster, Metadata, Peer
-from themis_server.config.files import unreadable
+from themis_server.config.files import check_readable
 
 if TYPE_CHECKING:
     from themis_server.config.sections import Config, Shards
@@ -15,22 +15,22 @@ if TYPE_CHECKING:
 __all__ = ["check_cluster", "check_metadata", "check_peer", "check_shards"]
 
 _FRAME_MARGIN_BYTES: Final = 1 << 20
-"""What may stand around the largest command or answer in a frame."""
+"""Allowance for framing overhead around the largest command or response."""
 _TOKENS_MAX: Final = 160_000
-"""Of a cluster: some 35 bytes each in the topology, which every node and client reads whole at each change."""
+"""Per cluster. A token takes about 35 bytes of the topology, which every node and client rereads on each change."""
 _TOKENS_MAX_ETCD: Final = 32_000
-"""etcd takes requests of 1.5 MiB (`--max-request-bytes`); what is left holds 1,000 shards and their nodes."""
+"""etcd accepts requests of 1.5 MiB (`--max-request-bytes`); the remainder holds 1,000 shards and their nodes."""
 
 
 def check_peer(config: Config, *, loopback: bool) -> list[str]:
-    """Look at `[peer]`; `loopback` says whether `peer.host` is reachable from this machine only."""
+    """Validate `[peer]`; `loopback` is whether `peer.host` is a loopback address."""
     peer = config.peer
     problems = _check_tls(peer)
     if peer.allow_insecure and peer.tls_cert:
-        problems.append("peer.allow_insecure: is set although peer.tls_cert is; with certificates, take it out")
+        problems.append("peer.allow_insecure: conflicts with peer.tls_cert; remove it when using certificates")
     elif peer.allow_insecure and not loopback:
         problems.append(
-            f"peer.allow_insecure: is accepted on a loopback address only, and peer.host is {peer.host}; make "
+            f"peer.allow_insecure: is accepted on a loopback address only, and peer.host is {peer.host}; use "
             "certificates instead (`themis-admin certs`)"
         )
     if peer.advertise:
@@ -38,7 +38,7 @@ def check_peer(config: Config, *, loopback: bool) -> list[str]:
     elif peer.enabled and is_wildcard(peer.host):
         problems.append(f"peer.advertise: must be set, other nodes cannot connect to peer.host = {peer.host}")
     elif peer.enabled:
-        # With port 0 the port is known when the node listens; any other stands for it here.
+        # Port 0 is resolved when the node listens; validate with a placeholder.
         problems += _check_addresses("peer.host", (format_host_port(peer.host, peer.port or 9080),))
     if peer.enabled:
         problems += _check_frames(config)
@@ -46,19 +46,19 @@ def check_peer(config: Config, *, loopback: bool) -> list[str]:
 
 
 def _check_tls(peer: Peer) -> list[str]:
-    named = {"tls_cert": peer.tls_cert, "tls_key": peer.tls_key, "tls_ca": peer.tls_ca}
-    given = [key for key, path in named.items() if path]
+    paths = {"tls_cert": peer.tls_cert, "tls_key": peer.tls_key, "tls_ca": peer.tls_ca}
+    given = [key for key, path in paths.items() if path]
     problems = [
         f"peer.{key}: is empty although peer.{given[0]} is set; the peer port needs all three files"
-        for key in named
+        for key in paths
         if given and key not in given
     ]
-    return problems + unreadable("peer", named)
+    return problems + check_readable("peer", paths)
 
 
 def _check_frames(config: Config) -> list[str]:
     limits, raft = config.limits, config.raft
-    held = {
+    payload_limits = {
         "limits.batch_bytes_max": limits.batch_bytes_max,
         "limits.batch_response_bytes_max": limits.batch_response_bytes_max,
         "raft.entry_bytes_max": raft.entry_bytes_max,
@@ -66,15 +66,17 @@ def _check_frames(config: Config) -> list[str]:
     }
     frame = config.peer.frame_bytes_max
     return [
-        f"peer.frame_bytes_max: {frame} leaves no room for {name} = {size}; nodes could not send that to each other "
-        f"(at least {size + _FRAME_MARGIN_BYTES})"
-        for name, size in held.items()
+        (
+            f"peer.frame_bytes_max: {frame} is too small for {name} = {size}; nodes could not exchange such messages "
+            f"(set at least {size + _FRAME_MARGIN_BYTES})"
+        )
+        for name, size in payload_limits.items()
         if frame < size + _FRAME_MARGIN_BYTES
     ]
 
 
 def check_cluster(cluster: Cluster, peer: Peer) -> list[str]:
-    """Look at `[cluster]`."""
+    """Validate `[cluster]`."""
     if not cluster.join:
         return []
     problems = _check_addresses("cluster.join", cluster.join)
@@ -86,8 +88,8 @@ def check_cluster(cluster: Cluster, peer: Peer) -> list[str]:
 
 
 def check_metadata(metadata: Metadata) -> list[str]:
-    """Look at `[metadata]`."""
-    named = {"etcd_ca": metadata.etcd_ca, "etcd_cert": metadata.etcd_cert, "etcd_key": metadata.etcd_key}
+    """Validate `[metadata]`."""
+    paths = {"etcd_ca": metadata.etcd_ca, "etcd_cert": metadata.etcd_cert, "etcd_key": metadata.etcd_key}
     problems = _check_addresses("metadata.etcd_endpoints", metadata.etcd_endpoints)
     if metadata.store == "etcd" and not metadata.etcd_endpoints:
         problems.append("metadata.etcd_endpoints: is empty although metadata.store is etcd")
@@ -95,18 +97,18 @@ def check_metadata(metadata: Metadata) -> list[str]:
         problems.append("metadata.etcd_cert, metadata.etcd_key: one is set and one is not; a certificate needs its key")
     if metadata.etcd_cert and not metadata.etcd_ca:
         problems.append("metadata.etcd_ca: is empty although metadata.etcd_cert is set; without it there is no TLS")
-    return problems + unreadable("metadata", named)
+    return problems + check_readable("metadata", paths)
 
 
 def check_shards(shards: Shards, metadata: Metadata) -> list[str]:
-    """Look at `[shards]`: the token table must fit into one value of the metadata store."""
-    most, where = (_TOKENS_MAX_ETCD, " with metadata.store = etcd") if metadata.store == "etcd" else (_TOKENS_MAX, "")
+    """Validate `[shards]`: the token table must fit into one value of the metadata store."""
+    limit, where = (_TOKENS_MAX_ETCD, " with metadata.store = etcd") if metadata.store == "etcd" else (_TOKENS_MAX, "")
     tokens = shards.count * shards.virtual_nodes
-    if tokens <= most:
+    if tokens <= limit:
         return []
     return [
         f"shards.virtual_nodes: {shards.virtual_nodes} for each of {shards.count} shards (shards.count) are "
-        f"{tokens:,} tokens, and a cluster may have {most:,}{where}; set it to {most // shards.count} or less"
+        f"{tokens:,} tokens, and a cluster may have {limit:,}{where}; set it to {limit // shards.count} or less"
     ]
 
 
@@ -121,7 +123,7 @@ def _check_addresses(setting: str, texts: tuple[str, ...]) -> list[str]:
 
 
 def is_wildcard(host: str) -> bool:
-    """Whether a host stands for all addresses of the machine, which nobody can connect to."""
+    """Return whether a host is a wildcard address (0.0.0.0, ::), which cannot be connected to."""
     try:
         return ipaddress.ip_address(host).is_unspecified
     except ValueError:

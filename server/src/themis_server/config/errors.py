@@ -1,4 +1,4 @@
-"""The one exception of this package."""
+"""The exception for invalid configuration."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ __all__ = ["ConfigError"]
 
 
 class ConfigError(Exception):
-    """The configuration cannot be used.
+    """The configuration is invalid.
 
     Args:
-        problems: one plain line each; all that were found, so that an operator mends them in one go.
+        problems: one line for each problem found, so that all can be fixed at once.
     """
 
     def __init__(self, problems: Sequence[str]) -> None:

@@ -1,7 +1,7 @@
-"""The variables that Kubernetes gives every container for each service around it.
+"""Recognizes the service discovery variables that Kubernetes injects into containers.
 
-A service called themis-http brings `THEMIS_HTTP_PORT=tcp://10.96.0.17:8080`, and a dozen more names that look like
-settings. They are nobody's settings.
+A service named themis-http adds `THEMIS_HTTP_PORT=tcp://10.96.0.17:8080` and a dozen more variables that look like
+settings but must be ignored.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""From a file, the environment and flags to a `Config`.
+"""Builds a `Config` from a file, the environment and flags.
 
-Each source gives raw values with their origin; flags win over the environment, the environment wins over the file.
-All problems of names and values are collected before anything is refused.
+Flags override the environment, which overrides the file. Each value records its origin. All invalid names and values
+are collected and reported together.
 """
 
 from __future__ import annotations
@@ -20,25 +20,25 @@ from themis_server.config.kubernetes import service_of
 from themis_server.config.sections import Config
 from themis_server.config.settings import SECTIONS, SETTINGS, Setting, Value
 from themis_server.config.toml_file import LineFinder, read_toml
-from themis_server.config.values import ValueRefusedError, from_text, validate
+from themis_server.config.values import InvalidValueError, from_text, validate
 
-__all__ = ["Loaded", "load", "load_with_origins"]
+__all__ = ["LoadedConfig", "load", "load_with_origins"]
 
 _VARIABLES: Final = {setting.variable: setting for setting in SETTINGS.values()}
 _SECTION_NAMES: Final = tuple(section.name for section in SECTIONS)
 
 
-class Loaded(Struct, frozen=True):
+class LoadedConfig(Struct, frozen=True):
     """A configuration and, by setting name, where each value that is not a default came from."""
 
     config: Config
     origins: dict[str, str]
     notes: tuple[str, ...] = ()
-    """What was left alone although it could have been meant, one plain line each."""
+    """Warnings about ignored variables that may have been meant as settings."""
 
 
 class _Collector:
-    """Gathers values and problems of one load; a later source replaces what an earlier one gave."""
+    """Collects the values and problems of one load; later sources override earlier ones."""
 
     def __init__(self) -> None:
         self.values: dict[str, Value] = {}
@@ -46,25 +46,25 @@ class _Collector:
         self.problems: list[str] = []
         self.notes: list[str] = []
 
-    def take(self, setting: Setting, raw: object, origin: str, *, text: bool = False) -> None:
+    def add(self, setting: Setting, raw: object, origin: str, *, text: bool = False) -> None:
         try:
             value = from_text(setting, str(raw)) if text else validate(setting, raw)
-        except ValueRefusedError as refused:
-            self.refuse(setting.name, origin, str(refused))
+        except InvalidValueError as error:
+            self.reject(setting.name, origin, str(error))
         else:
             self.values[setting.name] = value
             self.origins[setting.name] = origin
 
-    def refuse(self, name: str, origin: str, why: str) -> None:
-        self.problems.append(f"{name} ({origin}): {why}")
+    def reject(self, name: str, origin: str, reason: str) -> None:
+        self.problems.append(f"{name} ({origin}): {reason}")
 
 
 def load(file: Path | None, env: Mapping[str, str], overrides: Mapping[str, str]) -> Config:
-    """Read the configuration.
+    """Load the configuration.
 
     Args:
-        file: a TOML file, or None for none.
-        env: the environment; only `THEMIS_<SECTION>_<KEY>` is looked at.
+        file: a TOML file, or None.
+        env: the environment; only `THEMIS_<SECTION>_<KEY>` is read.
         overrides: `section.key` -> text, from flags.
 
     Raises:
@@ -73,8 +73,8 @@ def load(file: Path | None, env: Mapping[str, str], overrides: Mapping[str, str]
     return load_with_origins(file, env, overrides).config
 
 
-def load_with_origins(file: Path | None, env: Mapping[str, str], overrides: Mapping[str, str]) -> Loaded:
-    """Do what `load` does, and say where each value came from."""
+def load_with_origins(file: Path | None, env: Mapping[str, str], overrides: Mapping[str, str]) -> LoadedConfig:
+    """Like `load`, but also return the origin of each value."""
     collector = _Collector()
     if file is not None:
         _read_file(file, collector)
@@ -85,7 +85,7 @@ def load_with_origins(file: Path | None, env: Mapping[str, str], overrides: Mapp
     config = _assemble(collector.values)
     if problems := check(config):
         raise ConfigError(problems)
-    return Loaded(config, collector.origins, tuple(collector.notes))
+    return LoadedConfig(config, collector.origins, tuple(collector.notes))
 
 
 def _assemble(values: Mapping[str, Value]) -> Config:
@@ -102,9 +102,11 @@ def _read_file(file: Path, collector: _Collector) -> None:
         if section not in _SECTION_NAMES:
             known = isinstance(table, dict)
             hint = _nearest_section(section) if known else _nearest_setting(section)
-            collector.refuse(section, lines.of(section), f"there is no such {'section' if known else 'setting'}{hint}")
+            collector.reject(
+                section, lines.locate(section), f"there is no such {'section' if known else 'setting'}{hint}"
+            )
         elif not isinstance(table, dict):
-            collector.refuse(section, lines.of(section), f"is a section, write [{section}] and its settings below")
+            collector.reject(section, lines.locate(section), f"is a section, write [{section}] and its settings below")
         else:
             _read_table(section, table, lines, collector)
 
@@ -115,9 +117,9 @@ def _read_table(section: str, table: dict[str, Any], lines: LineFinder, collecto
         setting = SETTINGS.get(name)
         if setting is None:
             hint = _nearest_setting(key, section)
-            collector.refuse(name, lines.of(section, key), f"there is no such setting{hint}")
+            collector.reject(name, lines.locate(section, key), f"there is no such setting{hint}")
         else:
-            collector.take(setting, raw, lines.of(section, key))
+            collector.add(setting, raw, lines.locate(section, key))
 
 
 def _read_environment(env: Mapping[str, str], collector: _Collector) -> None:
@@ -127,27 +129,27 @@ def _read_environment(env: Mapping[str, str], collector: _Collector) -> None:
         setting, service = _VARIABLES.get(variable), service_of(variable, text)
         if setting is not None and service is not None:
             collector.notes.append(
-                f"{variable}: {text} is what Kubernetes says of its service {service}, not {setting.name}, and is left "
-                f"alone; to set {setting.name}, give {variable} to the container yourself"
+                f"{variable}: ignored, because {text} was set by Kubernetes for its service {service}; to set "
+                f"{setting.name}, define {variable} on the container explicitly"
             )
         elif setting is not None:
-            collector.take(setting, text, variable, text=True)
+            collector.add(setting, text, variable, text=True)
         elif service is None:
-            _judge_unknown(variable, collector)
+            _check_unknown_variable(variable, collector)
 
 
-def _judge_unknown(variable: str, collector: _Collector) -> None:
-    """Refuse a variable that was clearly meant for a setting; other programs have THEMIS_ variables, too."""
+def _check_unknown_variable(variable: str, collector: _Collector) -> None:
+    """Reject a variable that is clearly a misspelled setting; other programs use THEMIS_ variables too."""
     near = difflib.get_close_matches(variable, _VARIABLES, n=1, cutoff=0.88)
     if near or any(variable.startswith(f"THEMIS_{name.upper()}_") for name in _SECTION_NAMES):
         near = near or difflib.get_close_matches(variable, _VARIABLES, n=1, cutoff=0.5)
         hint = f"; did you mean {near[0]}?" if near else ""
-        collector.refuse(variable, "environment", f"there is no such setting{hint}")
+        collector.reject(variable, "environment", f"there is no such setting{hint}")
         return
     key = variable.removeprefix("THEMIS_").lower()
     meant = next((setting for setting in SETTINGS.values() if setting.key == key), None)
     if meant is not None:
-        collector.notes.append(f"{variable}: is no setting, and left alone; {meant.name} is {meant.variable}")
+        collector.notes.append(f"{variable}: ignored, not a setting; the variable for {meant.name} is {meant.variable}")
 
 
 def _read_overrides(overrides: Mapping[str, str], collector: _Collector) -> None:
@@ -155,9 +157,9 @@ def _read_overrides(overrides: Mapping[str, str], collector: _Collector) -> None
         setting = SETTINGS.get(name)
         if setting is None:
             section, _, key = name.rpartition(".")
-            collector.refuse(name, "command line", f"there is no such setting{_nearest_setting(key, section)}")
+            collector.reject(name, "command line", f"there is no such setting{_nearest_setting(key, section)}")
         else:
-            collector.take(setting, text, "command line", text=True)
+            collector.add(setting, text, "command line", text=True)
 
 
 def _nearest_section(name: str) -> str:

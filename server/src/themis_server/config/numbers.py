@@ -1,4 +1,4 @@
-"""Numbers as people write them: `8080`, `2.5`, `64MiB`, `1h30m`."""
+"""Parses numbers with optional units: `8080`, `2.5`, `64MiB`, `1h30m`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 
 from themis_server.config.settings import Unit
 
-__all__ = ["read_number", "unit_hint"]
+__all__ = ["parse_number", "unit_hint"]
 
 _PLAIN: Final = re.compile(r"[+-]?[0-9]{1,20}(_[0-9]{3})*(\.[0-9]{1,20})?(e[+-]?[0-9]{1,3})?", re.IGNORECASE | re.ASCII)
 _PART: Final = re.compile(r"([0-9]{1,20}(?:\.[0-9]{1,20})?)\s*([a-z]+)\s*", re.IGNORECASE | re.ASCII)
@@ -32,8 +32,8 @@ _FACTORS: Final[dict[Unit, dict[str, Decimal]]] = {
 }
 
 
-def read_number(text: str, unit: Unit) -> Decimal | None:
-    """Return the number that `text` says, in `unit`; None if it says none, or could say two."""
+def parse_number(text: str, unit: Unit) -> Decimal | None:
+    """Parse `text` as a number in `unit`; return None if it is invalid or ambiguous."""
     if _PLAIN.fullmatch(text):
         return Decimal(text)
     total, end = Decimal(0), 0
@@ -48,7 +48,7 @@ def read_number(text: str, unit: Unit) -> Decimal | None:
 
 
 def unit_hint(text: str, unit: Unit) -> str:
-    """Return what to add to a refusal of `text` if a number with a unit was meant."""
+    """Return a hint for the error message if `text` looks like a number with a unit."""
     part = _PART.fullmatch(text)
     if part is None or not unit:
         return ""

@@ -1,4 +1,4 @@
-"""The configuration as text: a commented TOML file, and the reference page of the documentation."""
+"""Renders the configuration as commented TOML and as the reference page of the manual."""
 
 from __future__ import annotations
 
@@ -61,11 +61,11 @@ def render_reference() -> str:
         "<!-- Rendered from themis_server.config; change the descriptions there. -->",
         "",
         "A node reads one TOML file (`themis-server start --config FILE`), then the environment, then its flags; flags",
-        "win over the environment, the environment wins over the file. A name that does not exist is an error. Any",
+        "override the environment, which overrides the file. An unknown setting name is an error. Any",
         "setting can be given as a flag (`--set section.key=value`) and as a variable (`THEMIS_<SECTION>_<KEY>`, lists",
-        "separated by commas). `themis-server config check FILE` says whether a node would start with a file,",
-        "`themis-server config print` shows what is in force and where it came from. Sizes may have a unit (`64KiB`,",
-        "`8MiB`, `1GiB`), times too (`500ms`, `30s`, `5min`, `2h`).",
+        "separated by commas). `themis-server config check FILE` validates a file, and",
+        "`themis-server config print` shows the effective values and their sources. Sizes may have a unit (`64KiB`,",
+        "`8MiB`, `1GiB`), and so may durations (`500ms`, `30s`, `5min`, `2h`).",
     ]
     for section in SECTIONS:
         lines += ["", f"## [{section.name}]", "", section.description]

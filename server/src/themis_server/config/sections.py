@@ -1,8 +1,8 @@
-"""Every setting of a node: its type, its bounds, its default and what it does.
+"""Defines every setting of a node: type, bounds, default and description.
 
-This file is the only place that knows them. The loader takes types and bounds from here, `config print` and
-docs/reference/configuration.md take the descriptions. A name ends in its unit (`_bytes`, `_s`, `_ms`, `_ticks`).
-A setting that must never be shown is marked `extra={"secret": True}`.
+The loader takes types and bounds from here; `config print` and docs/reference/configuration.md take the descriptions. A
+name ends in its unit (`_bytes`, `_s`, `_ms`, `_ticks`). A setting that must never be printed is marked
+`extra={"secret": True}`.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ def is_loopback(host: str) -> bool:
 
 
 class Node(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Who this node is and where it keeps its data."""
+    """The node's identity, location and data directory."""
 
     id: Annotated[
         str,
@@ -74,18 +74,20 @@ class Node(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             extra=PATH,
             min_length=1,
-            description="Directory of the log and the state; made when missing. A relative path starts at the "
-            "working directory of the process. One process at a time may hold it.",
+            description=(
+                "Directory for the Raft log and the data; created if missing. A relative path is resolved "
+                "against the working directory. Only one process can use it at a time."
+            ),
         ),
     ] = "./data"
     datacenter: Annotated[
-        str, Meta(pattern=NAME_PATTERN, description="Datacenter this node stands in, shown in the topology.")
+        str, Meta(pattern=NAME_PATTERN, description="Datacenter of this node, shown in the topology.")
     ] = "dc1"
     rack: Annotated[
         str,
         Meta(
             pattern=NAME_PATTERN,
-            description="Rack (or availability zone) this node stands in: what fails together carries one name.",
+            description="Rack or availability zone of this node. Nodes in one failure domain share a name.",
         ),
     ] = "rack1"
     cluster: Annotated[
@@ -99,8 +101,10 @@ class Node(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     kind: Annotated[
         NodeKind,
         Meta(
-            description="data: holds replicas that vote; read_replica: holds copies of all shards that only serve "
-            "bounded and eventual reads, and never votes."
+            description=(
+                "data: holds voting replicas; read_replica: holds non-voting replicas of all shards, which "
+                "serve only bounded and eventual reads."
+            )
         ),
     ] = "data"
 
@@ -117,60 +121,71 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         str,
         Meta(
             min_length=1,
-            description="Address to listen on. Any other than a loopback address (127.0.0.0/8, ::1, localhost) is "
-            "accepted only with tls_cert, tls_key and tls_client_ca: client certificates are the login until users "
-            "come with a later release.",
+            description=(
+                "Address to listen on. A non-loopback address (other than 127.0.0.0/8, ::1, localhost) "
+                "requires tls_cert, tls_key and tls_client_ca: client certificates are the only authentication in this "
+                "release."
+            ),
         ),
     ] = "127.0.0.1"
     port: Annotated[
-        int, Meta(ge=0, le=65535, description="Port to listen on; 0 takes any free one and says which at the start.")
+        int, Meta(ge=0, le=65535, description="Port to listen on; 0 picks a free one and logs it at startup.")
     ] = 8080
     advertise: Annotated[
         str,
         Meta(
-            description="URL under which clients reach this node (`https://db1.example.org:8080`), published in the "
-            "topology. Empty: made from host and port."
+            description=(
+                "URL at which clients reach this node (`https://db1.example.org:8080`), published in the "
+                "topology. Empty: derived from host and port."
+            )
         ),
     ] = ""
     tls_cert: Annotated[
         str,
         Meta(
             extra=PATH,
-            description="PEM file with the certificate chain of the client port. Set together with tls_key; with both, "
-            "the port speaks HTTPS only, TLS 1.2 or newer.",
+            description=(
+                "PEM file with the certificate chain of the client port. Set together with tls_key; the port "
+                "then accepts only HTTPS, TLS 1.2 or newer."
+            ),
         ),
     ] = ""
     tls_key: Annotated[
         str,
         Meta(
             extra=PATH,
-            description="PEM file with the private key of tls_cert; it should be readable for this user only.",
+            description="PEM file with the private key of tls_cert; it should be readable only by its owner.",
         ),
     ] = ""
     tls_client_ca: Annotated[
         str,
         Meta(
             extra=PATH,
-            description="PEM file with certificate authorities. When set, a client must show a certificate of one of "
-            "them.",
+            description=(
+                "PEM file with CA certificates. When set, clients must present a certificate issued by one of them."
+            ),
         ),
     ] = ""
     cors_origins: Annotated[
         tuple[str, ...],
         Meta(
-            description='Origins whose pages a browser lets use this node, each as scheme://host[:port]. "*" is '
-            "refused: while there are no users, it would open the node to every page its operator visits."
+            description=(
+                'Origins allowed to make cross-origin (CORS) requests, each as scheme://host[:port]. "*" is '
+                "rejected: without user accounts, it would open the node to every page its operator visits."
+            )
         ),
     ] = ()
     console_dir: Annotated[
         str,
-        Meta(extra=PATH, description="Folder with a build of the web console to serve. Empty: that of the package."),
+        Meta(extra=PATH, description="Directory with a build of the web console to serve. Empty: the bundled one."),
     ] = ""
     allow_insecure: Annotated[
         bool,
         Meta(
-            description="Says that plain HTTP without a login is meant, which silences the warning about it at the "
-            "start. It opens nothing: plain HTTP stays on loopback with or without it."
+            description=(
+                "Silences the startup warning about plain HTTP without authentication. Plain HTTP remains "
+                "restricted to loopback either way."
+            )
         ),
     ] = False
 
@@ -193,21 +208,23 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What a client may ask of a node; every limit answers with an error that names it."""
+    """Limits on client requests. Exceeding one returns an error that names it."""
 
     body_bytes_max: Annotated[
-        int, Meta(ge=_KIB, le=64 * _MIB, description="Largest body of a request for one entity or one setting.")
+        int, Meta(ge=_KIB, le=64 * _MIB, description="Maximum body size of a request for one entity or one setting.")
     ] = _MIB
     batch_bytes_max: Annotated[
-        int, Meta(ge=_KIB, le=256 * _MIB, description="Largest body of a batch request; not below body_bytes_max.")
+        int, Meta(ge=_KIB, le=256 * _MIB, description="Maximum body size of a batch request; at least body_bytes_max.")
     ] = 8 * _MIB
     query_bytes_max: Annotated[
         int,
         Meta(
             ge=_KIB,
             le=256 * _MIB,
-            description="Largest body of a query, with its bind parameters. Raised to body_bytes_max and capped at "
-            "bodies_bytes_max.",
+            description=(
+                "Maximum body size of a query, including bind parameters. Raised to body_bytes_max and capped "
+                "at bodies_bytes_max."
+            ),
         ),
     ] = 16 * _MIB
     bodies_bytes_max: Annotated[
@@ -215,48 +232,55 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_MIB,
             le=64 * _GIB,
-            description="Most bytes of request bodies that are being received, or held by queries, at once; further "
-            "requests are answered 429 with Retry-After, as are reads once clients have four times as much of large "
-            "answers still to take. Not below batch_bytes_max.",
+            description=(
+                "Maximum total size of request bodies being received or held by queries. Further requests get "
+                "429 with Retry-After, as do reads once four times this amount of large responses is still unsent. "
+                "At least batch_bytes_max."
+            ),
         ),
     ] = 256 * _MIB
-    batch_items_max: Annotated[int, Meta(ge=1, le=100_000, description="Most items of one batch.")] = 10_000
+    batch_items_max: Annotated[int, Meta(ge=1, le=100_000, description="Maximum items in a batch.")] = 10_000
     batch_response_bytes_max: Annotated[
         int,
         Meta(
             ge=_KIB,
             le=_GIB,
-            description="Largest answer to a batch; items beyond it carry the error batch_response_limit. Not below "
-            "body_bytes_max.",
+            description=(
+                "Maximum size of a batch response; items beyond it get the error batch_response_limit. At "
+                "least body_bytes_max."
+            ),
         ),
     ] = 32 * _MIB
     json_depth_max: Annotated[
-        int, Meta(ge=1, le=200, description="Deepest nesting of arrays and objects in a body.")
+        int, Meta(ge=1, le=200, description="Maximum nesting depth of arrays and objects in a body.")
     ] = 64
-    headers_max: Annotated[int, Meta(ge=8, le=1024, description="Most header fields of a request.")] = 64
+    headers_max: Annotated[int, Meta(ge=8, le=1024, description="Maximum header fields in a request.")] = 64
     header_bytes_max: Annotated[
-        int, Meta(ge=256, le=64 * _KIB, description="Longest header field of a request, name and value.")
+        int, Meta(ge=256, le=64 * _KIB, description="Maximum size of a request header field, name and value.")
     ] = 8 * _KIB
-    uri_bytes_max: Annotated[int, Meta(ge=256, le=64 * _KIB, description="Longest request target.")] = 8 * _KIB
+    uri_bytes_max: Annotated[int, Meta(ge=256, le=64 * _KIB, description="Maximum length of the request target.")] = (
+        8 * _KIB
+    )
     header_timeout_s: Annotated[
-        float, Meta(ge=0.05, le=3600, description="Time for all headers of a request to arrive.")
+        float, Meta(ge=0.05, le=3600, description="Timeout for receiving all headers of a request.")
     ] = 5.0
     body_timeout_s: Annotated[
-        float, Meta(ge=0.05, le=3600, description="Time for the whole body of a request to arrive.")
+        float, Meta(ge=0.05, le=3600, description="Timeout for receiving the complete body of a request.")
     ] = 30.0
     idle_timeout_s: Annotated[
-        float, Meta(ge=0.05, le=86_400, description="Time a kept-alive connection may rest between two requests.")
+        float, Meta(ge=0.05, le=86_400, description="How long a keep-alive connection may be idle between requests.")
     ] = 60.0
     connections_per_address_max: Annotated[
-        int, Meta(ge=1, le=1_000_000, description="Most open connections of one client address.")
+        int, Meta(ge=1, le=1_000_000, description="Maximum open connections per client address.")
     ] = 200
     proposals_max: Annotated[
         int,
         Meta(
             ge=1,
             le=10_000_000,
-            description="Most writes that wait to be committed, over all shards; further ones are answered 429 with "
-            "Retry-After.",
+            description=(
+                "Maximum writes waiting to be committed, across all shards; further ones get 429 with Retry-After."
+            ),
         ),
     ] = 10_000
     proposal_bytes_max: Annotated[
@@ -264,7 +288,7 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_MIB,
             le=16 * _GIB,
-            description="Most bytes of writes that wait to be committed, over all shards. Not below batch_bytes_max.",
+            description="Maximum bytes of writes waiting to be committed, across all shards. At least batch_bytes_max.",
         ),
     ] = 64 * _MIB
     request_timeout_s: Annotated[
@@ -272,21 +296,23 @@ class Limits(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0.05,
             le=3600,
-            description="Time the node works on a request once its body is there. A write that takes longer is "
-            "answered outcome_unknown: it may still happen.",
+            description=(
+                "Timeout for processing a request after its body has arrived. A write that exceeds it returns "
+                "outcome_unknown: it may still be applied."
+            ),
         ),
     ] = 30.0
     strict_json: Annotated[
-        bool, Meta(description="Refuse documents in which an object has the same key twice (otherwise the last wins).")
+        bool, Meta(description="Reject documents with duplicate object keys (otherwise the last value wins).")
     ] = False
     drain_timeout_s: Annotated[
         float,
-        Meta(ge=0, le=3600, description="Time a stopping node gives accepted requests to end before it closes them."),
+        Meta(ge=0, le=3600, description="How long a stopping node waits for in-flight requests before closing them."),
     ] = 20.0
 
 
 class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """How keys are spread; read at the first start of a cluster only and kept in the topology from then on."""
+    """Sharding. Read only when a cluster is created; from then on the values are stored in the topology."""
 
     count: Annotated[int, Meta(ge=1, le=1024, description="Number of shards (Raft groups) of a new cluster.")] = 8
     virtual_nodes: Annotated[
@@ -297,40 +323,46 @@ class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=1,
             le=9,
-            description="Replicas that each shard of a new cluster shall have; fewer while there are fewer nodes.",
+            description="Replication factor of a new cluster. Shards have fewer replicas while there are fewer nodes.",
         ),
     ] = 3
 
 
 class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Replication and its log."""
+    """Raft replication and its log."""
 
-    tick_ms: Annotated[int, Meta(ge=5, le=10_000, description="Length of a tick, the unit of the two below.")] = 50
+    tick_ms: Annotated[int, Meta(ge=5, le=10_000, description="Tick length, the unit of the next two settings.")] = 50
     heartbeat_ticks: Annotated[
-        int, Meta(ge=1, le=100, description="Ticks between two heartbeats of a leader; below election_ticks.")
+        int, Meta(ge=1, le=100, description="Ticks between a leader's heartbeats; less than election_ticks.")
     ] = 2
     election_ticks: Annotated[
         int,
         Meta(
             ge=2,
             le=1000,
-            description="Ticks without a leader's heartbeat before which nobody votes for another. A voter stands for "
-            "election half a heartbeat interval later if it is the first in rank in its group, and a heartbeat "
-            "interval later for each voter before it, below 2 x election_ticks.",
+            description=(
+                "Election timeout: ticks without a heartbeat before a node votes for another leader. The "
+                "first-ranked voter of a group campaigns half a heartbeat interval later, and each further voter one "
+                "heartbeat interval later, always within 2 x election_ticks."
+            ),
         ),
     ] = 10
     fsync: Annotated[
         bool,
         Meta(
-            description="Acknowledge a write only when it is on the disk. Switched off, a power failure loses "
-            "acknowledged writes: for measurements only."
+            description=(
+                "Acknowledge a write only after it is synced to disk. Disable for benchmarks only: a power "
+                "failure then loses acknowledged writes."
+            )
         ),
     ] = True
     lease_reads: Annotated[
         bool,
         Meta(
-            description="Let a leader answer strong reads without asking the others while it knows that none of them "
-            "can have been elected. Faster, and right only while the clocks of the nodes run at about the same speed."
+            description=(
+                "Let a leader serve strong reads under its lease, without contacting a quorum. Faster, but "
+                "correct only while the nodes' clocks run at about the same rate."
+            )
         ),
     ] = False
     log_retain_bytes: Annotated[
@@ -338,30 +370,31 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_MIB,
             le=64 * _GIB,
-            description="Log of a shard that is kept for a replica that lags; beyond that it is sent a snapshot.",
+            description="Log retained per shard for a lagging replica; one that is further behind gets a snapshot.",
         ),
     ] = 64 * _MIB
     snapshot_chunk_bytes: Annotated[
-        int, Meta(ge=16 * _KIB, le=16 * _MIB, description="Size of the pieces in which a snapshot is sent.")
+        int, Meta(ge=16 * _KIB, le=16 * _MIB, description="Chunk size for snapshot transfers.")
     ] = _MIB
     snapshot_bytes_per_s: Annotated[
-        int, Meta(ge=64 * _KIB, le=64 * _GIB, description="Bytes of snapshots that a node sends in a second, at most.")
+        int,
+        Meta(ge=64 * _KIB, le=64 * _GIB, description="Rate limit for the snapshots a node sends, in bytes per second."),
     ] = 64 * _MIB
     snapshots_max: Annotated[
-        int, Meta(ge=1, le=256, description="Snapshots that a node sends at once, and that it receives at once.")
+        int, Meta(ge=1, le=256, description="Maximum concurrent snapshot transfers per node, in each direction.")
     ] = 4
     log_compact_entries: Annotated[
-        int, Meta(ge=100, le=100_000_000, description="Applied log entries of a shard after which its log is cut.")
+        int, Meta(ge=100, le=100_000_000, description="Applied entries in a shard's log that trigger log compaction.")
     ] = 20_000
     log_compact_bytes: Annotated[
-        int, Meta(ge=_MIB, le=64 * _GIB, description="Applied log bytes of a shard after which its log is cut.")
+        int, Meta(ge=_MIB, le=64 * _GIB, description="Applied bytes in a shard's log that trigger log compaction.")
     ] = 8 * _MIB
     entry_bytes_max: Annotated[
         int,
         Meta(
             ge=4 * _KIB,
             le=64 * _MIB,
-            description="Size up to which commands are packed into one log entry; a larger command has its own.",
+            description="Size up to which commands are batched into one log entry; a larger command gets its own.",
         ),
     ] = _MIB
 
@@ -371,31 +404,31 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     block_cache_bytes: Annotated[
         int,
-        Meta(
-            ge=_MIB, le=1024 * _GIB, description="Memory for blocks read from disk, shared by all shards of the node."
-        ),
+        Meta(ge=_MIB, le=1024 * _GIB, description="Size of the RocksDB block cache, shared by all shards of the node."),
     ] = 64 * _MIB
     entity_cache_bytes: Annotated[
         int,
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Memory for entities and entries of indexes that were read lately; 0 switches it off.",
+            description="Size of the cache of recently read entities and index entries; 0 disables it.",
         ),
     ] = 64 * _MIB
     write_buffer_bytes: Annotated[
-        int, Meta(ge=_MIB, le=16 * _GIB, description="Memory table of a database before it is written to a file.")
+        int, Meta(ge=_MIB, le=16 * _GIB, description="Size at which a RocksDB memtable is flushed to disk.")
     ] = 64 * _MIB
     max_open_files: Annotated[
-        int, Meta(ge=64, le=1_000_000, description="Most files that each of the two databases keeps open.")
+        int, Meta(ge=64, le=1_000_000, description="Maximum open files for each of the two RocksDB databases.")
     ] = 512
     disk_reserve_bytes: Annotated[
         int,
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Free space below which writes are answered 507, so that the log, compaction and a clean stop "
-            "still have room. Reads go on.",
+            description=(
+                "Free disk space below which writes get 507, leaving room for the log, compaction and a clean "
+                "shutdown. Reads still work."
+            ),
         ),
     ] = 64 * _MIB
     change_feed_retention_s: Annotated[
@@ -404,13 +437,13 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class Idempotency(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What is remembered of writes that carried an Idempotency-Key."""
+    """Retention of the outcomes of writes that carried an Idempotency-Key."""
 
     retention_s: Annotated[
-        int, Meta(ge=1, le=31_536_000, description="Time during which a repeated key is answered as the first time.")
+        int, Meta(ge=1, le=31_536_000, description="How long a repeated key returns the original response.")
     ] = 86_400
     records_max: Annotated[
-        int, Meta(ge=1, le=100_000_000, description="Most keys remembered by a shard; beyond it the oldest go first.")
+        int, Meta(ge=1, le=100_000_000, description="Maximum keys retained per shard; the oldest are evicted first.")
     ] = 100_000
 
 
@@ -418,48 +451,54 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """Namespaces and collections."""
 
     auto_create_namespaces: Annotated[
-        bool, Meta(description="Make an unknown namespace by the first write into it; otherwise answer 404.")
+        bool, Meta(description="Create an unknown namespace on the first write to it; otherwise return 404.")
     ] = True
     auto_create_collections: Annotated[
         bool,
         Meta(
-            description="Make an unknown collection by the first write into it, in namespaces whose own option does "
-            "not say otherwise; else answer 404."
+            description=(
+                "Create an unknown collection on the first write to it; otherwise return 404. A namespace's "
+                "own option overrides this."
+            )
         ),
     ] = True
 
 
 class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What queries may take of a node. Each runs in a process of its own."""
+    """Resource limits for queries. Each query runs in its own worker process."""
 
     running_max: Annotated[
-        int, Meta(ge=1, le=1024, description="Queries that work at the same time; further ones wait for their turn.")
+        int, Meta(ge=1, le=1024, description="Maximum queries running concurrently; further ones are queued.")
     ] = 8
     waiting_max: Annotated[
         int,
-        Meta(ge=0, le=100_000, description="Queries that wait for their turn; further ones are answered 429."),
+        Meta(ge=0, le=100_000, description="Maximum queued queries; further ones get 429."),
     ] = 1000
     cursors_max: Annotated[
         int,
         Meta(
             ge=1,
             le=10_000,
-            description="Queries whose callers have not fetched all rows yet: each keeps a process of about 15 MiB. "
-            "Beyond it, a query with more rows than fit one answer is answered 429.",
+            description=(
+                "Maximum open cursors; each holds a worker process of about 15 MiB. Beyond it, a query whose "
+                "result does not fit in one response gets 429."
+            ),
         ),
     ] = 100
     workers_idle_max: Annotated[
         int,
-        Meta(ge=0, le=1024, description="Processes without a query that are kept for the next one, for half a minute."),
+        Meta(ge=0, le=1024, description="Maximum idle worker processes kept for reuse, each for 30 seconds."),
     ] = 4
-    text_bytes_max: Annotated[int, Meta(ge=64, le=_MIB, description="Longest text of a query.")] = 64 * _KIB
+    text_bytes_max: Annotated[int, Meta(ge=64, le=_MIB, description="Maximum length of the query string.")] = 64 * _KIB
     runtime_max_s: Annotated[
         float,
         Meta(
             ge=0.001,
             le=86_400,
-            description="Time after which a query is ended, unless it asks for another (options.max_runtime_ms). The "
-            "time in which nobody fetches its rows does not count.",
+            description=(
+                "Default query timeout; options.max_runtime_ms overrides it. Time spent waiting for the client "
+                "to fetch rows does not count."
+            ),
         ),
     ] = 30.0
     memory_bytes_max: Annotated[
@@ -467,7 +506,7 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_MIB,
             le=1024 * _GIB,
-            description="Memory that a query may take, unless it asks for another limit (options.memory_limit).",
+            description="Default memory limit of a query; options.memory_limit overrides it.",
         ),
     ] = 256 * _MIB
     memory_total_bytes_max: Annotated[
@@ -475,8 +514,10 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=16 * _MIB,
             le=1024 * _GIB,
-            description="Memory that all queries of the node may take together; beyond it the largest is ended. Not "
-            "below memory_bytes_max.",
+            description=(
+                "Memory limit for all queries on the node together; beyond it the largest query is killed. At "
+                "least memory_bytes_max."
+            ),
         ),
     ] = _GIB
     remembered_bytes_max: Annotated[
@@ -484,8 +525,10 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=64 * _GIB,
-            description="Memory for answers that are given again while nothing that they came from has changed; 0 "
-            "keeps none.",
+            description=(
+                "Size of the query result cache, whose entries are reused until their source data changes; 0 "
+                "disables it."
+            ),
         ),
     ] = 32 * _MIB
     columns_bytes_max: Annotated[
@@ -493,8 +536,10 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Room on the disk for columns: attributes of large collections that are scanned again and "
-            "again, which are then read from there; 0 keeps none.",
+            description=(
+                "Disk space for the column cache: columnar copies of attributes of large, repeatedly scanned "
+                "collections; 0 disables it."
+            ),
         ),
     ] = 256 * _MIB
     vectors_bytes_max: Annotated[
@@ -502,8 +547,10 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Room on the disk for vectors of collections in which the nearest are looked for, 4 bytes a "
-            "number, which are then compared from there; 0 keeps none.",
+            description=(
+                "Disk space for vector indexes, used by nearest-neighbor search (4 bytes per dimension); 0 "
+                "disables them."
+            ),
         ),
     ] = 1024 * _MIB
     words_bytes_max: Annotated[
@@ -511,8 +558,7 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=1024 * _GIB,
-            description="Room on the disk for the words of texts in which queries search; 0 keeps none, and each "
-            "search reads all documents.",
+            description="Disk space for full-text indexes; 0 disables them, so that every search scans all documents.",
         ),
     ] = 1024 * _MIB
     answer_bytes_max: Annotated[
@@ -520,12 +566,12 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_KIB,
             le=64 * _MIB,
-            description="An answer ends with the row that brings it to this size; the others are fetched by cursor.",
+            description="A response ends with the row that reaches this size; the rest is fetched through a cursor.",
         ),
     ] = _MIB
     slow_s: Annotated[
         float,
-        Meta(ge=0, le=86_400, description="Queries that work longer are logged and listed as slow; 0 lists none."),
+        Meta(ge=0, le=86_400, description="Queries that run longer are logged and listed as slow; 0 disables this."),
     ] = 1.0
 
 
@@ -534,11 +580,11 @@ class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     format: Annotated[
         LogFormat,
-        Meta(description="json: one object a line; console: for reading; auto: console on a terminal, otherwise json."),
+        Meta(description="json: one object per line; console: human-readable; auto: console on a terminal, else json."),
     ] = "auto"
-    level: Annotated[LogLevel, Meta(description="Least severe level that is written.")] = "info"
+    level: Annotated[LogLevel, Meta(description="Minimum severity that is logged.")] = "info"
     slow_request_ms: Annotated[
-        int, Meta(ge=0, le=3_600_000, description="Requests that take longer are logged as slow; 0 logs none.")
+        int, Meta(ge=0, le=3_600_000, description="Requests that take longer are logged as slow; 0 disables this.")
     ] = 500
 
 

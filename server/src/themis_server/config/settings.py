@@ -1,4 +1,4 @@
-"""The settings as data: what the loader and the printer need to know about each field of `sections`."""
+"""Metadata about each setting, extracted from `sections` for the loader and the renderer."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ class Setting(Struct, frozen=True, kw_only=True):
     secret: bool = False
     path: bool = False
     verbatim: bool = False
-    """Blanks and quotes belong to the value: what is stored under it would not be found without them."""
+    """Surrounding whitespace and quotes are kept: data stored under the value would not be found without them."""
 
     @property
     def unit(self) -> Unit:
-        """What a number counts, as the end of its name says; empty for things."""
+        """The unit implied by the setting's name; empty for plain counts."""
         if "_bytes" in self.key:
             return "bytes"
         return "milliseconds" if self.key.endswith("_ms") else "seconds" if self.key.endswith("_s") else ""
@@ -53,7 +53,7 @@ class Setting(Struct, frozen=True, kw_only=True):
 
     @property
     def allowed(self) -> str:
-        """What may be given, in words."""
+        """A description of the allowed values."""
         if self.choices:
             return "one of " + ", ".join(self.choices)
         if self.kind == "boolean":

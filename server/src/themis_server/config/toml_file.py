@@ -1,4 +1,4 @@
-"""The TOML file as people save and type it: its tables, and where each setting stands in it."""
+"""Reads the TOML configuration file leniently and locates settings in it for error messages."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class LineFinder:
         self._file = file
         self._lines = text.splitlines()
 
-    def of(self, section: str, key: str | None = None) -> str:
+    def locate(self, section: str, key: str | None = None) -> str:
         """Return `file:line`, or the file alone when the line cannot be told."""
         number = self._find(section, key)
         return str(self._file) if number is None else f"{self._file}:{number}"
@@ -49,46 +49,46 @@ class LineFinder:
 
 
 def read_toml(file: Path) -> tuple[dict[str, Any], LineFinder]:
-    """Return the tables of a file, and what finds their lines. Raises ConfigError."""
+    """Return a file's tables and a `LineFinder` for it. Raises ConfigError."""
     try:
         with file.open("rb") as stream:
             content = stream.read(_BYTES_MAX + 1)
-    except OSError as failed:
-        raise ConfigError([f"{file}: cannot be read: {failed.strerror or failed}"]) from failed
+    except OSError as error:
+        raise ConfigError([f"{file}: cannot be read: {error.strerror or error}"]) from error
     if len(content) > _BYTES_MAX:
-        raise ConfigError([f"{file}: is larger than {_BYTES_MAX} bytes, this is no configuration"])
+        raise ConfigError([f"{file}: is too large for a configuration file (limit {_BYTES_MAX} bytes)"])
     text = _decode(file, content)
     try:
         return _parse(text), LineFinder(file, text)
-    except tomllib.TOMLDecodeError as failed:
-        raise ConfigError([f"{file}: is not TOML: {failed}"]) from failed
-    except RecursionError as failed:
-        raise ConfigError([f"{file}: is nested too deeply"]) from failed
+    except tomllib.TOMLDecodeError as error:
+        raise ConfigError([f"{file}: is not TOML: {error}"]) from error
+    except RecursionError as error:
+        raise ConfigError([f"{file}: is nested too deeply"]) from error
 
 
 def _decode(file: Path, content: bytes) -> str:
     wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     try:
         return content.decode("utf-16" if wide else "utf-8-sig")
-    except UnicodeDecodeError as failed:
-        line = content.count(b"\n", 0, failed.start) + 1
-        raise ConfigError([f"{file}:{line}: is not UTF-8 text; save the file as UTF-8"]) from failed
+    except UnicodeDecodeError as error:
+        line = content.count(b"\n", 0, error.start) + 1
+        raise ConfigError([f"{file}:{line}: is not UTF-8 text; save the file as UTF-8"]) from error
 
 
 def _parse(text: str) -> dict[str, Any]:
-    """Parse TOML, and what people type for it: `level = info`, `fsync = True`, blanks as web pages have them."""
+    """Parse TOML, tolerating common mistakes: `level = info`, `fsync = True`, non-breaking spaces."""
     try:
         return tomllib.loads(text)
     except tomllib.TOMLDecodeError:
         try:
-            return tomllib.loads("\n".join(map(_as_meant, text.splitlines())))
+            return tomllib.loads("\n".join(map(_repair_line, text.splitlines())))
         except tomllib.TOMLDecodeError:
             pass
-        raise  # what is wrong with the text as it was written
+        raise  # report the error in the original text
 
 
-def _as_meant(line: str) -> str:
-    """Return a line that is no TOML with quotes around its value, if it has none."""
+def _repair_line(line: str) -> str:
+    """Quote the value of a line that is not valid TOML, if it is unquoted."""
     found = _ASSIGNMENT.fullmatch(line)
     if found is None:
         return line

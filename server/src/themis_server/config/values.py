@@ -1,7 +1,6 @@
-"""One value: from text or TOML to what the setting wants, or why not.
+"""Converts and validates one setting value from text or TOML.
 
-People write `INFO`, put the quotes of an env file around a value, or leave a blank behind it. Where only one thing can
-be meant it is taken; anything else is refused.
+Unambiguous variants are accepted (`INFO`, quotes left by an env file, trailing whitespace); anything else is rejected.
 """
 
 from __future__ import annotations
@@ -15,10 +14,10 @@ from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
 
-from themis_server.config.numbers import read_number, unit_hint
+from themis_server.config.numbers import parse_number, unit_hint
 from themis_server.config.settings import Setting, Value
 
-__all__ = ["ValueRefusedError", "bare", "from_text", "validate"]
+__all__ = ["InvalidValueError", "from_text", "strip_quotes", "validate"]
 
 _TRUE: Final = frozenset({"true", "yes", "on", "1"})
 _FALSE: Final = frozenset({"false", "no", "off", "0"})
@@ -26,21 +25,21 @@ _SYNONYMS: Final = {"warn": "warning"}
 _SEPARATORS: Final = re.compile(r"[,\s]+")
 _SHOWN_MAX: Final = 80
 _QUOTES: Final = {**dict.fromkeys('"“”„', '"'), **dict.fromkeys("'‘’‚", "'"), "`": "`"}
-"""Which belong together; the typographic ones come with text that was copied out of a document."""
+"""Matching quote characters; typographic ones come from text pasted from documents."""
 
 _AROUND_ITEMS: Final = "".join(_QUOTES) + string.whitespace
 
 
-class ValueRefusedError(ValueError):
-    """A value that its setting does not take; the message names what was given and what is allowed."""
+class InvalidValueError(ValueError):
+    """An invalid setting value; the message gives the value and what is allowed."""
 
 
 def from_text(setting: Setting, text: str) -> Value:
-    """Read `text` (a flag, an environment variable, a string of the file) as the setting's type and check it.
+    """Parse `text` (a flag, an environment variable or a TOML string) as the setting's type and validate it.
 
-    The items of a list are separated by commas or blanks. Raises ValueRefusedError.
+    List items are separated by commas or whitespace. Raises InvalidValueError.
     """
-    plain = bare(text)
+    plain = strip_quotes(text)
     if setting.choices or setting.kind != "string":
         plain = unicodedata.normalize("NFKC", plain)  # full-width letters and digits, as East Asian keyboards have them
     raw: object = plain
@@ -48,8 +47,8 @@ def from_text(setting: Setting, text: str) -> Value:
         lowered = plain.lower()
         raw = True if lowered in _TRUE else False if lowered in _FALSE else text
     elif setting.kind in ("integer", "number"):
-        number = read_number(plain, setting.unit)
-        raw = text if number is None else float(number) if setting.kind == "number" else _whole(number)
+        number = parse_number(plain, setting.unit)
+        raw = text if number is None else float(number) if setting.kind == "number" else _int_if_integral(number)
     elif setting.kind == "list of strings":
         listed = plain[1:-1] if plain.startswith("[") and plain.endswith("]") else plain
         raw = _items(_SEPARATORS.split(listed))
@@ -59,17 +58,17 @@ def from_text(setting: Setting, text: str) -> Value:
     elif setting.verbatim:
         raw = text
     elif setting.path:
-        # An earlier release took quotes for a part of the name: what it made so is found again.
-        raw = text if os.path.lexists(text) else _at_home(plain)
+        # An earlier release treated quotes as part of the path; keep finding what it created.
+        raw = text if os.path.lexists(text) else _expand_home(plain)
     if raw == plain and {plain[:1], plain[-1:]} & _QUOTES.keys():
-        raise ValueRefusedError(f"{_show(setting, text)} is not allowed: it has a quote at one end only")
-    return _checked(setting, raw, text)
+        raise InvalidValueError(f"{_show(setting, text)} is not allowed: it has a quote at one end only")
+    return _check_value(setting, raw, text)
 
 
 def validate(setting: Setting, raw: object) -> Value:
-    """Check a TOML value against the setting's type and bounds and return it as the section holds it.
+    """Validate a TOML value against the setting's type and bounds and return it in the section's type.
 
-    Raises ValueRefusedError.
+    Raises InvalidValueError.
     """
     if isinstance(raw, str):
         return from_text(setting, raw)
@@ -77,14 +76,14 @@ def validate(setting: Setting, raw: object) -> Value:
     if setting.kind == "boolean" and raw in (0, 1):
         value = raw == 1
     elif setting.kind == "integer" and isinstance(raw, float):
-        value = _whole(raw)  # programs that fill in templates write 268435456 as 2.68435456e+08
+        value = _int_if_integral(raw)  # programs that fill in templates write 268435456 as 2.68435456e+08
     elif isinstance(raw, list):
         value = _items(raw)
-    return _checked(setting, value, raw)
+    return _check_value(setting, value, raw)
 
 
-def bare(text: str) -> str:
-    """Return `text` without the blanks and the pairs of quotes around it."""
+def strip_quotes(text: str) -> str:
+    """Strip surrounding whitespace and matching pairs of quotes."""
     text = text.strip()
     while len(text) > 1 and text[0] in _QUOTES and _QUOTES[text[0]] == _QUOTES.get(text[-1]):
         text = text[1:-1].strip()
@@ -96,18 +95,18 @@ def _items(listed: Iterable[object]) -> list[object]:
     return [item for item in items if item != ""]
 
 
-def _at_home(path: str) -> str:
-    """Return a path with the home directory in place of `~`, which only a shell puts there."""
+def _expand_home(path: str) -> str:
+    """Expand a leading `~`, as a shell would."""
     return os.path.expanduser(path) if path == "~" or path.startswith("~/") else path
 
 
-def _whole(number: float | Decimal) -> object:
+def _int_if_integral(number: float | Decimal) -> object:
     """Return a number as an integer if it is one."""
     return int(number) if math.isfinite(number) and number == int(number) else number
 
 
-def _checked(setting: Setting, value: object, raw: object) -> Value:
-    """Return `value` if the setting takes it; `raw` is what was given, for the message."""
+def _check_value(setting: Setting, value: object, raw: object) -> Value:
+    """Return `value` if it is valid for the setting; `raw` is the original input, for the message."""
     match setting.kind:
         case "boolean" if isinstance(value, bool):
             return value
@@ -116,26 +115,26 @@ def _checked(setting: Setting, value: object, raw: object) -> Value:
             return value
         case "number" if isinstance(value, int | float) and not isinstance(value, bool) and _within(setting, value):
             return float(value)
-        case "string" if isinstance(value, str) and _takes(setting, value):
+        case "string" if isinstance(value, str) and _accepts_string(setting, value):
             return value
         case "list of strings" if isinstance(value, list) and all(
-            isinstance(item, str) and _takes(setting, item) for item in value
+            isinstance(item, str) and _accepts_string(setting, item) for item in value
         ):
             return tuple(value)
         case _:
             hint = ""
             if isinstance(raw, str) and not setting.secret:
-                hint = unit_hint(bare(raw), setting.unit)
+                hint = unit_hint(strip_quotes(raw), setting.unit)
             elif setting.kind == "string" and isinstance(raw, int | float):
                 hint = ", in quotes"  # 1_000 and 007 are not what they look like
-            raise ValueRefusedError(f"{_show(setting, raw)} is not allowed; allowed is {setting.allowed}{hint}")
+            raise InvalidValueError(f"{_show(setting, raw)} is not allowed; expected {setting.allowed}{hint}")
 
 
 def _within(setting: Setting, number: float) -> bool:
     return setting.minimum <= number <= setting.maximum  # never true for NaN
 
 
-def _takes(setting: Setting, text: str) -> bool:
+def _accepts_string(setting: Setting, text: str) -> bool:
     if len(text) < setting.length_min or any(unicodedata.category(char) in ("Cc", "Cs") for char in text):
         return False
     if setting.choices and text not in setting.choices:

@@ -31,7 +31,7 @@ from themis_server.query.store import Collection, FragmentRows, Graph
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import FoundPart
 from themis_server.storage.engine import EngineError
-from themis_server.timeseries.answers import as_json
+from themis_server.timeseries.json_output import as_json
 from themis_server.worker.messages import (
     CountEntities,
     DerivedFileInfo,

@@ -1,13 +1,15 @@
-"""Files into collections and out of queries, for those who have nothing but HTTP.
+"""File import and export over HTTP.
 
-Its one job: keep exports and imports while they are under way, within limits. Invariants: what a file holds is looked
-at in a child process only, by the code of `themis import` and `themis export`; nothing outlives the node. Must not
-know: requests, headers, status codes.
+Tracks running imports and exports and enforces their limits. File contents are parsed only in a child process, by the
+code of `themis import` and `themis export`, and nothing outlives the node. Knows nothing about HTTP itself.
 
-    exports       queries that wait for their download, and their rows as bytes
-    imports       the imports of this node, and the way to those of others
-    one_import    an import's states; upload: its file, in parts; rejects: the rows that it has not stored
-    spool         the folder where all that waits
-    children      starts and ends child processes; messages: what they are told, and tell
-    child/        what runs in them: the only place that knows themis-python
+    exports       exports awaiting download, and streaming their rows
+    imports       this node's imports, and forwarding to the node that owns one
+    import_job    the state machine of one import
+    upload        a file that arrives in parts
+    rejects       the log of rows that an import rejected
+    spool         the directory for temporary files
+    children      starts and stops child processes
+    messages      the protocol between the node and a child
+    child/        the code of the child process: the only user of themis-python
 """

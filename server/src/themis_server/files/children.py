@@ -1,7 +1,7 @@
-"""Child processes that read and write files: one for each order, killed when nobody wants it any more.
+"""Manages the child processes that read and write files: one per task, killed when no longer needed.
 
-A child that stores rows is a client of its node. It does not go through the port, which may want a certificate: it
-makes a pair of sockets and hands one of them in through its door, a socket that only it has.
+A child that stores rows is a client of its node. It bypasses the HTTP port, which may require a certificate: it creates
+a socket pair and passes one end to the node over a private control socket.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.files.messages import Order
+from themis_server.files.messages import ChildTask
 from themis_server.files.spool import Spool
 from themis_server.worker.pool import child_environment
 
 _SDK: Final = Path(__file__).parent.parent / "_sdk"
-"""The wheel's own copy of themis-python (hatch_build.py). A source tree has none, and the package installed."""
+"""The wheel's bundled copy of themis-python (hatch_build.py). A source tree uses the installed package instead."""
 _LINE_BYTES_MAX: Final = 8 << 20
 
 
@@ -35,12 +35,12 @@ class Child(NamedTuple):
     writer: asyncio.StreamWriter
 
     async def status(self) -> int:
-        """Wait for its end; return its exit code, or the negative number of a signal."""
+        """Wait for it to exit; return its exit code, or the negated signal number."""
         return await asyncio.to_thread(self.process.wait)
 
 
-class Children:
-    """Starts them. `admit` serves a socket as if a client had connected."""
+class ChildLauncher:
+    """Starts child processes. `admit` serves a socket as a client connection."""
 
     def __init__(self, spool: Spool, memory_bytes_max: int, admit: Callable[[socket.socket], None]) -> None:
         self._spool = spool
@@ -48,43 +48,46 @@ class Children:
         self._admit = admit
 
     @asynccontextmanager
-    async def running(self, order: Order) -> AsyncIterator[Child]:
-        """Have a process carry out an order; afterwards it is gone. Raises `OSError`."""
+    async def running(self, task: ChildTask) -> AsyncIterator[Child]:
+        """Run a task in a process, which is killed on exit from the context. Raises `OSError`."""
         loop = asyncio.get_running_loop()
         async with AsyncExitStack() as stack:
-            line, its_line = map(stack.enter_context, socket.socketpair())
-            door, its_door = map(stack.enter_context, socket.socketpair())
-            with its_line, its_door:
-                process = self._spawn(its_line, its_door)
+            stdio, child_stdio = map(stack.enter_context, socket.socketpair())
+            control, child_control = map(stack.enter_context, socket.socketpair())
+            with child_stdio, child_control:
+                process = self._spawn(child_stdio, child_control)
             stack.push_async_callback(asyncio.to_thread, process.wait)
             stack.callback(process.kill)
-            loop.add_reader(door, self._let_in, door)
-            stack.callback(loop.remove_reader, door)
-            # The loop closes a socket that it is given, in its own time.
-            reader, writer = await asyncio.open_unix_connection(sock=line.dup(), limit=_LINE_BYTES_MAX)
+            loop.add_reader(control, self._accept, control)
+            stack.callback(loop.remove_reader, control)
+            # The loop closes the socket it is given, at a time of its choosing.
+            reader, writer = await asyncio.open_unix_connection(sock=stdio.dup(), limit=_LINE_BYTES_MAX)
             stack.callback(writer.transport.abort)
-            writer.write(msgspec.json.encode(order) + b"\n")
+            writer.write(msgspec.json.encode(task) + b"\n")
             yield Child(process, reader, writer)
 
-    def _spawn(self, line: socket.socket, door: socket.socket) -> subprocess.Popen[bytes]:
-        # Arrow's own allocator sets aside more at once than the process may have.
-        environment = child_environment() | {"TMPDIR": str(self._spool.made()), "ARROW_DEFAULT_MEMORY_POOL": "system"}
+    def _spawn(self, stdio: socket.socket, control: socket.socket) -> subprocess.Popen[bytes]:
+        # Arrow's own allocator reserves more at once than the memory limit allows.
+        environment = child_environment() | {
+            "TMPDIR": str(self._spool.ensure_dir()),
+            "ARROW_DEFAULT_MEMORY_POOL": "system",
+        }
         if _SDK.is_dir():
             environment["PYTHONPATH"] = os.pathsep.join(filter(None, [str(_SDK), environment.get("PYTHONPATH")]))
-        numbers = (os.getpid(), door.fileno(), self._memory_bytes_max)
+        numbers = (os.getpid(), control.fileno(), self._memory_bytes_max)
         return subprocess.Popen(
-            # What libraries remark on the styles of a workbook is nothing for the node's log.
+            # Keep library warnings about workbook styles out of the node's log.
             [sys.executable, "-P", "-W", "ignore::UserWarning", "-m", "themis_server.files.child", *map(str, numbers)],
-            stdin=line.fileno(),
-            stdout=line.fileno(),
-            pass_fds=[door.fileno()],
+            stdin=stdio.fileno(),
+            stdout=stdio.fileno(),
+            pass_fds=[control.fileno()],
             env=environment,
-            process_group=0,  # Ctrl-C at the node's terminal is for the node to act on
+            process_group=0,  # only the node should handle Ctrl-C from its terminal
         )
 
-    def _let_in(self, door: socket.socket) -> None:
-        knock, descriptors, _, _ = socket.recv_fds(door, 1, 1)
-        if not knock:
-            asyncio.get_running_loop().remove_reader(door)
+    def _accept(self, control: socket.socket) -> None:
+        data, descriptors, _, _ = socket.recv_fds(control, 1, 1)
+        if not data:
+            asyncio.get_running_loop().remove_reader(control)
         for descriptor in descriptors:
             self._admit(socket.socket(fileno=descriptor))

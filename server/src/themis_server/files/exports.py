@@ -1,4 +1,4 @@
-"""Queries and collections that wait for their download, and their rows as the bytes of a file, as they are taken."""
+"""Exports of a query or collection: issues single-use download tickets and streams the rows as a file."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from themis_server.config import Files
 from themis_server.coordinator.query_manager import QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
-from themis_server.files.children import Children
-from themis_server.files.messages import Listed, ListRows, WriteCsv
+from themis_server.files.children import ChildLauncher
+from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
@@ -26,13 +26,13 @@ Send: TypeAlias = Callable[[bytes], Awaitable[None]]
 _TICKET_BYTES: Final = 16
 _PAGE_ROWS: Final = 5000
 _PAGE_WAIT_S: Final = 900.0
-"""So long a query waits for the download to begin, and for a slow client to take a page."""
+"""How long a query waits for the download to begin, or for a slow client to read a page."""
 _PIECE_BYTES: Final = 256 << 10
 _log = get_logger(__name__)
 
 
 class _Page(msgspec.Struct):
-    """Of a `QueryResult`. Rows stay text, so numbers keep all their digits."""
+    """A subset of `QueryResult`. Rows stay raw JSON, so numbers keep all their digits."""
 
     query_id: str
     results: list[msgspec.Raw]
@@ -43,8 +43,8 @@ class _Plan(msgspec.Struct):
     collections: list[models.QueryCollection]
 
 
-class Wanted(NamedTuple):
-    """What a file is called, and how it is written."""
+class ExportTarget(NamedTuple):
+    """The name and format of an export file."""
 
     name: str
     format: models.ExportFormat
@@ -53,10 +53,10 @@ class Wanted(NamedTuple):
 
 @dataclass
 class Export:
-    """A query that has begun, with its latest rows, or a collection that is read when the download begins."""
+    """A pending export: a started query with its current page, or a collection to be read on download."""
 
     ticket: str
-    wanted: Wanted
+    target: ExportTarget
     source: _Page | ListRows
     expiry: asyncio.TimerHandle
 
@@ -66,17 +66,17 @@ class Export:
         return self.source.query_id if isinstance(self.source, _Page) else ""
 
 
-def losses_of(collection: Collection, wanted: Wanted) -> list[str]:
-    """Return what an import of the exported collection will not bring back."""
+def losses_of(collection: Collection, target: ExportTarget) -> list[str]:
+    """Return notes on what re-importing the exported collection would not restore."""
     model = collection.record.model
     notes = []
     if model in ("relational", "vector"):
-        notes.append(f"The file does not say that the collection is of model {model}: choose that when importing it.")
+        notes.append(f"The file does not record the collection's model ({model}): select it when importing.")
     if collection.indexes or (collection.schema is not None and collection.schema.is_enforced):
         notes.append("The file has neither the schema nor the indexes of the collection; themis export keeps them.")
-    if wanted.format == "csv" and model != "timeseries":
+    if target.format == "csv" and model != "timeseries":
         notes.append("CSV writes null like a missing attribute; JSON keeps the difference.")
-    if wanted.format == "csv" and wanted.csv.separator == wanted.csv.decimal:
+    if target.format == "csv" and target.csv.separator == target.csv.decimal:
         notes.append("With the decimal mark as its separator, CSV does not keep the types of values.")
     return notes
 
@@ -84,75 +84,77 @@ def losses_of(collection: Collection, wanted: Wanted) -> list[str]:
 class Exports:
     """The exports of this node. Belongs to the event loop."""
 
-    def __init__(self, queries: QueryManager, children: Children, spool: Spool, settings: Files) -> None:
+    def __init__(self, queries: QueryManager, children: ChildLauncher, spool: Spool, settings: Files) -> None:
         self._queries = queries
         self._children = children
         self._spool = spool
         self._settings = settings
-        self._waiting: dict[str, Export] = {}
+        self._pending: dict[str, Export] = {}
         self._count = 0
-        """Those that begin, wait or are sent."""
+        """Exports that are starting, pending or being downloaded."""
 
-    async def create(self, asked: QueryRequest, wanted: Wanted) -> Export:
-        """Begin a query, and keep it for its download; raises `ThemisServerError`."""
+    async def create(self, request: QueryRequest, target: ExportTarget) -> Export:
+        """Start a query and hold it for download; raises `ThemisServerError`."""
         self._reserve()
         try:
-            page = await self._begin(asked)
+            page = await self._begin(request)
         except BaseException:
             self._count -= 1
             raise
-        return self._offer(wanted, page)
+        return self._register(target, page)
 
-    def create_of_collection(self, collection: Collection, wanted: Wanted) -> Export:
-        """Keep a collection for its download; raises `ThemisServerError`."""
+    def create_for_collection(self, collection: Collection, target: ExportTarget) -> Export:
+        """Register a collection for download; raises `ThemisServerError`."""
         self._reserve()
-        return self._offer(wanted, ListRows(collection.namespace, collection.name))
+        return self._register(target, ListRows(collection.namespace, collection.name))
 
     def _reserve(self) -> None:
         if self._count >= self._settings.exports_max:
-            raise too_many_requests("as many exports wait or are downloaded as may be (files.exports_max)")
+            raise too_many_requests(
+                f"too many exports in progress (limit {self._settings.exports_max}, files.exports_max)"
+            )
         self._count += 1
 
-    def _offer(self, wanted: Wanted, source: _Page | ListRows) -> Export:
+    def _register(self, target: ExportTarget, source: _Page | ListRows) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
         loop = asyncio.get_running_loop()
         expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self.take(ticket)))
-        export = self._waiting[ticket] = Export(ticket, wanted, source, expiry)
+        export = self._pending[ticket] = Export(ticket, target, source, expiry)
         return export
 
-    async def _begin(self, asked: QueryRequest) -> _Page:
-        plan = await self._queries.run(msgspec.structs.replace(asked, explain=True, use_cache=False))
+    async def _begin(self, request: QueryRequest) -> _Page:
+        plan = await self._queries.run(msgspec.structs.replace(request, explain=True, use_cache=False))
         for used in msgspec.json.decode(plan.body, type=_Plan).collections:
             if used.access == "write":
                 detail = f"an export only reads, and this query writes to {used.name}"
                 raise ThemisServerError(ErrorCode.QUERY_INVALID, detail)
-        patient = msgspec.structs.replace(
-            asked, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
+        export_request = msgspec.structs.replace(
+            request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
         )
-        return msgspec.json.decode((await self._queries.run(patient)).body, type=_Page)
+        return msgspec.json.decode((await self._queries.run(export_request)).body, type=_Page)
 
     def find(self, ticket: str) -> Export:
-        """Return an export that waits; raises export_not_found."""
-        export = self._waiting.get(ticket)
+        """Return a pending export; raises export_not_found."""
+        export = self._pending.get(ticket)
         if export is None:
             raise ThemisServerError(
                 ErrorCode.EXPORT_NOT_FOUND,
-                f"there is no such export: an address is good once, for {self._settings.export_wait_s:g} s, on the "
-                "node that made it",
+                f"there is no such export: a download URL is valid once, for {self._settings.export_wait_s:g} s, on "
+                "the node that created it",
             )
         return export
 
     def take(self, ticket: str) -> Export:
-        """Use a ticket up; `write` has to follow. Raises export_not_found."""
+        """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""
         self.find(ticket).expiry.cancel()
-        return self._waiting.pop(ticket)
+        return self._pending.pop(ticket)
 
     async def write(self, export: Export, send: Send) -> bool:
-        """Send the file, and end the export; return whether the file is whole. If not, the log says why."""
+        """Stream the file and release the export; return whether the file is complete. Failures are logged."""
         try:
-            if export.wanted.format == "csv":
+            if export.target.format == "csv":
                 await self._as_table(export, send)
-            elif export.wanted.format == "json":
+            elif export.target.format == "json":
                 await self._as_array(export, send)
             else:
                 await self._as_lines(export, send)
@@ -172,27 +174,27 @@ class Exports:
         while isinstance(page := export.source, _Page):
             if rows := page.results:
                 lines = b"\n".join(rows)
-                if lines.count(b"\n") >= len(rows):  # documents are kept as they were sent, maybe in several lines
+                if lines.count(b"\n") >= len(rows):  # documents are stored as sent, possibly multi-line
                     lines = b"\n".join([msgspec.json.format(row, indent=-1) for row in rows])
                 await send(lines + b"\n")
             if page.cursor is None:
                 return
-            answered = await self._queries.next(parse_cursor(page.cursor), None, None)
-            export.source = msgspec.json.decode(answered.body, type=_Page)
+            result = await self._queries.next(parse_cursor(page.cursor), None, None)
+            export.source = msgspec.json.decode(result.body, type=_Page)
         await self._list(page, send)
 
-    async def _list(self, order: ListRows, send: Send) -> None:
-        async with self._children.running(order) as child:
+    async def _list(self, task: ListRows, send: Send) -> None:
+        async with self._children.running(task) as child:
             while True:
                 async with asyncio.timeout(_PAGE_WAIT_S):
-                    listed = msgspec.json.decode(await child.reader.readuntil(), type=Listed)
-                    if not listed.size:
+                    header = msgspec.json.decode(await child.reader.readuntil(), type=RowBlockHeader)
+                    if not header.size:
                         break
-                    await send(await child.reader.readexactly(listed.size))
-        if listed.error is not None:
-            raise ChildProcessError(listed.error)
-        for loss in listed.losses:
-            _log.warning("export.inexact", collection=order.collection, why=loss)
+                    await send(await child.reader.readexactly(header.size))
+        if header.error is not None:
+            raise ChildProcessError(header.error)
+        for loss in header.losses:
+            _log.warning("export.inexact", collection=task.collection, why=loss)
 
     async def _as_array(self, export: Export, send: Send) -> None:
         has_begun = False
@@ -206,11 +208,11 @@ class Exports:
         await send(b"\n]\n" if has_begun else b"[]\n")
 
     async def _as_table(self, export: Export, send: Send) -> None:
-        """The child keeps all rows on the disk, and writes nothing before the last has told its columns."""
-        async with self._children.running(export.wanted.csv) as child:
+        """Stream CSV. The child spools all rows to disk first, because the header needs every column."""
+        async with self._children.running(export.target.csv) as child:
 
             async def feed(lines: bytes) -> None:
-                if self._spool.room_bytes() < len(lines):
+                if self._spool.available_bytes() < len(lines):
                     raise OSError("the disk has no room for the rows of a CSV file; the other formats need none")
                 await child.writer.drain()
                 child.writer.write(lines)
@@ -221,4 +223,4 @@ class Exports:
             while piece := await child.reader.read(_PIECE_BYTES):
                 await send(piece)
             if status := await child.status():
-                raise ChildProcessError(f"the process that wrote the CSV file has ended with status {status}")
+                raise ChildProcessError(f"the process writing the CSV file exited with status {status}")

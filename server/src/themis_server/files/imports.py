@@ -1,8 +1,8 @@
-"""The imports of this node, and the way to those of others: an id begins with that of its node.
+"""Tracks this node's imports and forwards requests for others. An import id starts with the id of its node.
 
-The method between nodes (JSON; fields may be added, with defaults):
+Peer method (JSON; fields may be added, with defaults):
 
-    import.ask      a `Wish` for an import of the node that is asked; answers what its client is answered
+    import.ask      a `Command` for an import on the called node; returns the response for the client
 """
 
 from __future__ import annotations
@@ -16,155 +16,160 @@ import msgspec
 from themis_server._generated import models
 from themis_server.config import Files
 from themis_server.errors import ErrorCode, ThemisServerError, shutting_down
-from themis_server.files.one_import import Import, Means, not_found
-from themis_server.files.upload import no_room
+from themis_server.files.import_job import ImportJob, ImportResources, not_found
+from themis_server.files.upload import no_disk_space
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 
-ASK: Final = "import.ask"
+COMMAND_METHOD: Final = "import.ask"
 
 _TOKEN_BYTES: Final = 16
-_ANSWER_WAIT_S: Final = 25.0
-"""Longer than a client may ask to wait."""
+_RPC_TIMEOUT_S: Final = 25.0
+"""Longer than the longest wait that a client can request."""
 _SWEEP_S: Final = 30.0
 _encode = msgspec.json.Encoder().encode
 
 
-class Look(msgspec.Struct, frozen=True, tag=True):
-    """Tell how far it is, when its work has ended or the time is over."""
+class GetStatus(msgspec.Struct, frozen=True, tag="Look"):
+    """Return the status once the work has finished or `wait_s` has passed."""
 
     wait_s: float
 
 
-class Take(msgspec.Struct, frozen=True, tag=True):
-    """Keep a part."""
+class UploadPart(msgspec.Struct, frozen=True, tag="Take"):
+    """Store a part of the file."""
 
     part: models.ImportPart
 
 
-class Begin(msgspec.Struct, frozen=True, tag=True):
-    """See `Import.begin`."""
+class StartImport(msgspec.Struct, frozen=True, tag="Begin"):
+    """See `ImportJob.begin`."""
 
     options: models.ImportSettings
     namespace: str = "default"
     collection: str | None = None
 
 
-class End(msgspec.Struct, frozen=True, tag=True):
-    """Cancel it, or delete it."""
+class StopImport(msgspec.Struct, frozen=True, tag="End"):
+    """Cancel or delete the import."""
 
     deletes: bool
 
 
-class ListRejects(msgspec.Struct, frozen=True, tag=True):
-    """Answer a page of its rejected rows."""
+class ListRejects(msgspec.Struct, frozen=True, tag="ListRejects"):
+    """Return a page of the rejected rows."""
 
     cursor: str
     limit: int
 
 
-Wish: TypeAlias = Look | Take | Begin | End | ListRejects
+Command: TypeAlias = GetStatus | UploadPart | StartImport | StopImport | ListRejects
 
 
-class _Asked(msgspec.Struct, frozen=True):
+class _CommandRequest(msgspec.Struct, frozen=True):
     import_id: str
-    wish: Wish
+    command: Command = msgspec.field(name="wish")
 
 
 class Imports:
-    """Belongs to the event loop. Its methods raise `ThemisServerError`."""
+    """The imports of this node. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, me: str, topology: TopologyView, calls: NodeCalls, means: Means, settings: Files) -> None:
-        self._me = me
+    def __init__(
+        self, local_node_id: str, topology: TopologyView, calls: NodeCalls, resources: ImportResources, settings: Files
+    ) -> None:
+        self._node_id = local_node_id
         self._topology = topology
         self._calls = calls
-        self._means = means
+        self._resources = resources
         self._settings = settings
-        self._kept: dict[str, Import] = {}
+        self._jobs: dict[str, ImportJob] = {}
         self._closing = False
 
     def handlers(self) -> dict[str, Handler]:
-        """Return the methods for other nodes."""
+        """Return the peer RPC handlers."""
 
-        async def ask(_: Identity, payload: bytes) -> bytes:
+        async def handle(_: Identity, payload: bytes) -> bytes:
             try:
-                asked = msgspec.json.decode(payload, type=_Asked)
+                request = msgspec.json.decode(payload, type=_CommandRequest)
             except msgspec.MsgspecError as error:
                 raise ThemisServerError(ErrorCode.INVALID_BODY, f"the call cannot be read: {error}") from None
-            return await self._here(asked.import_id, asked.wish)
+            return await self._execute_locally(request.import_id, request.command)
 
-        return {ASK: ask}
+        return {COMMAND_METHOD: handle}
 
     async def create(self, file_name: str, size: int) -> models.FileImport:
-        """Make an import on this node."""
-        largest, most = self._settings.import_bytes_max, self._settings.imports_max
-        if size > largest:
-            detail = f"the file has {size:,} bytes, and one may have {largest:,} (files.import_bytes_max)"
-            raise ThemisServerError(ErrorCode.IMPORT_LIMIT, detail, limit=largest)
-        while len(self._kept) >= most:
-            done = [one for one in self._kept.values() if one.told.state == "done"]
+        """Create an import on this node."""
+        size_max, count_max = self._settings.import_bytes_max, self._settings.imports_max
+        if size > size_max:
+            detail = f"the file is too large: {size:,} bytes (limit {size_max:,}, files.import_bytes_max)"
+            raise ThemisServerError(ErrorCode.IMPORT_LIMIT, detail, limit=size_max)
+        while len(self._jobs) >= count_max:
+            done = [job for job in self._jobs.values() if job.status.state == "done"]
             if not done:
-                detail = f"the node has {most} imports that are not done, as many as it may (files.imports_max)"
-                raise ThemisServerError(ErrorCode.IMPORT_LIMIT, detail, limit=most)
-            await self._delete(min(done, key=lambda one: one.used_s))
-        if size + sum(one.upload.missing_bytes for one in self._kept.values()) > self._means.spool.room_bytes():
-            raise no_room()
+                detail = f"too many unfinished imports on this node (limit {count_max}, files.imports_max)"
+                raise ThemisServerError(ErrorCode.IMPORT_LIMIT, detail, limit=count_max)
+            await self._delete(min(done, key=lambda job: job.used_s))
+        if (
+            size + sum(job.upload.missing_bytes for job in self._jobs.values())
+            > self._resources.spool.available_bytes()
+        ):
+            raise no_disk_space()
         if self._closing:
             raise shutting_down()
-        made = Import(f"{self._me}-{secrets.token_hex(_TOKEN_BYTES)}", file_name, size, self._means)
-        self._kept[made.id] = made
-        return made.shown()
+        made = ImportJob(f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}", file_name, size, self._resources)
+        self._jobs[made.id] = made
+        return made.to_model()
 
-    async def ask(self, import_id: str, wish: Wish) -> bytes:
-        """Carry out a wish wherever the import is; return a `FileImport` or a `RejectList`, in JSON."""
+    async def execute(self, import_id: str, command: Command) -> bytes:
+        """Run a command on the node that owns the import; return a `FileImport` or a `RejectList` as JSON."""
         node_id = import_id.rpartition("-")[0]
-        if node_id == self._me:
-            return await self._here(import_id, wish)
+        if node_id == self._node_id:
+            return await self._execute_locally(import_id, command)
         node = self._topology.current.node(node_id)
         if node is None:
             raise not_found()
-        payload = _encode(_Asked(import_id, wish))
+        payload = _encode(_CommandRequest(import_id, command))
         try:
-            return await self._calls.call(node, ASK, payload, timeout_s=_ANSWER_WAIT_S, lane="bulk")
+            return await self._calls.call(node, COMMAND_METHOD, payload, timeout_s=_RPC_TIMEOUT_S, lane="bulk")
         except ThemisServerError as error:
-            if error.code == ErrorCode.OUTCOME_UNKNOWN:  # to ask again does no harm
+            if error.code == ErrorCode.OUTCOME_UNKNOWN:  # retrying is harmless
                 raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, error.detail, retry_after_s=1) from None
             raise
 
-    async def _here(self, import_id: str, wish: Wish) -> bytes:
-        one = self._kept.get(import_id)
-        if one is None:
+    async def _execute_locally(self, import_id: str, command: Command) -> bytes:
+        job = self._jobs.get(import_id)
+        if job is None:
             raise not_found()
-        one.touch()
-        match wish:
-            case Look():
-                await one.wait(wish.wait_s)
-            case Take():
-                await one.take(wish.part)
-            case Begin():
-                await one.begin(wish.options, wish.namespace, wish.collection)
-            case End():
-                await (self._delete(one) if wish.deletes else one.cancel())
+        job.touch()
+        match command:
+            case GetStatus():
+                await job.wait(command.wait_s)
+            case UploadPart():
+                await job.upload_part(command.part)
+            case StartImport():
+                await job.begin(command.options, command.namespace, command.collection)
+            case StopImport():
+                await (self._delete(job) if command.deletes else job.cancel())
             case ListRejects():
-                return _encode(await one.rejected(wish.cursor, wish.limit))
-        return _encode(one.shown())
+                return _encode(await job.list_rejects(command.cursor, command.limit))
+        return _encode(job.to_model())
 
-    async def _delete(self, one: Import) -> None:
-        self._kept.pop(one.id, None)
-        await one.delete()
+    async def _delete(self, job: ImportJob) -> None:
+        self._jobs.pop(job.id, None)
+        await job.delete()
 
     async def sweep(self) -> None:
-        """Delete imports that were left alone, for as long as the node runs."""
+        """Periodically delete idle imports, until canceled."""
         idle_s = self._settings.import_idle_s
         while True:
             await asyncio.sleep(min(idle_s, _SWEEP_S))
-            for one in list(self._kept.values()):
-                if not one.told.is_busy and asyncio.get_running_loop().time() - one.used_s >= idle_s:
-                    await self._delete(one)
+            for job in list(self._jobs.values()):
+                if not job.status.is_busy and asyncio.get_running_loop().time() - job.used_s >= idle_s:
+                    await self._delete(job)
 
     async def close(self) -> None:
-        """Take no more imports, and delete those that there are."""
+        """Reject new imports and delete the existing ones."""
         self._closing = True
-        await asyncio.gather(*[self._delete(one) for one in self._kept.values()])
+        await asyncio.gather(*[self._delete(job) for job in self._jobs.values()])

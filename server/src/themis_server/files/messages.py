@@ -1,4 +1,4 @@
-"""What passes between a node and a child process, a line of JSON each. The first line is the order."""
+"""The protocol between a node and a child process: one JSON message per line, starting with the task."""
 
 from __future__ import annotations
 
@@ -12,44 +12,44 @@ T = TypeVar("T")
 
 
 class WriteCsv(msgspec.Struct, frozen=True, tag=True):
-    """Rows follow, one a line; the answer is the file."""
+    """Task: convert the JSON lines that follow to CSV."""
 
     separator: str
     decimal: str
 
 
 class Read(msgspec.Struct, frozen=True, tag=True):
-    """Read a file: into a collection or, without one, for a preview. The answers are `Told`."""
+    """Task: load a file into a collection or, without one, preview it. The child sends `ImportStatus` messages."""
 
     file: str
     name: str
     rejects: str
-    """Where rows that are not stored are written to."""
+    """The path of the file for rejected rows."""
     options: models.ImportSettings
     namespace: str = "default"
     collection: str | None = None
 
 
 class ListRows(msgspec.Struct, frozen=True, tag=True):
-    """Read all of a collection. The answers are `Listed`."""
+    """Task: read a whole collection. The child sends `RowBlockHeader` messages."""
 
     namespace: str
     collection: str
 
 
-Order: TypeAlias = WriteCsv | Read | ListRows
+ChildTask: TypeAlias = WriteCsv | Read | ListRows
 
 
-class Listed(msgspec.Struct, frozen=True):
-    """So many bytes of rows follow, one a line. The last has none, and says how the listing has ended."""
+class RowBlockHeader(msgspec.Struct, frozen=True):
+    """Precedes `size` bytes of rows, one per line. The final header has size 0 and reports the outcome."""
 
     size: int = 0
     error: str | None = None
     losses: list[str] = []
 
 
-class Told(msgspec.Struct, frozen=True):
-    """How far an import is: the members of a `FileImport` that work on it changes."""
+class ImportStatus(msgspec.Struct, frozen=True):
+    """The status of an import: the members of `FileImport` that change as it runs."""
 
     state: models.ImportState
     questions: list[models.ImportQuestion] = []
@@ -59,10 +59,10 @@ class Told(msgspec.Struct, frozen=True):
 
     @property
     def is_busy(self) -> bool:
-        """Whether more is to come."""
+        """Whether the import is still running."""
         return self.state in ("reading", "loading")
 
 
-def given(value: T | msgspec.UnsetType, default: T) -> T:
-    """Return what was given, or what holds without it."""
+def or_default(value: T | msgspec.UnsetType, default: T) -> T:
+    """Return `value`, or `default` if it is unset."""
     return default if isinstance(value, msgspec.UnsetType) else value

@@ -1,4 +1,4 @@
-"""Rows that an import has not stored: a child writes them to a file, one a line, and its node reads pages of that."""
+"""The log of rows that an import rejected: the child appends JSON lines, and the node reads them in pages."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ _BYTES_MAX: Final = 32 << 20
 _CURSOR_DIGITS_MAX: Final = 12
 
 
-class Rejects:
-    """Counts all, writes down many, and has the `first` few at hand."""
+class RejectLog:
+    """Counts all rejected rows, logs them up to a limit, and keeps the `first` few in memory."""
 
     def __init__(self, file: BinaryIO) -> None:
         self._file = file
@@ -27,7 +27,7 @@ class Rejects:
         self.first: list[RejectedRow] = []
 
     def add(self, row: RejectedRow) -> None:
-        """Take note of a row."""
+        """Record a rejected row."""
         self.count += 1
         if self.count <= _SHOWN:
             self.first.append(row)
@@ -36,24 +36,24 @@ class Rejects:
             self._file.flush()
 
 
-def page_of(path: Path, cursor: str, limit: int) -> RejectList:
-    """Return rows from a cursor on, which is a place in the file; raises invalid_cursor."""
+def read_page(path: Path, cursor: str, limit: int) -> RejectList:
+    """Return rows from `cursor`, which is a file offset; raises invalid_cursor."""
     if not cursor.isdecimal() or len(cursor) > _CURSOR_DIGITS_MAX:
         raise _invalid_cursor()
-    place = int(cursor)
+    offset = int(cursor)
     try:
         with path.open("rb") as file:
-            file.seek(max(place - 1, 0))
-            if place and file.read(1) != b"\n":
+            file.seek(max(offset - 1, 0))
+            if offset and file.read(1) != b"\n":
                 raise _invalid_cursor()
             lines = [line for line in islice(file, limit + 1) if line.endswith(b"\n")]  # the last may be half written
     except FileNotFoundError:  # nothing was read yet
         lines = []
     return RejectList(
         items=[msgspec.json.decode(line, type=RejectedRow) for line in lines[:limit]],
-        cursor=str(place + sum(map(len, lines[:limit]))) if len(lines) > limit else None,
+        cursor=str(offset + sum(map(len, lines[:limit]))) if len(lines) > limit else None,
     )
 
 
 def _invalid_cursor() -> ThemisServerError:
-    return ThemisServerError(ErrorCode.INVALID_CURSOR, "the cursor is none of this listing", parameter="cursor")
+    return ThemisServerError(ErrorCode.INVALID_CURSOR, "the cursor does not belong to this listing", parameter="cursor")

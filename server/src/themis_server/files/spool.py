@@ -1,4 +1,4 @@
-"""Where files wait while they are exported or imported: a folder that is emptied at each start."""
+"""The directory for temporary import and export files; emptied at each start."""
 
 from __future__ import annotations
 
@@ -8,25 +8,25 @@ from pathlib import Path
 
 
 class Spool:
-    """The folder, which leaves `reserve_bytes` of its disk to the data."""
+    """The spool directory, which leaves `reserve_bytes` of its disk free for the database."""
 
     def __init__(self, path: Path, reserve_bytes: int) -> None:
         self.path = path
         self._reserve_bytes = reserve_bytes
         remove(path)
 
-    def made(self) -> Path:
-        """Return the folder, which is made when it is first needed: a node has to start on a full disk, too."""
+    def ensure_dir(self) -> Path:
+        """Create the directory if needed and return it. Lazy, because a node must also start on a full disk."""
         self.path.mkdir(mode=0o700, exist_ok=True)
         return self.path
 
-    def room_bytes(self) -> int:
-        """Return how much may still be written."""
-        # Twice, so that it is never a waiting file for which writes are refused.
+    def available_bytes(self) -> int:
+        """Return how many bytes may still be spooled."""
+        # Twice the reserve, so that a spooled file never causes writes to be rejected.
         return max(shutil.disk_usage(self.path.parent).free - 2 * self._reserve_bytes, 0)
 
 
 def remove(folder: Path) -> None:
-    """Remove a folder with all in it, if it is there."""
+    """Remove a directory tree if it exists."""
     with suppress(FileNotFoundError):
         shutil.rmtree(folder)

@@ -1,4 +1,4 @@
-"""A file that arrives in parts of one size, in any order."""
+"""Reassembles a file that is uploaded in fixed-size parts, in any order."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 
 
 class Upload:
-    """A file of `size` bytes at `path`. It takes one part at a time."""
+    """A file of `size` bytes at `path`. Parts must be written one at a time."""
 
     def __init__(self, path: Path, size: int, part_bytes: int) -> None:
         self.path = path
@@ -21,42 +21,42 @@ class Upload:
         self.received: set[int] = set()
 
     @property
-    def is_whole(self) -> bool:
-        """Whether all parts are here."""
+    def is_complete(self) -> bool:
+        """Whether all parts have arrived."""
         return len(self.received) == self.parts
 
     @property
     def missing_bytes(self) -> int:
-        """About how much is still to come."""
+        """The approximate number of bytes still to arrive."""
         return max(self.size - len(self.received) * self.part_bytes, 0)
 
-    def check_whole(self) -> None:
+    def check_complete(self) -> None:
         """Raise import_conflict if parts are missing."""
-        if not self.is_whole:
+        if not self.is_complete:
             first = next(part for part in range(self.parts) if part not in self.received)
             detail = f"{self.parts - len(self.received)} of {self.parts} parts are missing, part {first} first"
             raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, detail)
 
-    async def take(self, part: int, text: str, room_bytes: int) -> None:
-        """Keep a part that is given in base64, if it fits `room_bytes`; raises `ThemisServerError`."""
-        data = self._checked(part, text)
-        if self.is_whole:  # it may be being read
+    async def write_part(self, part: int, text: str, available_bytes: int) -> None:
+        """Store a base64-encoded part if it fits in `available_bytes`; raises `ThemisServerError`."""
+        data = self._decode_part(part, text)
+        if self.is_complete:  # a child may be reading it
             if await asyncio.to_thread(self._read, part) != data:
-                detail = f"the file is complete, and its part {part} has other bytes"
+                detail = f"the file is complete, and part {part} differs from the one uploaded"
                 raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, detail)
             return
-        if len(data) > room_bytes:
-            raise no_room()
+        if len(data) > available_bytes:
+            raise no_disk_space()
         self.received.discard(part)  # a write that fails leaves neither the old bytes nor the new
         try:
             await asyncio.to_thread(self._write, part, data)
         except OSError as error:
             if error.errno in (errno.ENOSPC, errno.EDQUOT):
-                raise no_room() from error
+                raise no_disk_space() from error
             raise
         self.received.add(part)
 
-    def _checked(self, part: int, text: str) -> bytes:
+    def _decode_part(self, part: int, text: str) -> bytes:
         if part >= self.parts:
             detail = f"the file has the parts 0 to {self.parts - 1}, and no part {part}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/part")
@@ -66,7 +66,7 @@ class Upload:
             raise ThemisServerError(ErrorCode.INVALID_BODY, f"data is not base64: {error}", pointer="/data") from None
         expected = min(self.part_bytes, self.size - part * self.part_bytes)
         if len(data) != expected:
-            detail = f"part {part} has to have {expected} bytes, and has {len(data)}"
+            detail = f"part {part} must have {expected} bytes, but has {len(data)}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/data")
         return data
 
@@ -83,6 +83,6 @@ class Upload:
             file.write(data)
 
 
-def no_room() -> ThemisServerError:
-    """Say that a file does not fit the disk."""
+def no_disk_space() -> ThemisServerError:
+    """Return the error for a file that does not fit on the disk."""
     return ThemisServerError(ErrorCode.IMPORT_LIMIT, "the disk of the node has no room for the file")

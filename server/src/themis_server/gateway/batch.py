@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, answer_full, entity_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found
 from themis_server.gateway.commands import Writer, key_in_collection, key_reused, outcome_error
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance, ServedBy
@@ -239,7 +239,7 @@ class Batches:
         values, near.room = values_within(engine, near.keys[start : start + SLICE], near.room)
         end = start + len(values)
         for at in range(end, min(start + SLICE, len(near.keys))):
-            results[near.positions[at]] = (near.names[at], None, answer_full(self._response_bytes_max))
+            results[near.positions[at]] = (near.names[at], None, batch_response_limit(self._response_bytes_max))
         # After the read, as in shard.read_guard: who has lost its lease meanwhile has to prove what it answers.
         unsure: set[str] = set()
         for shard_id, replica in used.items():

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, answer_full
+from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit
 from themis_server.gateway.dispatcher import Errand, Job, Reach
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Place, Routing
@@ -162,7 +162,7 @@ class Shards:
                     room -= sum([len(value) for value in read.values if value is not None])
                     rest = job.part.places[len(read.values) * PLACE_BYTES :]
                     if rest and room <= 0:
-                        got.error = answer_full(bytes_max)
+                        got.error = batch_response_limit(bytes_max)
                     elif rest:
                         left[shard_id] = rest
         return fetched

@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import PRIMARY_KEY
 from themis_server.schema.defaults import TooLarge
-from themis_server.schema.shapes import Violation
+from themis_server.schema.validator import Violation
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
 

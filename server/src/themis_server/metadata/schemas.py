@@ -21,10 +21,10 @@ from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.check_constraints import Check, InvalidCheck, compile_check, referenced_attributes
 from themis_server.schema.defaults import Defaults, TooLarge
-from themis_server.schema.filling import UUID, extended_patch, generated, with_additions
-from themis_server.schema.keys import NoKey, row_key
-from themis_server.schema.shapes import VIOLATIONS_MAX, Shape, Violation
+from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
+from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -95,8 +95,8 @@ class Schema:
     # Compiled on first use: a node caches all schemas but writes to few collections.
 
     @cached_property
-    def _shape(self) -> Shape:
-        return Shape(
+    def _shape(self) -> CompiledSchema:
+        return CompiledSchema(
             self.record.schema or {},
             asserts_formats=self.record.asserts_formats,
             system=EDGE_ENDPOINTS if self.is_edge_schema else (),
@@ -134,8 +134,10 @@ class Schema:
             TooLarge: the completed document would exceed `bytes_max`.
         """
         given = orjson.loads(document)
-        generated_values = generated(self.record.generated, given, uuid if self.generates_keys else None, now_ms)
-        parsed = self._defaults.applied({**given, **generated_values} if generated_values else given, bytes_max)
+        generated_values = generate_attributes(
+            self.record.generated, given, uuid if self.generates_keys else None, now_ms
+        )
+        parsed = self._defaults.apply({**given, **generated_values} if generated_values else given, bytes_max)
         if parsed is not given:
             document = with_additions(document, given, parsed)
             if len(document) > bytes_max:
@@ -151,10 +153,10 @@ class Schema:
             TooLarge: the defaults exceed `bytes_max`.
         """
         merged = orjson.loads(patch.merge(stored, changes))
-        filled = self._defaults.applied(merged, bytes_max)
+        filled = self._defaults.apply(merged, bytes_max)
         if filled is not merged:
             given = orjson.loads(changes)
-            extended = extended_patch(given, orjson.loads(stored), filled)
+            extended = extend_patch(given, orjson.loads(stored), filled)
             if extended != given:
                 changes = with_additions(changes, given, extended)
                 merged = orjson.loads(patch.merge(stored, changes))
@@ -179,7 +181,7 @@ class Schema:
     def _key_violations(self, document: Mapping[str, Any], uuid: str, known: set[str]) -> list[Violation]:
         try:
             key = row_key(document, self.primary_key)
-        except NoKey as error:
+        except InvalidPrimaryKey as error:
             pointer = f"/{error.column}"
             return [] if pointer in known else [Violation(error.column, pointer, PRIMARY_KEY, str(error))]
         if key.uuid == uuid:
@@ -195,7 +197,7 @@ class Schema:
             return None
         try:
             return row_key(orjson.loads(document), self.primary_key)
-        except NoKey:
+        except InvalidPrimaryKey:
             return None
 
 

@@ -47,10 +47,10 @@ from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import StartRefusedError
-from themis_server.files.children import Children
+from themis_server.files.children import ChildLauncher
 from themis_server.files.exports import Exports
+from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports
-from themis_server.files.one_import import Means
 from themis_server.files.spool import Spool
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
@@ -249,9 +249,11 @@ def _files(parts: Parts, queries: QueryManager, admit: Callable[[socket.socket],
     """Make what exports and imports."""
     config, files = parts.config, parts.config.files
     spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes)
-    children = Children(spool, files.memory_bytes_max, admit)
+    children = ChildLauncher(spool, files.memory_bytes_max, admit)
     part_bytes = min(_PART_BYTES_MAX, config.limits.body_bytes_max // 2)  # in base64 a part is a third longer
-    means = Means(spool, children, asyncio.Semaphore(files.imports_running_max), part_bytes, files.runtime_max_s)
+    means = ImportResources(
+        spool, children, asyncio.Semaphore(files.imports_running_max), part_bytes, files.runtime_max_s
+    )
     imports = Imports(config.node.id, parts.topology, parts.node_calls, means, files)
     return Exports(queries, children, spool, files), imports
 

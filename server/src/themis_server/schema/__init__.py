@@ -1,4 +1,4 @@
-"""Tables: what the rows of a collection have to be like, which of their values are their key, and what fills gaps.
+"""Collection schemas: JSON Schema validation, primary keys, defaults and generated attributes.
 
-Its one job: judge and complete one document by the schema of its collection. Must not know: AQL, where rows lie.
+Works on one document at a time and knows nothing about AQL or storage.
 """

@@ -1,7 +1,7 @@
-"""The defaults of a schema, written wherever an object of a document lacks the attribute.
+"""Applies the `default` values of a JSON Schema to every object in a document that lacks the attribute.
 
-They are looked for in every subschema that applies to the object. Of `anyOf` and `oneOf` that is the first branch which
-the object matches as it is, or else with that branch's defaults.
+Defaults come from every subschema that applies to the object. For `anyOf` and `oneOf` that is the first branch that the
+object matches as is, or else with that branch's defaults.
 """
 
 from __future__ import annotations
@@ -11,22 +11,22 @@ from typing import Any, Final
 
 import orjson
 
-from themis_server.schema.shapes import Shape
 from themis_server.schema.subschemas import pointer_of
+from themis_server.schema.validator import CompiledSchema
 
 _NESTED_MAX: Final = 32
-"""Defaults within defaults."""
+"""Maximum nesting of defaults within defaults."""
 
 
 class TooLarge(ValueError):
-    """With its defaults a document would be too large, or too deep."""
+    """Applying the defaults would make a document too large or too deep."""
 
 
 class Defaults:
     """The defaults of one schema."""
 
-    def __init__(self, shape: Shape) -> None:
-        self.shape = shape
+    def __init__(self, schema: CompiledSchema) -> None:
+        self.schema = schema
         self.relevant = self._leading_to_defaults()
         """The subschemas from which a default can be reached."""
         self.of_properties = {
@@ -35,15 +35,15 @@ class Defaults:
                 for name in self.keyword(at, "properties", dict)
                 if (value := self._default(child := at + pointer_of(["properties", name]))) is not None
             }
-            for at in self.relevant & shape.subschemas.keys()
+            for at in self.relevant & schema.subschemas.keys()
         }
         """For each of them, by the attribute's name: its subschema and its default."""
 
-    def applied(self, document: dict[str, Any], bytes_max: int) -> dict[str, Any]:
-        """Return a document with its defaults, itself if it lacks none; raises `TooLarge` beyond `bytes_max`."""
+    def apply(self, document: dict[str, Any], bytes_max: int) -> dict[str, Any]:
+        """Return the document with defaults (the same object if none apply); raises `TooLarge` beyond `bytes_max`."""
         if not self.relevant:
             return document
-        self.shape.begin_document()
+        self.schema.begin_document()
         try:
             filled: dict[str, Any] = _Pass(self, bytes_max).fill(document, "")
         except RecursionError:
@@ -52,7 +52,7 @@ class Defaults:
 
     def keyword(self, at: str, name: str, kind: type) -> Any:
         """Return the array or object that a subschema has under a keyword; an empty one if there is none."""
-        value = self.shape.subschemas.get(at, {}).get(name)
+        value = self.schema.subschemas.get(at, {}).get(name)
         return value if isinstance(value, kind) else kind()
 
     def branches(self, at: str, name: str) -> list[str]:
@@ -61,23 +61,23 @@ class Defaults:
 
     def conjuncts(self, at: str) -> list[str]:
         """Return the subschemas that always apply together with one."""
-        return [*self.shape.targets.get(at, ()), *self.branches(at, "allOf")]
+        return [*self.schema.targets.get(at, ()), *self.branches(at, "allOf")]
 
     def _default(self, start: str) -> Any:
         queue = [start]
         for at in queue:
-            if "default" in self.shape.subschemas.get(at, ()):
-                return self.shape.subschemas[at]["default"]
-            queue += [one for one in self.conjuncts(at) if one not in queue]
+            if "default" in self.schema.subschemas.get(at, ()):
+                return self.schema.subschemas[at]["default"]
+            queue += [conjunct for conjunct in self.conjuncts(at) if conjunct not in queue]
         return None
 
     def _leading_to_defaults(self) -> set[str]:
         referrers: dict[str, list[str]] = {}
-        for at, targets in self.shape.targets.items():
+        for at, targets in self.schema.targets.items():
             for target in targets:
                 referrers.setdefault(target, []).append(at)
         found: set[str] = set()
-        pending = [at for at, subschema in self.shape.subschemas.items() if subschema.get("default") is not None]
+        pending = [at for at, subschema in self.schema.subschemas.items() if subschema.get("default") is not None]
         while pending:
             at = pending.pop()
             if at not in found:
@@ -91,26 +91,28 @@ class _Pass:
 
     def __init__(self, defaults: Defaults, bytes_max: int) -> None:
         self._defaults = defaults
-        self._shape = defaults.shape
+        self._schema = defaults.schema
         self._left = bytes_max
         self._expanding: list[str] = []
         self._open: set[str] = set()
-        """The subschemas being applied to the value at hand: references may run in a circle."""
-        self._known: dict[tuple[int, str], tuple[Any, Any, int]] = {}
-        """Value (kept, for its id), result and added bytes. Without it nested branches take exponential time."""
+        """The subschemas being applied to the current value, to break reference cycles."""
+        self._memo: dict[tuple[int, str], tuple[Any, Any, int]] = {}
+        """Memo of value (held to keep its id valid), result and added bytes; avoids exponential time in nested
+        branches.
+        """
 
     def fill(self, value: Any, at: str) -> Any:
         """Return a member of a document, or the document, with the defaults of a subschema."""
         if at not in self._defaults.relevant or not isinstance(value, dict | list):
             return value
-        known = self._known.get((id(value), at))
+        known = self._memo.get((id(value), at))
         if known is not None:
             self._spend(known[2])
             return known[1]
         left, outer, self._open = self._left, self._open, set()
         filled = self._apply(value, at)
         self._open = outer
-        self._known[id(value), at] = value, filled, left - self._left
+        self._memo[id(value), at] = value, filled, left - self._left
         return filled
 
     def _spend(self, size: int) -> None:
@@ -125,8 +127,8 @@ class _Pass:
         value = self._object(value, at) if isinstance(value, dict) else self._array(value, at)
         for conjunct in self._defaults.conjuncts(at):
             value = self._apply(value, conjunct)
-        if "if" in self._shape.subschemas[at]:
-            value = self._apply(value, f"{at}/then" if self._shape.accepts(f"{at}/if", value) else f"{at}/else")
+        if "if" in self._schema.subschemas[at]:
+            value = self._apply(value, f"{at}/then" if self._schema.accepts(f"{at}/if", value) else f"{at}/else")
         for name in self._defaults.keyword(at, "dependentSchemas", dict):
             if isinstance(value, dict) and name in value:
                 value = self._apply(value, at + pointer_of(["dependentSchemas", name]))
@@ -138,12 +140,12 @@ class _Pass:
 
     def _choose(self, value: Any, branches: list[str]) -> Any:
         for branch in branches:
-            if self._shape.accepts(branch, value):
+            if self._schema.accepts(branch, value):
                 return self._apply(value, branch)
         left = self._left
         for branch in branches:
             filled = self._apply(value, branch)
-            if filled is not value and self._shape.accepts(branch, filled):
+            if filled is not value and self._schema.accepts(branch, filled):
                 return filled
             self._left = left
         return value
@@ -171,7 +173,7 @@ class _Pass:
         if is_named:
             yield at + pointer_of(["properties", name])
         for pattern in self._defaults.keyword(at, "patternProperties", dict):
-            if self._shape.matches(pattern, name):
+            if self._schema.matches(pattern, name):
                 is_named = True
                 yield at + pointer_of(["patternProperties", pattern])
         if not is_named:

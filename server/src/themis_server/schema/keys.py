@@ -1,4 +1,4 @@
-"""The key of a row, made of the values that tell it from others: so there can be no two with the same."""
+"""Derives a row's key from its primary key columns, which makes them unique."""
 
 from __future__ import annotations
 
@@ -7,41 +7,41 @@ from typing import Any, Final
 
 from themis_server._generated.names import InvalidName, Key, key_of
 
-_BETWEEN: Final = ","
+_SEPARATOR: Final = ","
 
 
-class NoKey(ValueError):
-    """The document has no key; it says why, and which attribute is to blame."""
+class InvalidPrimaryKey(ValueError):
+    """No key can be derived from the document; `column` is the offending attribute."""
 
-    def __init__(self, column: str, why: str) -> None:
-        super().__init__(why)
+    def __init__(self, column: str, reason: str) -> None:
+        super().__init__(reason)
         self.column = column
 
 
 def row_key(document: Mapping[str, Any], fields: Sequence[str]) -> Key:
-    """Return the key of a document; raises `NoKey` if a value is missing, or can be no key."""
+    """Return the key of a document; raises `InvalidPrimaryKey` if a value is missing or unusable."""
     try:
         return key_of(key_text(document, fields))
     except InvalidName as error:
-        raise NoKey(fields[0], str(error)) from None
+        raise InvalidPrimaryKey(fields[0], str(error)) from None
 
 
 def key_text(document: Mapping[str, Any], fields: Sequence[str]) -> str:
-    """Return a key as it is written: the text of the one value, or of several with commas between them."""
+    """Return the key as a string: the single value, or several joined by commas."""
     values = [_text(document, field) for field in fields]
     if len(values) > 1:
-        # What separates them must not come from inside, or ("a,b", "c") would be ("a", "b,c").
-        values = [value.replace("%", "%25").replace(_BETWEEN, "%2C") for value in values]
-    return _BETWEEN.join(values)
+        # Escape the separator, or ("a,b", "c") would collide with ("a", "b,c").
+        values = [value.replace("%", "%25").replace(_SEPARATOR, "%2C") for value in values]
+    return _SEPARATOR.join(values)
 
 
 def key_of_values(values: Sequence[Any]) -> str | None:
     """Return the key of the row that has values equal to these; None if there can be none."""
     names = [str(at) for at in range(len(values))]
-    whole = [int(value) if value.__class__ is float and value.is_integer() else value for value in values]
+    normalized = [int(value) if value.__class__ is float and value.is_integer() else value for value in values]
     try:
-        return key_text(dict(zip(names, whole, strict=True)), names)
-    except NoKey:
+        return key_text(dict(zip(names, normalized, strict=True)), names)
+    except InvalidPrimaryKey:
         return None
 
 
@@ -52,5 +52,5 @@ def _text(document: Mapping[str, Any], field: str) -> str:
     if value.__class__ is int:
         return str(value)
     if value is None:
-        raise NoKey(field, f"{field} is part of the primary key, and is missing")
-    raise NoKey(field, f"{field} is part of the primary key, which is made of texts and integers")
+        raise InvalidPrimaryKey(field, f"{field} is part of the primary key, and is missing")
+    raise InvalidPrimaryKey(field, f"{field} is part of the primary key and must be a string or an integer")

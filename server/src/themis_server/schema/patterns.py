@@ -1,7 +1,7 @@
-"""The patterns of JSON Schema are those of ECMA-262; here they are translated for the engines that run them.
+"""Translates JSON Schema's ECMA-262 regular expressions for the engines that run them.
 
-The validator's own engine takes linear time. Lookarounds and backreferences need backtracking, which runs against a
-deadline. What ECMA-262 gives no meaning to, such as `(?i)`, is passed on as it is.
+The validator's own engine runs in linear time. Lookarounds and backreferences need a backtracking engine, which runs
+under a deadline. Syntax that ECMA-262 does not define, such as `(?i)`, is passed through.
 """
 
 from __future__ import annotations
@@ -56,8 +56,8 @@ def needs_backtracking(pattern: str) -> bool:
     return any(_BACKTRACKS.match(token[0]) for token in _TOKEN.finditer(pattern))
 
 
-def translated(pattern: str, *, backtracks: bool) -> str:
-    """Return a pattern as the linear engine reads it, or as those that backtrack do."""
+def translate(pattern: str, *, backtracks: bool) -> str:
+    """Translate a pattern for the linear engine or for the backtracking ones."""
     flags = "".join(_FLAGS.findall(pattern))
     if "x" in flags:
         return pattern
@@ -72,7 +72,7 @@ def translated(pattern: str, *, backtracks: bool) -> str:
         special[f"\\{number}"] = special[f"\\k<{group['name']}>"] = f"(?:(?=)(?({number})\\{number}|))"
         special[group[0]] = "("
 
-    def translate(found: re.Match[str]) -> str:
+    def translate_token(found: re.Match[str]) -> str:
         token = found[0]
         if token in _SETS:
             return f"[{_SETS[token]}]"
@@ -80,7 +80,7 @@ def translated(pattern: str, *, backtracks: bool) -> str:
             return _class(token[1:-1])
         return special.get(token) or _character(token)
 
-    return _TOKEN.sub(translate, pattern)
+    return _TOKEN.sub(translate_token, pattern)
 
 
 def _class(inside: str) -> str:
@@ -124,19 +124,19 @@ def _code_point(number: int) -> str:
     return f"\\U{number:08x}"
 
 
-def compiled(pattern: str) -> regex.Pattern[str]:
+def compile_backtracking(pattern: str) -> regex.Pattern[str]:
     """Compile a pattern that needs backtracking; raises `ValueError`, which says what is wrong with it."""
-    if _expanded(pattern) > _EXPANDED_MAX:
-        raise ValueError(f"its repetitions come to more than {_EXPANDED_MAX} characters; use minLength for that")
+    if _expanded_length(pattern) > _EXPANDED_MAX:
+        raise ValueError(f"its repetitions expand to more than {_EXPANDED_MAX} characters; use minLength instead")
     try:
-        return regex.compile(translated(pattern, backtracks=True), regex.V0, cache_pattern=False)
+        return regex.compile(translate(pattern, backtracks=True), regex.V0, cache_pattern=False)
     except regex.error as error:
         raise ValueError(str(error).partition(" at position ")[0]) from None
     except RecursionError:
         raise ValueError("its groups are nested too deeply") from None
 
 
-def _expanded(pattern: str) -> int:
+def _expanded_length(pattern: str) -> int:
     """Return about how many tokens a pattern has with its counted repetitions written out."""
     groups, last = [0], 0
     for token in _TOKEN.finditer(pattern):
@@ -152,26 +152,26 @@ def _expanded(pattern: str) -> int:
 
 
 class Deadline:
-    """The CPU time that backtracking may still take on the document at hand."""
+    """The remaining CPU time for backtracking on the current document."""
 
     def __init__(self) -> None:
         self._left_s: float = SECONDS_MAX
-        self.is_over = False
+        self.expired = False
 
     def reset(self) -> None:
-        """Begin with another document."""
-        self._left_s, self.is_over = SECONDS_MAX, False
+        """Restart the budget for the next document."""
+        self._left_s, self.expired = SECONDS_MAX, False
 
     def search(self, pattern: regex.Pattern[str], text: str) -> bool:
-        """Whether a pattern matches somewhere in a text. Once `is_over`, the answer means nothing."""
+        """Whether a pattern matches anywhere in `text`. The result is meaningless once `expired` is set."""
         if self._left_s <= 0:
-            self.is_over = True
+            self.expired = True
             return False
         began_s = time.thread_time()
         try:
             return pattern.search(text, timeout=self._left_s) is not None
         except TimeoutError:
-            self.is_over, self._left_s = True, 0
+            self.expired, self._left_s = True, 0
             return False
         finally:
             self._left_s -= time.thread_time() - began_s

@@ -1,4 +1,4 @@
-"""The subschemas of a JSON Schema by their JSON pointers, and where their references lead. Nothing is fetched."""
+"""Enumerates the subschemas of a JSON Schema by JSON pointer and resolves references, without fetching anything."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ import jsonschema_rs
 import orjson
 
 _BASE: Final = "https://schema.invalid/"
-"""What a schema without an absolute `$id` is known by. Relative references need a hierarchical URI."""
+"""The base URI of a schema without an absolute `$id`. Relative references need a hierarchical URI."""
 REFERENCES: Final = ("$ref", "$dynamicRef")
 _BY_NAME: Final = frozenset(
     {"properties", "patternProperties", "dependentSchemas", "dependencies", "$defs", "definitions"}
 )
 _DATA: Final = frozenset({"const", "enum", "default", "examples", "dependentRequired", "$vocabulary"})
-_PLACE: Final = "x-themis-pointer"
+_POINTER_MARK: Final = "x-themis-pointer"
 
 
 class InvalidSchema(ValueError):
-    """The schema cannot be used; it says why, and `pointer` where."""
+    """The schema is invalid; `pointer` locates the problem."""
 
-    def __init__(self, why: str, pointer: str = "") -> None:
-        super().__init__(why)
+    def __init__(self, reason: str, pointer: str = "") -> None:
+        super().__init__(reason)
         self.pointer = pointer
 
 
@@ -90,7 +90,9 @@ def _resolve(resolver: jsonschema_rs.Resolver, reference: str) -> str | bool:
         target = resolver.lookup(reference).contents
     except (jsonschema_rs.ReferencingError, ValueError):
         return False
-    return str(target[_PLACE]) if isinstance(target, dict) and _PLACE in target else isinstance(target, bool)
+    return (
+        str(target[_POINTER_MARK]) if isinstance(target, dict) and _POINTER_MARK in target else isinstance(target, bool)
+    )
 
 
 def targets_of(schema: dict[str, Any]) -> dict[str, list[str]]:
@@ -102,10 +104,10 @@ def targets_of(schema: dict[str, Any]) -> dict[str, list[str]]:
     found = list(references(schema))
     if not found:
         return {}
-    # The resolver returns copies, so each subschema carries where it is.
+    # The resolver returns copies, so each subschema is marked with its pointer.
     marked = copy_of(schema)
     for at, subschema in subschemas(marked):
-        subschema[_PLACE] = at
+        subschema[_POINTER_MARK] = at
     root = registry_of(marked).resolver(_base_of(schema))
     targets: dict[str, list[str]] = {}
     resolved: dict[tuple[str, str], str | bool] = {}

@@ -22,9 +22,9 @@ from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader, ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
-from themis_server.timeseries.packing import Step, steps
+from themis_server.timeseries.compaction import CompactionStep, compaction_steps
 from themis_server.timeseries.retention import retained_from
-from themis_server.timeseries.rows import MANY, UUID_BYTES, bucket_of
+from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, bucket_of
 
 _MODEL: Final = "timeseries"
 _ROWS: Final = 256
@@ -79,7 +79,7 @@ def _buckets(reader: Reader, group: int, collection: int) -> Iterator[int]:
     """Yield the buckets that have points."""
     bucket, end = DELETED + 1, keys.points_range(group, collection)[1]
     while True:
-        found = next(iter(reader.scan(keys.points(group, collection, bucket, MANY, 0), end, 1)), None)
+        found = next(iter(reader.scan(keys.points(group, collection, bucket, MULTI_SERIES, 0), end, 1)), None)
         if found is None:
             return
         bucket = int.from_bytes(found[0][-_PLACE_BYTES:][:4])
@@ -87,9 +87,9 @@ def _buckets(reader: Reader, group: int, collection: int) -> Iterator[int]:
         bucket += 1
 
 
-def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) -> list[Step]:
+def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) -> list[CompactionStep]:
     """Return what is to be done with a bucket."""
-    start = keys.points(group, collection, bucket, MANY, 0)
+    start = keys.points(group, collection, bucket, MULTI_SERIES, 0)
     loose: list[tuple[bytes, bytes]] = []
     size = 0
     for key, row in view.scan(start, keys.after_prefix(start[:-8])):
@@ -103,8 +103,10 @@ def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) 
     if len(loose) < _ROWS and size < _ROWS_BYTES and age_ms < _WAIT_MS:
         return []
     start = keys.after_prefix(start[:-8])
-    end = keys.points(group, collection, bucket + 1, MANY, 0)
+    end = keys.points(group, collection, bucket + 1, MULTI_SERIES, 0)
     blocks = [(key[-_PLACE_BYTES + 4 :], row) for key, row in view.scan(start, end)]
-    marks = view.scan(keys.points(group, collection, DELETED, MANY, 0), keys.points(group, collection, 1, MANY, 0))
+    marks = view.scan(
+        keys.points(group, collection, DELETED, MULTI_SERIES, 0), keys.points(group, collection, 1, MULTI_SERIES, 0)
+    )
     deleted = {key[-_PLACE_BYTES + 4 :][:UUID_BYTES]: int.from_bytes(stored) for key, stored in marks}
-    return list(steps(loose + blocks, deleted, is_over=bucket < bucket_of(now_ms * _NS)))
+    return list(compaction_steps(loose + blocks, deleted, is_over=bucket < bucket_of(now_ms * _NS)))

@@ -11,7 +11,7 @@ from themis_server.statemachine.command import PointRow
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
-from themis_server.timeseries.rows import MANY, UUID_BYTES, UnreadablePoints, check, only
+from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, CorruptPoints, check, filter_row
 
 _ONE_BY_ONE: Final = 50
 """For so many series each is looked up by itself; for more, a bucket is read as a whole."""
@@ -36,7 +36,7 @@ def read(engine: Reader, part: PointsPart) -> Found:
         series = place[4 : 4 + UUID_BYTES]
         row = stored
         if wanted:
-            row = only(stored, wanted) if series == MANY else stored if series in wanted else b""
+            row = filter_row(stored, wanted) if series == MULTI_SERIES else stored if series in wanted else b""
         if row:
             rows.append((place, row))
             size += len(row)
@@ -52,11 +52,11 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
     prefix = keys.points_range(group, collection)[0]
     begin = prefix + part.after + b"\0" if part.after else b""
     if not wanted or len(wanted) > _ONE_BY_ONE:
-        start = keys.points(group, collection, part.first, MANY, 0)
-        yield from engine.scan(max(start, begin), keys.points(group, collection, part.last + 1, MANY, 0))
+        start = keys.points(group, collection, part.first, MULTI_SERIES, 0)
+        yield from engine.scan(max(start, begin), keys.points(group, collection, part.last + 1, MULTI_SERIES, 0))
         return
     for bucket in _buckets(engine, part):
-        for series in (MANY, *sorted(wanted)):
+        for series in (MULTI_SERIES, *sorted(wanted)):
             start = keys.points(group, collection, bucket, series, 0)
             end = keys.after_prefix(start[:-8])
             if begin < end:
@@ -65,11 +65,11 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
 
 def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
     """Yield the buckets that there are."""
-    bucket, end = part.first, keys.points(part.group, part.collection, part.last + 1, MANY, 0)
+    bucket, end = part.first, keys.points(part.group, part.collection, part.last + 1, MULTI_SERIES, 0)
     if part.after:
         bucket = max(bucket, int.from_bytes(part.after[:4]))
     while True:
-        start = keys.points(part.group, part.collection, bucket, MANY, 0)
+        start = keys.points(part.group, part.collection, bucket, MULTI_SERIES, 0)
         found = next(iter(engine.scan(start, end, 1)), None) if start < end else None
         if found is None:
             return
@@ -79,8 +79,8 @@ def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
 
 
 def _deleted(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterator[tuple[bytes, int]]:
-    start = keys.points(part.group, part.collection, DELETED, MANY, 0)
-    for key, version in engine.scan(start, keys.points(part.group, part.collection, DELETED + 1, MANY, 0)):
+    start = keys.points(part.group, part.collection, DELETED, MULTI_SERIES, 0)
+    for key, version in engine.scan(start, keys.points(part.group, part.collection, DELETED + 1, MULTI_SERIES, 0)):
         series = key[-POINTS_PLACE_BYTES:][4 : 4 + UUID_BYTES]
         if not wanted or series in wanted:
             yield series, int.from_bytes(version)
@@ -93,7 +93,7 @@ def check_rows(rows: Sequence[PointRow]) -> None:
             raise ThemisServerError(ErrorCode.INTERNAL, "another node has sent points of no collection")
         try:
             check(row.row)
-        except (UnreadablePoints, ValueError) as error:
+        except (CorruptPoints, ValueError) as error:
             raise ThemisServerError(
                 ErrorCode.INTERNAL, f"another node has sent points that are none: {error}"
             ) from error

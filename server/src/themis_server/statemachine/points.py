@@ -12,7 +12,7 @@ from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import CompactPoints, ExpirePoints, PointRow, Write
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
-from themis_server.timeseries.rows import MANY, head_of, series_of
+from themis_server.timeseries.rows import MULTI_SERIES, head_of, series_of
 
 DELETED: Final = 0
 """The bucket that holds the tombstones."""
@@ -54,7 +54,7 @@ class PointWriter:
 
     def append(self, row: PointRow, version: int, overlay: Overlay) -> None:
         """Write a row."""
-        overlay.put(keys.points(self._shard, row.collection, row.bucket, MANY, version), row.row)
+        overlay.put(keys.points(self._shard, row.collection, row.bucket, MULTI_SERIES, version), row.row)
         self._has_points[row.collection] = True
 
     def compact(self, command: CompactPoints, overlay: Overlay) -> None:
@@ -70,8 +70,8 @@ class PointWriter:
 
     def expire(self, command: ExpirePoints, overlay: Overlay) -> None:
         """Remove the points of old buckets."""
-        start = keys.points(self._shard, command.collection, DELETED + 1, MANY, 0)
-        overlay.delete_range(start, keys.points(self._shard, command.collection, command.bucket, MANY, 0))
+        start = keys.points(self._shard, command.collection, DELETED + 1, MULTI_SERIES, 0)
+        overlay.delete_range(start, keys.points(self._shard, command.collection, command.bucket, MULTI_SERIES, 0))
 
     # ChangeListener
 

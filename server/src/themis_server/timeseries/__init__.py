@@ -1,1 +1,4 @@
-"""Series of points. Pure: arrays in, arrays or bytes out; it knows neither requests nor shards."""
+"""Time series: ingest protocols, storage formats and windowed aggregation.
+
+Pure functions over arrays and bytes; nothing here knows about requests or shards.
+"""

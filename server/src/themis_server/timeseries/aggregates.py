@@ -1,4 +1,4 @@
-"""What becomes of the values in a window: one value, for all windows at once."""
+"""Aggregate functions over time windows, vectorized across all windows."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any, Final
 import numpy as np
 from numpy.typing import NDArray
 
-from themis_server.timeseries.steps import BadWindows
+from themis_server.timeseries.grids import InvalidWindow
 
 _PERCENTILE: Final = re.compile(r"p([0-9]{1,2}(?:\.[0-9]{1,6})?|100)")
 _INT_MAX: Final = (1 << 63) - 1
@@ -18,8 +18,8 @@ _FEW: Final = 24
 _SHORT: Final = 8
 
 
-class Parts:
-    """Values in parts that follow each other, one part a window; none is empty."""
+class Segments:
+    """Values split into consecutive non-empty segments, one per window."""
 
     def __init__(self, values: NDArray[Any], starts: NDArray[np.intp]) -> None:
         self.values = values
@@ -27,7 +27,7 @@ class Parts:
 
     @cached_property
     def counts(self) -> NDArray[np.int64]:
-        """How many values each part has."""
+        """The number of values in each segment."""
         counts = np.empty(len(self.starts), np.int64)
         np.subtract(self.starts[1:], self.starts[:-1], counts[:-1])
         counts[-1] = len(self.values) - self.starts[-1]
@@ -35,15 +35,15 @@ class Parts:
 
     @cached_property
     def sums(self) -> NDArray[Any]:
-        """The sum of each part."""
+        """The sum of each segment."""
         return sums(self.values, self.starts, self.counts)
 
     @cached_property
     def ordered(self) -> NDArray[Any]:
-        """The values, each part in ascending order."""
-        if len(self.starts) * _FEW > len(self.values):  # so many parts that a call for each costs more than one sort
-            part = np.repeat(np.arange(len(self.starts)), self.counts)
-            return self.values[np.lexsort((self.values, part))]
+        """The values, sorted within each segment."""
+        if len(self.starts) * _FEW > len(self.values):  # with this many segments, one global sort is cheaper
+            segment = np.repeat(np.arange(len(self.starts)), self.counts)
+            return self.values[np.lexsort((self.values, segment))]
         ordered = self.values.copy()
         for start, end in zip(self.starts.tolist(), [*self.starts[1:].tolist(), len(ordered)], strict=True):
             ordered[start:end].sort()
@@ -51,7 +51,7 @@ class Parts:
 
 
 def sums(values: NDArray[Any], starts: NDArray[np.intp], counts: NDArray[np.int64]) -> NDArray[Any]:
-    """Return the sum of each part; of integers it is exact, or a float64 where 64 bits do not hold it."""
+    """Return the sum of each segment; exact for integers, unless it overflows 64 bits and becomes a float64."""
     if values.dtype.kind == "i" and len(values):
         largest = max(-int(values.min()), int(values.max()))
         if largest * int(counts.max()) > _INT_MAX:
@@ -60,33 +60,33 @@ def sums(values: NDArray[Any], starts: NDArray[np.intp], counts: NDArray[np.int6
             return exact.astype(np.int64 if fits else np.float64)
     length = len(values) // max(len(starts), 1)
     if 1 < length <= _SHORT and (counts == length).all():
-        # numpy spends more on each part than on so few values. The order is its own, and so is the rounding.
+        # numpy's per-segment overhead dominates for so few values. This keeps its summation order and rounding.
         return np.asarray(values[::length] + reduce(np.add, [values[at::length] for at in range(1, length)]))
     return np.asarray(np.add.reduceat(values, starts))
 
 
-def _average(parts: Parts) -> NDArray[Any]:
-    return np.asarray(parts.sums / parts.counts)
+def _average(segments: Segments) -> NDArray[Any]:
+    return np.asarray(segments.sums / segments.counts)
 
 
-def _stddev(parts: Parts) -> NDArray[Any]:
-    # Twice over the values: the difference of two sums of squares loses what is small beside large values.
-    off = parts.values - np.repeat(_average(parts), parts.counts)
-    return np.asarray(np.sqrt(np.add.reduceat(off * off, parts.starts) / parts.counts))
+def _stddev(segments: Segments) -> NDArray[Any]:
+    # Two passes: the sum-of-squares formula loses precision when the values are large.
+    off = segments.values - np.repeat(_average(segments), segments.counts)
+    return np.asarray(np.sqrt(np.add.reduceat(off * off, segments.starts) / segments.counts))
 
 
-def _percentile(parts: Parts, share: float) -> NDArray[Any]:
-    """Return what `share` of the values are not above, between two of them in proportion, as numpy and pandas do."""
-    place = (parts.counts - 1) * share
-    below = np.floor(place).astype(np.int64)
-    above = np.minimum(below + 1, parts.counts - 1)
-    low = parts.ordered[parts.starts + below].astype(np.float64)
-    high = parts.ordered[parts.starts + above].astype(np.float64)
-    between = np.where(np.isinf(low) | np.isinf(high), low + high, low + (high - low) * (place - below))
-    return np.asarray(np.where((low == high) | (place == below), low, between))
+def _percentile(segments: Segments, quantile: float) -> NDArray[Any]:
+    """Return the `quantile` of each segment by linear interpolation, as numpy and pandas do."""
+    rank = (segments.counts - 1) * quantile
+    below = np.floor(rank).astype(np.int64)
+    above = np.minimum(below + 1, segments.counts - 1)
+    low = segments.ordered[segments.starts + below].astype(np.float64)
+    high = segments.ordered[segments.starts + above].astype(np.float64)
+    between = np.where(np.isinf(low) | np.isinf(high), low + high, low + (high - low) * (rank - below))
+    return np.asarray(np.where((low == high) | (rank == below), low, between))
 
 
-Function = Callable[[Parts], NDArray[Any]]
+Function = Callable[[Segments], NDArray[Any]]
 
 _ANY: Final[Mapping[str, Function]] = {
     "count": lambda parts: parts.counts,
@@ -100,29 +100,29 @@ _NUMBERS: Final[Mapping[str, Function]] = {
     "max": lambda parts: np.maximum.reduceat(parts.values, parts.starts),
     "stddev": _stddev,
 }
-GROWTH: Final = ("rate", "increase", "delta")
-"""What looks at the value before, too, and so at each series for itself."""
+COUNTER_FUNCTIONS: Final = ("rate", "increase", "delta")
+"""Counter functions: they also need the preceding value, so they are computed per series."""
 
-NAMES: Final = (*_ANY, *_NUMBERS, *GROWTH)
-"""The functions that there are, beside p0 to p100."""
+NAMES: Final = (*_ANY, *_NUMBERS, *COUNTER_FUNCTIONS)
+"""All aggregate names except the percentiles p0 to p100."""
 
 
 def check(name: str) -> None:
-    """Raise `BadWindows` if there is no such function."""
+    """Raise `InvalidWindow` for an unknown aggregate."""
     if name not in NAMES and _PERCENTILE.fullmatch(name) is None:
-        raise BadWindows(f"there is no aggregate {name[:64]!r}; there are {', '.join(NAMES)}, and p0 to p100")
+        raise InvalidWindow(f"unknown aggregate {name[:64]!r}; available: {', '.join(NAMES)}, and p0 to p100")
 
 
 def needs_numbers(name: str) -> bool:
-    """Tell whether a function takes only the numbers of a field."""
+    """Return whether an aggregate accepts only numeric values."""
     return name not in _ANY
 
 
 def function(name: str) -> Function:
-    """Return a function that is not one of `GROWTH`."""
+    """Return the implementation of an aggregate that is not in `COUNTER_FUNCTIONS`."""
     if name in _ANY:
         return _ANY[name]
     if name in _NUMBERS:
         return _NUMBERS[name]
-    share = float(name[1:]) / 100
-    return lambda parts: _percentile(parts, share)
+    quantile = float(name[1:]) / 100
+    return lambda segments: _percentile(segments, quantile)

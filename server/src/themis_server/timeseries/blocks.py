@@ -1,9 +1,9 @@
-"""Points of one series, compressed: what rows become when they have been there for a while.
+"""The compressed block format, into which compaction rewrites the points of one series.
 
     format:1=1  block (MessagePack)
 
-Numbers are compressed by pcodec, at about 1.5 bytes a point for readings at regular times. What it makes of the same
-points may differ between its versions, so a block is made once, by the node that leads, and copied by the others.
+Numbers are compressed with pcodec, to about 1.5 bytes per point for regular readings. Its output may differ between
+versions, so the leader builds each block once and the followers copy it.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ from pcodec import ChunkConfig, standalone  # type: ignore[import-untyped]
 from themis_server.timeseries.columns import (
     DTYPES,
     Kind,
-    bits_of,
     blank,
-    bytes_of,
+    decode_presence,
+    decode_values,
+    encode_presence,
+    encode_values,
     kind_of,
     kinds_in,
     kinds_of,
-    narrowed,
-    present_of,
-    texts,
-    values_of,
+    narrow_column,
+    string_array,
 )
 from themis_server.timeseries.points import Column, Points
-from themis_server.timeseries.rows import StoredColumn, UnreadablePoints
+from themis_server.timeseries.rows import CorruptPoints, StoredColumn
 
 _FORMAT: Final = b"\x01"
 _CONFIG: Final = ChunkConfig()
@@ -46,86 +46,89 @@ _PARSERS: Final[dict[int, Callable[[str], Any]]] = {
 
 
 class Block(msgspec.Struct, array_like=True, frozen=True, gc=False, omit_defaults=True):
-    """Compressed columns. Of a field that some points lack, only the values that there are."""
+    """Compressed columns. A sparse field stores only the values that are present."""
 
     count: int
     times: bytes
     columns: tuple[StoredColumn, ...]
     mixed: dict[str, bytes] = {}
-    """For each field with values of several types, the type of each value (a byte, compressed). The values themselves
-    are stored as texts, which is how release 0.3 reads them."""
+    """For each mixed-type field, the type of each value (one byte, compressed). The values are stored as strings, which
+    is how release 0.3 reads them.
+    """
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
 _decode: Final = msgspec.msgpack.Decoder(Block).decode
 
 
-def packed(points: Points) -> bytes:
-    """Return the bytes of a block of points."""
+def encode_block(points: Points) -> bytes:
+    """Encode points as a block."""
     columns, mixed = [], {}
     for name, field in points.fields.items():
-        column = narrowed(field)
-        there = column.values if column.present is None else column.values[column.present]
-        if there.dtype.kind == "O" and len(kinds_in(column)) > 1:
-            mixed[name] = zlib.compress(kinds_of(there).tobytes())
-            there = texts([str(value).lower() if isinstance(value, bool) else str(value) for value in there.tolist()])
-        columns.append(StoredColumn(name, kind_of(there), _compressed(there), bits_of(column.present)))
-    return _FORMAT + _encode(Block(len(points.times), _compressed(points.times), tuple(columns), mixed))
+        column = narrow_column(field)
+        stored = column.values if column.present is None else column.values[column.present]
+        if stored.dtype.kind == "O" and len(kinds_in(column)) > 1:
+            mixed[name] = zlib.compress(kinds_of(stored).tobytes())
+            stored = string_array(
+                [str(value).lower() if isinstance(value, bool) else str(value) for value in stored.tolist()]
+            )
+        columns.append(StoredColumn(name, kind_of(stored), _compress(stored), encode_presence(column.present)))
+    return _FORMAT + _encode(Block(len(points.times), _compress(points.times), tuple(columns), mixed))
 
 
-def count_of(raw: bytes) -> int:
-    """Return how many points a block has; raises `UnreadablePoints`."""
+def point_count(raw: bytes) -> int:
+    """Return the number of points in a block; raises `CorruptPoints`."""
     return _read(raw).count
 
 
-def unpacked(raw: bytes) -> Points:
-    """Return the points of a block; raises `UnreadablePoints`."""
+def decode_block(raw: bytes) -> Points:
+    """Decode a block; raises `CorruptPoints`."""
     block = _read(raw)
     try:
         times = _times(block.times)
         fields = {column.name: _column(column, block.count, block.mixed.get(column.name)) for column in block.columns}
     except (msgspec.MsgspecError, zlib.error, KeyError, RuntimeError, ValueError) as error:
-        raise UnreadablePoints(f"a block of points does not decode: {error}") from error
+        raise CorruptPoints(f"a block of points does not decode: {error}") from error
     return Points(times, fields)
 
 
 def _read(raw: bytes) -> Block:
     if raw[:1] != _FORMAT:
-        raise UnreadablePoints(f"a block of points has format {raw[:1].hex() or 'none'}, which is not known here")
+        raise CorruptPoints(f"a block of points has the unknown format {raw[:1].hex() or 'none'}")
     try:
         return _decode(memoryview(raw)[1:])
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
-        raise UnreadablePoints(f"a block of points does not decode: {error}") from error
+        raise CorruptPoints(f"a block of points does not decode: {error}") from error
 
 
 @lru_cache(maxsize=256)
 def _times(raw: bytes) -> NDArray[np.int64]:
-    """Return times: many series are measured at the same, which are compressed alike."""
-    times = _expanded(Kind.INTEGER, raw)
+    """Decompress timestamps. Cached, because many series share the same ones."""
+    times = _decompress(Kind.INTEGER, raw)
     times.flags.writeable = False
     return times
 
 
 def _column(column: StoredColumn, count: int, kinds: bytes | None) -> Column:
-    there = _expanded(column.kind, column.values)
+    stored = _decompress(column.kind, column.values)
     if kinds is not None:
-        there = texts([_PARSERS[kind](text) for kind, text in zip(zlib.decompress(kinds), there, strict=True)])
-    present = present_of(column.present, count)
+        stored = string_array([_PARSERS[kind](text) for kind, text in zip(zlib.decompress(kinds), stored, strict=True)])
+    present = decode_presence(column.present, count)
     if present is None:
-        return Column(there)
+        return Column(stored)
     values = blank(column.kind, count)
-    values[present] = there
+    values[present] = stored
     return Column(values, present)
 
 
-def _compressed(values: NDArray[Any]) -> bytes:
+def _compress(values: NDArray[Any]) -> bytes:
     if values.dtype.kind in "if":
         return bytes(standalone.simple_compress(np.ascontiguousarray(values), _CONFIG))
-    return zlib.compress(bytes_of(values))
+    return zlib.compress(encode_values(values))
 
 
-def _expanded(kind: int, raw: bytes) -> NDArray[Any]:
+def _decompress(kind: int, raw: bytes) -> NDArray[Any]:
     if kind in (Kind.BOOLEAN, Kind.TEXT):
-        return values_of(kind, zlib.decompress(raw))
+        return decode_values(kind, zlib.decompress(raw))
     found = standalone.simple_decompress(raw)
     return np.empty(0, DTYPES[kind]) if found is None else np.asarray(found)

@@ -1,8 +1,7 @@
-r"""InfluxDB's line protocol, as agents send it: `cpu,host=a,core=0 usage=0.64,busy=3i,state="up" 1700000000000000000`.
+"""Parses InfluxDB line protocol: `cpu,host=a,core=0 usage=0.64,busy=3i,state="up" 1700000000000000000`.
 
-Lines are grouped by measurement and series first, and the columns of a measurement are converted at once; only where
-something is unusual (texts, escapes, lines with other fields than those before, mistakes) is it done for each series,
-and then line by line (`line_values.py`).
+Lines are grouped by measurement and series, and a measurement's columns are converted in bulk. Unusual input (strings,
+escapes, varying fields, errors) falls back to conversion per series, then per line (`line_values.py`).
 """
 
 from __future__ import annotations
@@ -13,8 +12,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
-from themis_server.timeseries.arrived import Arrived
-from themis_server.timeseries.line_values import BadLine, CellBudget, Lines, split_line, split_series, to_series
+from themis_server.timeseries.incoming import IncomingSeries
+from themis_server.timeseries.line_values import CellBudget, InvalidLine, Lines, split_line, split_series, to_series
 
 Precision = Literal["ns", "us", "ms", "s", "m", "h"]
 
@@ -29,7 +28,7 @@ SCALES: Final[dict[Precision, int]] = {
 
 _ERRORS_MAX: Final = 20
 _UNUSUAL: Final = re.compile(r'[\\"\r\t]')
-# Up to the end of a line that is not within the text of a field; a text begins after the first space, after a =.
+# Matches up to a newline outside a string field; a string starts after the first space, following a =.
 _LOGICAL: Final = re.compile(
     r'(?:[^\\ \n]++|\\[^\n]|\\)*+(?:[^\\=\n]++|="(?:[^"\\]++|\\.)*+"|=|\\[^\n]|\\)*+', re.DOTALL
 )
@@ -37,50 +36,50 @@ _LOGICAL: Final = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class LineError:
-    """Why a line is not among the points."""
+    """A rejected line and the reason."""
 
     line: int
     """Counted from 1."""
     text: str
-    """Its beginning."""
+    """The start of the line."""
     reason: str
 
     def __str__(self) -> str:
-        """Return it as InfluxDB says it, which some agents look at, with the line's number."""
+        """Format the error as InfluxDB does, since some agents match on it, and add the line number."""
         return f"unable to parse '{self.text}': {self.reason} (line {self.line})"
 
 
 @dataclass(slots=True)
-class Parsed:
-    """What lines say."""
+class ParseResult:
+    """The result of parsing a request body."""
 
-    series: dict[str, list[Arrived]] = field(default_factory=dict)
+    series: dict[str, list[IncomingSeries]] = field(default_factory=dict)
     """By measurement; no two of one measurement have the same tags."""
     accepted: int = 0
-    """How many lines are in them."""
-    refused: int = 0
-    """How many are not, for a mistake."""
+    """The number of valid lines."""
+    rejected: int = 0
+    """The number of invalid lines."""
     errors: list[LineError] = field(default_factory=list)
-    """The first of those."""
+    """The first few errors."""
 
-    def refuse(self, line: int, text: str, reason: str) -> None:
-        """Note a mistake."""
-        self.refused += 1
+    def reject(self, line: int, text: str, reason: str) -> None:
+        """Record an invalid line."""
+        self.rejected += 1
         if len(self.errors) < _ERRORS_MAX:
             self.errors.append(LineError(line, text if len(text) <= 80 else text[:77] + "...", reason))
 
 
-def parse(body: bytes, now: int, precision: Precision = "ns") -> Parsed:
-    """Return the points of all lines that are right, and what is wrong with the others.
+def parse(body: bytes, now: int, precision: Precision = "ns") -> ParseResult:
+    """Return the points of the valid lines and the errors of the others.
 
     Args:
         body: the lines.
-        now: nanoseconds since 1970: the time of lines that have none.
-        precision: the unit of the times in the lines.
+        now: the time for lines without a timestamp, in nanoseconds since 1970.
+        precision: the unit of the timestamps in the lines.
     """
-    parsed = Parsed()
+    parsed = ParseResult()
     found: dict[str, Lines] = {}
-    text = _decoded(body.removeprefix(BOM_UTF8), parsed)
+    text = _decode_utf8(body.removeprefix(BOM_UTF8), parsed)
     usual = _UNUSUAL.search(text) is None
     for number, line in _lines(text):
         parts = line.split(" ")
@@ -89,8 +88,8 @@ def parse(body: bytes, now: int, precision: Precision = "ns") -> Parsed:
         else:
             try:
                 split = split_line(line)
-            except BadLine as bad:
-                parsed.refuse(number, line, str(bad))
+            except InvalidLine as bad:
+                parsed.reject(number, line, str(bad))
                 continue
             if split is None:
                 continue
@@ -103,30 +102,30 @@ def parse(body: bytes, now: int, precision: Precision = "ns") -> Parsed:
         lines.times.append(time)
     scale, budget = SCALES[precision], CellBudget()
     for measurement, series in _by_measurement(found, parsed).items():
-        parsed.series[measurement] = arrived = []
-        for one, lines, wrong in to_series(series, now - now % scale, scale, budget):
-            for index, reason in wrong:
+        parsed.series[measurement] = incoming = []
+        for item, lines, errors in to_series(series, now - now % scale, scale, budget):
+            for index, reason in errors:
                 line = f"{measurement} {lines.fields[index]} {lines.times[index]}".rstrip()
-                parsed.refuse(lines.numbers[index], line, reason)
-            parsed.accepted += len(one.points.times)
-            if one.points.times:
-                arrived.append(one)
-        if not arrived:
+                parsed.reject(lines.numbers[index], line, reason)
+            parsed.accepted += len(item.points.times)
+            if item.points.times:
+                incoming.append(item)
+        if not incoming:
             del parsed.series[measurement]
     parsed.errors.sort(key=lambda error: error.line)
     return parsed
 
 
-def _by_measurement(found: dict[str, Lines], parsed: Parsed) -> dict[str, list[tuple[dict[str, str], Lines]]]:
-    """Return the series of each measurement with their lines; the tags of one may be written in more than one order."""
+def _by_measurement(found: dict[str, Lines], parsed: ParseResult) -> dict[str, list[tuple[dict[str, str], Lines]]]:
+    """Group lines by measurement and series; the same tags may appear in different orders."""
     series: dict[tuple[str, frozenset[tuple[str, str]]], Lines] = {}
     measurements: dict[str, list[tuple[dict[str, str], Lines]]] = {}
     for key, lines in found.items():
         try:
             measurement, tags = split_series(key)
-        except BadLine as bad:
+        except InvalidLine as error:
             for number, fields in zip(lines.numbers, lines.fields, strict=True):
-                parsed.refuse(number, f"{key} {fields}", str(bad))
+                parsed.reject(number, f"{key} {fields}", str(error))
             continue
         known = series.setdefault((measurement, frozenset(tags.items())), lines)
         if known is lines:
@@ -136,7 +135,7 @@ def _by_measurement(found: dict[str, Lines], parsed: Parsed) -> dict[str, list[t
     return measurements
 
 
-def _decoded(body: bytes, parsed: Parsed) -> str:
+def _decode_utf8(body: bytes, parsed: ParseResult) -> str:
     try:
         return body.decode()
     except UnicodeDecodeError:
@@ -146,13 +145,13 @@ def _decoded(body: bytes, parsed: Parsed) -> str:
         try:
             good.append(line.decode())
         except UnicodeDecodeError:
-            parsed.refuse(number, line.decode(errors="replace"), "it is not UTF-8")
+            parsed.reject(number, line.decode(errors="replace"), "it is not UTF-8")
             good.append("")
     return "\n".join(good)
 
 
 def _lines(text: str) -> Iterator[tuple[int, str]]:
-    """Return lines with their numbers; the text of a field may have line breaks in it."""
+    """Yield lines with their numbers; a string field may contain line breaks."""
     if '"' not in text:
         yield from enumerate(text.split("\n"), 1)
         return

@@ -1,4 +1,4 @@
-"""Which series are meant: conditions on tags, as Prometheus has them."""
+"""Prometheus-style label matchers, which select series by their tags."""
 
 from __future__ import annotations
 
@@ -14,27 +14,27 @@ Operator = Literal["=", "!=", "=~", "!~"]
 _LENGTH_MAX: Final = 10_000
 
 
-class BadMatcher(ValueError):
-    """A condition that cannot be checked; the text says why."""
+class InvalidMatcher(ValueError):
+    """A matcher is invalid."""
 
 
 @dataclass(frozen=True, slots=True)
 class Matcher:
-    """One condition; a tag that a series does not have is the empty text."""
+    """A condition on one tag; a missing tag is treated as the empty string."""
 
     tag: str
     operator: Operator
     value: str
-    """For =~ and !~ a regular expression that the whole tag has to fit."""
+    """For =~ and !~, a regular expression that must match the whole value."""
 
 
-def matching(matchers: Sequence[Matcher]) -> Callable[[Mapping[str, str]], bool]:
-    """Return what tells whether tags fit all conditions.
+def compile_matchers(matchers: Sequence[Matcher]) -> Callable[[Mapping[str, str]], bool]:
+    """Compile matchers into a predicate over tags that requires all of them.
 
-    Regular expressions are RE2's, which match in linear time.
+    Regular expressions use RE2, which matches in linear time.
 
     Raises:
-        BadMatcher: a regular expression is none.
+        InvalidMatcher: a regular expression is invalid.
     """
     checks = [(matcher.tag, _check(matcher)) for matcher in matchers]
     return lambda tags: all(check(tags.get(tag, "")) for tag, check in checks)
@@ -47,7 +47,7 @@ def _check(matcher: Matcher) -> Callable[[str], bool]:
     if matcher.operator == "!=":
         return lambda value: value != wanted
     if len(wanted) > _LENGTH_MAX:
-        raise BadMatcher(f"the regular expression has more than {_LENGTH_MAX} characters")
+        raise InvalidMatcher(f"the regular expression has more than {_LENGTH_MAX} characters")
     options = re2.Options()
     options.dot_nl = True  # as in Prometheus 3
     options.never_capture = True
@@ -56,6 +56,6 @@ def _check(matcher: Matcher) -> Callable[[str], bool]:
         pattern = re2.compile(wanted, options)
     except re2.error as error:
         reason = error.args[0].decode(errors="replace")[:200]
-        raise BadMatcher(f"{wanted[:64]!r} is no regular expression of RE2: {reason}") from None
+        raise InvalidMatcher(f"{wanted[:64]!r} is not a valid RE2 regular expression: {reason}") from None
     negative = matcher.operator == "!~"
     return cache(lambda value: (pattern.fullmatch(value) is None) == negative)

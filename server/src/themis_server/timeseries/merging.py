@@ -1,4 +1,4 @@
-"""Points of one series from several writes, put together: of the same time, the later write wins, field by field."""
+"""Merges several writes to one series. For equal timestamps the last write wins, field by field."""
 
 from __future__ import annotations
 
@@ -9,28 +9,28 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from themis_server.timeseries.columns import joined, rows_of
+from themis_server.timeseries.columns import concat_columns, take_rows
 from themis_server.timeseries.points import Column, Points
 
 
-def merged(pieces: Sequence[Points]) -> Points:
-    """Put points together that were written one piece after the other; each piece is in order."""
+def merge_points(pieces: Sequence[Points]) -> Points:
+    """Merge sorted pieces, given in write order."""
     pieces = [piece for piece in pieces if len(piece.times)]
     if len(pieces) == 1:
         return pieces[0]
     if not pieces:
         return Points(np.empty(0, np.int64), {})
     if len(pieces) == 2 and pieces[1].times[-1] < pieces[0].times[0]:
-        pieces = pieces[::-1]  # they have no time in common, and need no sorting so
+        pieces = pieces[::-1]  # disjoint, so swapping them avoids a sort
     counts = [len(piece.times) for piece in pieces]
     names = dict.fromkeys([name for piece in pieces for name in piece.fields])
-    fields = {name: joined([piece.fields.get(name) for piece in pieces], counts) for name in names}
+    fields = {name: concat_columns([piece.fields.get(name) for piece in pieces], counts) for name in names}
     points = Points(np.concatenate([piece.times for piece in pieces]), fields)
-    return points if all([one.times[-1] < other.times[0] for one, other in pairwise(pieces)]) else in_order(points)
+    return points if all([left.times[-1] < right.times[0] for left, right in pairwise(pieces)]) else sort_points(points)
 
 
-def in_order(points: Points) -> Points:
-    """Return points that stand as they were written in the order of their times, each time once."""
+def sort_points(points: Points) -> Points:
+    """Sort points that are in write order by time, and deduplicate their timestamps."""
     times = points.times
     if (times[1:] > times[:-1]).all():
         return points
@@ -40,20 +40,20 @@ def in_order(points: Points) -> Points:
     starts = np.flatnonzero(is_first)
     fields: dict[str, Column] = {}
     for name, column in points.fields.items():
-        # Of each time the last place that has the field; without any, -1.
-        places = np.arange(len(order))
+        # For each timestamp, the last position that has the field, or -1.
+        positions = np.arange(len(order))
         if column.present is not None:
-            places = np.where(column.present[order], places, -1)
-        places = np.maximum.reduceat(places, starts)
-        # Those of another time say that this one has nothing.
-        has = places >= starts
-        fields[name] = Column(column.values[order[places]], None if has.all() else has)
+            positions = np.where(column.present[order], positions, -1)
+        positions = np.maximum.reduceat(positions, starts)
+        # A position before the timestamp's run means that it has no value.
+        mask = positions >= starts
+        fields[name] = Column(column.values[order[positions]], None if mask.all() else mask)
     return Points(times[starts], fields)
 
 
-def some_of(points: Points, rows: slice | NDArray[Any]) -> Points:
-    """Return some of the points."""
-    return Points(points.times[rows], {name: rows_of(column, rows) for name, column in points.fields.items()})
+def take_points(points: Points, rows: slice | NDArray[Any]) -> Points:
+    """Select points by slice, index or mask."""
+    return Points(points.times[rows], {name: take_rows(column, rows) for name, column in points.fields.items()})
 
 
 def within(points: Points, start: int, end: int) -> Points:
@@ -61,4 +61,4 @@ def within(points: Points, start: int, end: int) -> Points:
     if not len(points.times) or (start <= points.times.item(0) and points.times.item(-1) < end):
         return points
     low, high = np.searchsorted(points.times, [start, end])
-    return some_of(points, slice(low, high))
+    return take_points(points, slice(low, high))

@@ -1,4 +1,4 @@
-"""The points of a series, as columns: what everything here takes and gives."""
+"""The in-memory columnar representation of series, used throughout this package."""
 
 from __future__ import annotations
 
@@ -11,24 +11,24 @@ from numpy.typing import NDArray
 
 
 class Column(msgspec.Struct, frozen=True, eq=False, gc=False):
-    """The values of one field, as many as there are points."""
+    """The values of one field, one per point."""
 
     values: NDArray[Any]
-    """float64, int64, bool, or object: texts, or values of several of these types."""
+    """float64, int64, bool, or object (strings or mixed types)."""
     present: NDArray[np.bool_] | None = None
-    """Which points have the field; None: all. What `values` says of the others means nothing."""
+    """Which points have the field; None: all. `values` is undefined for the others."""
 
 
 class Points(msgspec.Struct, frozen=True, eq=False, gc=False):
     """Points of one series."""
 
     times: NDArray[np.int64]
-    """Nanoseconds since 1970, UTC; ascending, each once."""
+    """Nanoseconds since 1970, UTC; ascending and unique."""
     fields: Mapping[str, Column]
 
 
 class Series(msgspec.Struct, frozen=True, eq=False, gc=False):
-    """What tells a series from the others of its collection, and points of it."""
+    """A series' identifying tags and its points."""
 
     tags: Mapping[str, str]
     points: Points

@@ -1,7 +1,7 @@
-"""What Prometheus sends and asks: remote write 1.0 and 2.0, and remote read, snappy-compressed messages.
+"""Codecs for Prometheus remote write 1.0 and 2.0 and remote read (snappy-compressed protobuf).
 
-A series of Prometheus is one with its labels as tags (the metric's name too, as `__name__`) and the field `value`.
-Stale markers are the NaN that they are; windows pass over them.
+A Prometheus series maps to a series with its labels as tags (including the metric name, `__name__`) and the field
+`value`. Stale markers are stored as their NaN; aggregates skip them.
 """
 
 from __future__ import annotations
@@ -13,23 +13,23 @@ from typing import Final
 
 import cramjam
 
-from themis_server.timeseries.arrived import Arrived
 from themis_server.timeseries.columns import Kind, numeric
+from themis_server.timeseries.incoming import IncomingSeries
 from themis_server.timeseries.matching import Matcher, Operator
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.protobuf import (
     BYTES,
     FIXED64,
     VARINT,
-    BadMessage,
-    encoded,
+    InvalidMessage,
+    encode_varint,
     fields,
     message,
     signed,
     varint,
 )
-from themis_server.timeseries.rows import Given
-from themis_server.timeseries.tags import InvalidTags, named
+from themis_server.timeseries.rows import RawPoints
+from themis_server.timeseries.tags import InvalidTags, identify_series
 
 VERSION_1: Final = "prometheus.WriteRequest"
 VERSION_2: Final = "io.prometheus.write.v2.Request"
@@ -39,20 +39,20 @@ FIELD: Final = "value"
 _FIELDS: Final = ((FIELD, Kind.FLOAT),)
 
 _SHORT: Final = 1000
-"""Bytes of labels that are worth being remembered."""
+"""Label sets up to this many bytes are cached."""
 _MS: Final = 1_000_000
 _MS_MAX: Final = ((1 << 63) - 1) // _MS
 _OPERATORS: Final[Sequence[Operator]] = ("=", "!=", "=~", "!~")
 _double: Final = struct.Struct("<d")
 
-_USUAL: Final = b"\x12\x10\x09"
-_USUAL_BYTES: Final = 18
-"""How a TimeSeries ends that has one sample, of a time between 1971 and 2109; most are such."""
+_SINGLE_SAMPLE: Final = b"\x12\x10\x09"
+_SINGLE_SAMPLE_BYTES: Final = 18
+"""The tail of the common TimeSeries: one sample, with a time between 1971 and 2109."""
 _LABEL_CHARACTERS_MAX: Final = 64 << 20
-"""Of all series of a request in version 2.0, where a few bytes can refer to long symbols again and again."""
-_KNOWN_MAX: Final = 32_768
-_known: Final[dict[bytes, Mapping[str, str]]] = {}
-"""Tags by the labels that they were read from: the same series come every few seconds."""
+"""Per 2.0 request, in which a few bytes can reference long symbols repeatedly."""
+_TAGS_CACHE_MAX: Final = 32_768
+_tags_cache: Final[dict[bytes, Mapping[str, str]]] = {}
+"""Cache of tags by their encoded labels: the same series arrive every few seconds."""
 
 # Tags: field number << 3 | kind. WriteRequest.timeseries, ReadRequest.queries and TimeSeries.labels are all the first.
 _FIRST: Final = 1 << 3 | BYTES
@@ -66,8 +66,8 @@ _SECOND_NUMBER: Final = 2 << 3 | VARINT
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
-    """What remote read asks for: the series that all matchers fit, between two times, both included."""
+class ReadQuery:
+    """A remote read query: the series that satisfy all matchers, between two times, both inclusive."""
 
     start: int
     """Nanoseconds since 1970."""
@@ -76,57 +76,53 @@ class Question:
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
-    """What remote write brings."""
+class RemoteWrite:
+    """A decoded remote write request."""
 
-    series: list[Arrived]
-    refused: list[str]
-    """Why some series are not among them."""
+    series: list[IncomingSeries]
+    rejected: list[str]
+    """The reasons why series were rejected."""
     samples: int
     histograms: int
-    """Native histograms are not kept; so many were sent."""
+    """The number of native histograms sent; they are not stored."""
     exemplars: int
-    """Nor are exemplars."""
+    """The number of exemplars sent; they are not stored."""
 
 
-def decompressed(body: bytes, bytes_max: int) -> bytes:
-    """Return what a body in snappy's block format holds.
+def decompress(body: bytes, bytes_max: int) -> bytes:
+    """Decompress a body in snappy's block format.
 
     Raises:
-        BadMessage: it is none, or holds more than `bytes_max`.
+        InvalidMessage: it is invalid, or expands to more than `bytes_max`.
     """
     length, _ = varint(body, 0)
     if length > bytes_max:
-        raise BadMessage(f"it would have {length} bytes decompressed; at most {bytes_max} are taken")
+        raise InvalidMessage(f"it decompresses to {length} bytes (limit {bytes_max})")
     try:
         return bytes(cramjam.snappy.decompress_raw(body))
     except cramjam.DecompressionError as error:
-        raise BadMessage(f"it is not compressed with snappy: {error}") from None
+        raise InvalidMessage(f"it is not compressed with snappy: {error}") from None
 
 
-def written(data: bytes) -> Written:
-    """Return what a WriteRequest brings.
-
-    Raises:
-        BadMessage: it is none.
-    """
+def decode_write(data: bytes) -> RemoteWrite:
+    """Decode a remote write 1.0 WriteRequest; raises `InvalidMessage`."""
     found: dict[bytes, tuple[list[int], list[float]]] = {}
     histograms = exemplars = 0
     for tag, start, end, _ in fields(data):
         if tag == _FIFTH:
-            raise BadMessage(f"it is of remote write 2.0, whose Content-Type has proto={VERSION_2}")
+            raise InvalidMessage(f"it is a remote write 2.0 message, whose Content-Type needs proto={VERSION_2}")
         if tag != _FIRST:
             continue
-        labels = data[start : end - _USUAL_BYTES]
+        labels = data[start : end - _SINGLE_SAMPLE_BYTES]
         if (
-            labels in _known
-            and data.startswith(_USUAL, end - _USUAL_BYTES)
+            labels in _tags_cache
+            and data.startswith(_SINGLE_SAMPLE, end - _SINGLE_SAMPLE_BYTES)
             and data[end - 7] == _SECOND_NUMBER
             and (time := varint(data, end - 6))[1] == end
         ):
             times, values = [_nanoseconds(time[0])], [_double.unpack_from(data, end - 15)[0]]
         else:
-            labels, times, values, others = _apart(data, start, end)
+            labels, times, values, others = _split_time_series(data, start, end)
             histograms += others.count(_FOURTH)
             exemplars += others.count(_THIRD)
             if not times:
@@ -136,72 +132,74 @@ def written(data: bytes) -> Written:
             found[labels][1].extend(values)
         else:
             found[labels] = times, values
-    series: list[Arrived] = []
-    refused: list[str] = []
+    series: list[IncomingSeries] = []
+    rejected: list[str] = []
     for labels, (times, values) in found.items():
         try:
-            tags = _known.get(labels) or _tags(labels)
+            tags = _tags_cache.get(labels) or _tags(labels)
         except InvalidTags as error:
-            refused.append(str(error))
+            rejected.append(str(error))
             continue
-        series.append(Arrived(tags, Given(times, _FIELDS, [values])))
-    return Written(series, refused, sum([len(times) for times, _ in found.values()]), histograms, exemplars)
+        series.append(IncomingSeries(tags, RawPoints(times, _FIELDS, [values])))
+    return RemoteWrite(series, rejected, sum([len(times) for times, _ in found.values()]), histograms, exemplars)
 
 
-def written_v2(data: bytes) -> Written:
-    """Return what a Request of remote write 2.0 brings: its labels are references into a table of symbols.
-
-    Raises:
-        BadMessage: it is none.
-    """
-    symbols, places = [], []
+def decode_write_v2(data: bytes) -> RemoteWrite:
+    """Decode a remote write 2.0 Request, whose labels reference a symbol table; raises `InvalidMessage`."""
+    symbols, spans = [], []
     for tag, start, end, _ in fields(data):
         if tag == _FIRST:
-            raise BadMessage(f"it is of remote write 1.0, whose Content-Type has proto={VERSION_1}")
+            raise InvalidMessage(f"it is a remote write 1.0 message, whose Content-Type needs proto={VERSION_1}")
         if tag == _FOURTH:
             symbols.append(_text(data[start:end]))
         elif tag == _FIFTH:
-            places.append((start, end))
-    series: list[Arrived] = []
-    refused: list[str] = []
+            spans.append((start, end))
+    series: list[IncomingSeries] = []
+    rejected: list[str] = []
     samples = histograms = exemplars = characters = 0
-    for start, end in places:
-        references, times, values, others = _apart(data, start, end)
+    for start, end in spans:
+        references, times, values, others = _split_time_series(data, start, end)
         histograms += others.count(_THIRD)
         exemplars += others.count(_FOURTH)
         samples += len(times)
         if not times:
             continue
-        texts = _referred(references, symbols)
+        texts = _resolve_symbols(references, symbols)
         characters += sum(map(len, texts))
         if characters > _LABEL_CHARACTERS_MAX:
-            raise BadMessage(f"its series have more than {_LABEL_CHARACTERS_MAX:,} characters of labels; send fewer")
+            raise InvalidMessage(
+                f"its series have more than {_LABEL_CHARACTERS_MAX:,} characters of labels; send fewer"
+            )
         try:
-            series.append(Arrived(_checked(zip(texts[::2], texts[1::2], strict=True)), Given(times, _FIELDS, [values])))
+            series.append(
+                IncomingSeries(
+                    _labels_to_tags(zip(texts[::2], texts[1::2], strict=True)), RawPoints(times, _FIELDS, [values])
+                )
+            )
         except InvalidTags as error:
-            refused.append(str(error))
-    return Written(series, refused, samples, histograms, exemplars)
+            rejected.append(str(error))
+    return RemoteWrite(series, rejected, samples, histograms, exemplars)
 
 
-def _referred(references: bytes, symbols: Sequence[str]) -> list[str]:
+def _resolve_symbols(references: bytes, symbols: Sequence[str]) -> list[str]:
     """Return the names and values that the fields `labels_refs` refer to, which may be packed or not."""
     numbers = []
-    for tag, place, end, _ in fields(references):
+    for tag, offset, end, _ in fields(references):
         if tag == _FIRST_NUMBER:
-            numbers.append(place)
+            numbers.append(offset)
             continue
-        position = place
+        position = offset
         while position < end:
             number, position = varint(references, position)
             numbers.append(number)
     if len(numbers) % 2:
-        raise BadMessage("a series has a label without a value")
+        raise InvalidMessage("a series has a label without a value")
     if max(numbers, default=-1) >= len(symbols):
-        raise BadMessage(f"a series refers to symbol {max(numbers)}, and there are {len(symbols)}")
+        raise InvalidMessage(f"a series refers to symbol {max(numbers)}, but the table has {len(symbols)}")
     return [symbols[number] for number in numbers]
 
 
-def _apart(data: bytes, start: int, end: int) -> tuple[bytes, list[int], list[float], list[int]]:
+def _split_time_series(data: bytes, start: int, end: int) -> tuple[bytes, list[int], list[float], list[int]]:
     """Return the labels of a TimeSeries, the times and values of its samples, and the tags of its other fields."""
     labels: list[bytes] = []
     times: list[int] = []
@@ -231,31 +229,31 @@ def _sample(data: bytes, start: int, end: int) -> tuple[int, float]:
 
 def _nanoseconds(time: int) -> int:
     if not -_MS_MAX <= time <= _MS_MAX:
-        raise BadMessage(f"a sample's time, {time} ms, is outside of 1677 to 2262")
+        raise InvalidMessage(f"a sample's time, {time} ms, is outside of 1677 to 2262")
     return time * _MS
 
 
 def _tags(labels: bytes) -> Mapping[str, str]:
-    tags = _checked(
+    tags = _labels_to_tags(
         [_pair(labels, low, high, _FIRST, _SECOND) for tag, low, high, _ in fields(labels) if tag == _FIRST]
     )
     if len(labels) <= _SHORT:
-        if len(_known) >= _KNOWN_MAX:
-            _known.clear()
-        _known[labels] = tags
+        if len(_tags_cache) >= _TAGS_CACHE_MAX:
+            _tags_cache.clear()
+        _tags_cache[labels] = tags
     return tags
 
 
-def _checked(labels: Iterable[tuple[str, str]]) -> Mapping[str, str]:
+def _labels_to_tags(labels: Iterable[tuple[str, str]]) -> Mapping[str, str]:
     tags = {}
     for name, value in labels:
         if name in tags:
-            raise BadMessage(f"a series has the label {name[:64]!r} twice")
-        if value:  # an empty label is one that is not there
+            raise InvalidMessage(f"a series has the label {name[:64]!r} twice")
+        if value:  # an empty label is the same as a missing one
             tags[name] = value
     if not tags:
         raise InvalidTags("a series has no labels")
-    named(tags)
+    identify_series(tags)
     return tags
 
 
@@ -268,16 +266,12 @@ def _text(raw: bytes) -> str:
     try:
         return raw.decode()
     except UnicodeDecodeError:
-        raise BadMessage("a label is not UTF-8") from None
+        raise InvalidMessage("a label is not UTF-8") from None
 
 
-def asked(data: bytes) -> list[Question]:
-    """Return the questions of a ReadRequest.
-
-    Raises:
-        BadMessage: it is none.
-    """
-    questions = []
+def decode_read(data: bytes) -> list[ReadQuery]:
+    """Decode the queries of a ReadRequest; raises `InvalidMessage`."""
+    queries = []
     for tag, start, end, _ in fields(data):
         if tag != _FIRST:
             continue
@@ -287,8 +281,8 @@ def asked(data: bytes) -> list[Question]:
                 times[part == _SECOND_NUMBER] = max(-_MS_MAX, min(signed(low), _MS_MAX)) * _MS
             elif part == _THIRD:
                 matchers.append(_matcher(data, low, high))
-        questions.append(Question(times[0], times[1], tuple(matchers)))
-    return questions
+        queries.append(ReadQuery(times[0], times[1], tuple(matchers)))
+    return queries
 
 
 def _matcher(data: bytes, start: int, end: int) -> Matcher:
@@ -297,14 +291,14 @@ def _matcher(data: bytes, start: int, end: int) -> Matcher:
         if tag == _FIRST_NUMBER:
             operator = value
     if operator >= len(_OPERATORS):
-        raise BadMessage(f"there is no matcher of type {operator}")
+        raise InvalidMessage(f"unknown matcher type {operator}")
     name, value_text = _pair(data, start, end, _SECOND, _THIRD)
     return Matcher(name, _OPERATORS[operator], value_text)
 
 
-def answer(results: Iterable[Iterable[Series]]) -> bytes:
-    """Return the ReadResponse to some questions, compressed; samples are the numbers of the field `value`."""
-    parts = [message(1, b"".join([message(1, _series(one)) for one in series])) for series in results]
+def encode_read_response(results: Iterable[Iterable[Series]]) -> bytes:
+    """Encode and compress a ReadResponse; samples are the numbers of the field `value`."""
+    parts = [message(1, b"".join([message(1, _series(item)) for item in series])) for series in results]
     return bytes(cramjam.snappy.compress_raw(b"".join(parts)))
 
 
@@ -323,9 +317,9 @@ def _samples(points: Points) -> bytes:
     times, values = points.times, column.values
     if column.present is not None:
         times, values = times[column.present], values[column.present]
-    doubles = values.astype("<f8").tobytes()  # not as Python's floats: a stale marker is told by its bits
+    doubles = values.astype("<f8").tobytes()  # not via Python floats: a stale marker is identified by its bits
     parts = []
     for number, time in enumerate((times // _MS).tolist()):
-        sample = b"\x09" + doubles[8 * number : 8 * number + 8] + b"\x10" + encoded(time)
-        parts.append(b"\x12" + encoded(len(sample)) + sample)
+        sample = b"\x09" + doubles[8 * number : 8 * number + 8] + b"\x10" + encode_varint(time)
+        parts.append(b"\x12" + encode_varint(len(sample)) + sample)
     return b"".join(parts)

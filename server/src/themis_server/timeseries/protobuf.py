@@ -1,7 +1,7 @@
-"""Protocol Buffers as they are on the wire: enough to read and write the few messages of Prometheus.
+"""A minimal Protocol Buffers wire codec, sufficient for the Prometheus messages.
 
-The library is not used: with the metadata in etcd it must run in pure Python (`metadata/etcd`), which takes many times
-as long, and two parts of a node would have to agree on when it is imported.
+The protobuf library is not used: with metadata in etcd it must run in pure Python (`metadata/etcd`), which is many
+times slower, and the two users would have to coordinate when it is imported.
 """
 
 from __future__ import annotations
@@ -15,62 +15,62 @@ BYTES: Final = 2
 _FIXED32: Final = 5
 
 
-class BadMessage(ValueError):
-    """Bytes that are no such message; the text says why."""
+class InvalidMessage(ValueError):
+    """The bytes are not a valid message."""
 
 
 def fields(data: bytes, start: int = 0, end: int | None = None) -> Iterator[tuple[int, int, int, int]]:
-    """Yield (tag, value or where it starts, where it ends, where its tag starts) of each field between two places.
+    """Yield (tag, value or its start, its end, start of the tag) for each field between two offsets.
 
-    A tag is number << 3 | kind of value. A VARINT is its value; the others are left where they are.
+    A tag is number << 3 | wire type. A VARINT is decoded; for other types the offset is yielded.
 
     Raises:
-        BadMessage: a value goes on past the end, or is of a kind that there is not.
+        InvalidMessage: a value is truncated or has an unknown wire type.
     """
-    place, end = start, len(data) if end is None else end
-    while place < end:
-        begin = place
-        tag, place = varint(data, place)
+    offset, end = start, len(data) if end is None else end
+    while offset < end:
+        begin = offset
+        tag, offset = varint(data, offset)
         kind = tag & 7
         if kind == BYTES:
-            length, place = varint(data, place)
-            value, place = place, place + length
+            length, offset = varint(data, offset)
+            value, offset = offset, offset + length
         elif kind == VARINT:
-            value, place = varint(data, place)
+            value, offset = varint(data, offset)
         elif kind == FIXED64:
-            value, place = place, place + 8
+            value, offset = offset, offset + 8
         elif kind == _FIXED32:
-            value, place = place, place + 4
+            value, offset = offset, offset + 4
         else:
-            raise BadMessage(f"there is a value of kind {kind}")
-        if place > end:
-            raise BadMessage("a value is cut off")
-        yield tag, value, place, begin
+            raise InvalidMessage(f"unknown wire type {kind}")
+        if offset > end:
+            raise InvalidMessage("a value is truncated")
+        yield tag, value, offset, begin
 
 
-def varint(data: bytes, place: int) -> tuple[int, int]:
-    """Return a number, and where it ends.
+def varint(data: bytes, offset: int) -> tuple[int, int]:
+    """Decode a varint; return it and its end offset.
 
     Raises:
-        BadMessage: it has more than 64 bits, or is cut off.
+        InvalidMessage: it has more than 64 bits or is truncated.
     """
     try:
-        byte = data[place]
+        byte = data[offset]
         if byte < 128:
-            return byte, place + 1
+            return byte, offset + 1
         number, shift = byte & 127, 7
         while True:
-            place += 1
-            byte = data[place]
+            offset += 1
+            byte = data[offset]
             number |= (byte & 127) << shift
             if byte < 128:
                 break
             shift += 7
             if shift > 63:
-                raise BadMessage("a number has more than 64 bits")
+                raise InvalidMessage("a number has more than 64 bits")
     except IndexError:
-        raise BadMessage("a number is cut off") from None
-    return number & 0xFFFF_FFFF_FFFF_FFFF, place + 1
+        raise InvalidMessage("a number is truncated") from None
+    return number & 0xFFFF_FFFF_FFFF_FFFF, offset + 1
 
 
 def signed(number: int) -> int:
@@ -78,8 +78,8 @@ def signed(number: int) -> int:
     return number - (1 << 64) if number >> 63 else number
 
 
-def encoded(number: int) -> bytes:
-    """Return a number as a varint; a negative one as the int64 that it is."""
+def encode_varint(number: int) -> bytes:
+    """Encode a varint; a negative number as a two's complement int64."""
     number &= 0xFFFF_FFFF_FFFF_FFFF
     parts = bytearray()
     while number > 127:
@@ -90,5 +90,5 @@ def encoded(number: int) -> bytes:
 
 
 def message(number: int, data: bytes) -> bytes:
-    """Return a field that is a message, a text or bytes."""
-    return encoded(number << 3 | BYTES) + encoded(len(data)) + data
+    """Encode a length-delimited field: a message, a string or bytes."""
+    return encode_varint(number << 3 | BYTES) + encode_varint(len(data)) + data

@@ -1,8 +1,7 @@
-"""What a series is called: its tags are its name, and its uuid follows from that.
+"""Series identity: the name of a series is derived from its tags, and its uuid from the name.
 
-`{"host": "a", "cpu": "0"}` is the entity `cpu=0,host=a`: in the order of the tags' names, with a backslash before each
-comma, equals sign and backslash of theirs. What can be the name of no entity, as it is too long or has a slash, goes by
-a hash instead.
+`{"host": "a", "cpu": "0"}` is the entity `cpu=0,host=a`: tags sorted by name, with commas, equals signs and backslashes
+escaped by a backslash. If that is not a valid entity name (too long, or with a slash), its hash is used.
 """
 
 from __future__ import annotations
@@ -23,40 +22,40 @@ _SPECIAL: Final = re.compile(r"[,=\\]")
 
 
 class InvalidTags(ValueError):
-    """These cannot be the tags of a series; the text says why."""
+    """The tags of a series are invalid."""
 
 
-class Named(NamedTuple):
-    """A series: its uuid, the name that its entity is stored with (empty: none), and its document."""
+class SeriesIdentity(NamedTuple):
+    """A series' uuid, its entity name (empty: none) and its document."""
 
     uuid: str
     name: str
     document: bytes
 
 
-def named(tags: Mapping[str, Any]) -> Named:
-    """Return the series that has these tags; raises `InvalidTags`."""
+def identify_series(tags: Mapping[str, Any]) -> SeriesIdentity:
+    """Validate tags and return the identity of their series; raises `InvalidTags`."""
     if len(tags) > TAGS_MAX:
         raise InvalidTags(f"a series has at most {TAGS_MAX} tags, not {len(tags)}")
     in_order = dict(sorted(tags.items()))
     for name, value in in_order.items():
         if not isinstance(value, str):
-            raise InvalidTags(f"the tag {name[:64]!r} is no text")
+            raise InvalidTags(f"the tag {name[:64]!r} is not a string")
         if not name or name in RESERVED:
             raise InvalidTags(f"a tag cannot be called {name!r}")
     try:
-        text = ",".join([f"{_escaped(name)}={_escaped(value)}" for name, value in in_order.items()])
+        text = ",".join([f"{_escape(name)}={_escape(value)}" for name, value in in_order.items()])
         size = len(text.encode())
     except UnicodeEncodeError:
-        raise InvalidTags("a tag has half a character (a lone surrogate)") from None
+        raise InvalidTags("a tag contains a lone surrogate") from None
     if size > TAG_BYTES_MAX:
         raise InvalidTags(f"the tags of a series have at most {TAG_BYTES_MAX} bytes, not {size}")
     document = orjson.dumps(in_order)
     try:
-        return Named(uuid_of_name(text), text, document)
+        return SeriesIdentity(uuid_of_name(text), text, document)
     except InvalidName:
-        return Named(uuid_of_name(sha256(text.encode()).hexdigest()), "", document)
+        return SeriesIdentity(uuid_of_name(sha256(text.encode()).hexdigest()), "", document)
 
 
-def _escaped(text: str) -> str:
+def _escape(text: str) -> str:
     return _SPECIAL.sub(r"\\\g<0>", text)

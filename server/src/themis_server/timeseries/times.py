@@ -1,4 +1,4 @@
-"""Times as people and programs say them, in nanoseconds since 1970."""
+"""Converts numeric, ISO 8601 and relative timestamps to nanoseconds since 1970."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ _SECONDS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800}
 
 
 class InvalidTime(ValueError):
-    """This is no time; `place` says which of them."""
+    """A timestamp is invalid; `index` is its position in the input."""
 
-    def __init__(self, detail: str, place: int = 0) -> None:
+    def __init__(self, detail: str, index: int = 0) -> None:
         super().__init__(detail)
-        self.place = place
+        self.index = index
 
 
 def nanoseconds(times: Sequence[Any], unit: Unit) -> list[int]:
@@ -35,14 +35,14 @@ def nanoseconds(times: Sequence[Any], unit: Unit) -> list[int]:
         found = [time * factor for time in times]
         if not found or (min(found) >= TIME_MIN and max(found) <= TIME_MAX):
             return found
-    return [_one(time, unit, place) for place, time in enumerate(times)]
+    return [_parse_time(time, unit, index) for index, time in enumerate(times)]
 
 
-def asked_time(time: Any, unit: Unit, now_ms: int) -> int:
-    """Return the time of a question in nanoseconds, which may be `-1h` for an hour ago; raises `InvalidTime`."""
+def parse_query_time(time: Any, unit: Unit, now_ms: int) -> int:
+    """Parse a query bound, which may be relative (`-1h`: an hour ago), to nanoseconds; raises `InvalidTime`."""
     if isinstance(time, str) and (ago := _AGO.fullmatch(time)):
-        return _one(now_ms - 1000 * int(ago[1]) * _SECONDS[ago[2]], "ms", 0)
-    return _one(time, unit, 0)
+        return _parse_time(now_ms - 1000 * int(ago[1]) * _SECONDS[ago[2]], "ms", 0)
+    return _parse_time(time, unit, 0)
 
 
 def iso_text(time: int) -> str:
@@ -50,26 +50,26 @@ def iso_text(time: int) -> str:
     return (_EPOCH + timedelta(seconds=time // 10**9)).isoformat().replace("+00:00", "Z")
 
 
-def _one(time: Any, unit: Unit, place: int) -> int:
+def _parse_time(time: Any, unit: Unit, index: int) -> int:
     if type(time) is int:
         found = time * NANOSECONDS[unit]
     elif type(time) is float and abs(time) < TIME_MAX:
-        # A float of seconds or milliseconds is exact to microseconds, and no further.
+        # A float of seconds or milliseconds is only accurate to microseconds.
         found = round(time) if unit == "ns" else round(time * (NANOSECONDS[unit] // 1000)) * 1000
     elif type(time) is str:
-        found = _read(time, place)
+        found = _parse_iso(time, index)
     else:
-        raise InvalidTime(f"{str(time)[:64]!r} is no time: it is neither a number nor a text", place)
+        raise InvalidTime(f"{str(time)[:64]!r} is not a timestamp: expected a number or a string", index)
     if not TIME_MIN <= found <= TIME_MAX:
-        raise InvalidTime(f"{str(time)[:64]!r} is not between the years 1677 and 2262; numbers are in {unit}", place)
+        raise InvalidTime(f"{str(time)[:64]!r} is not between the years 1677 and 2262; numbers are in {unit}", index)
     return found
 
 
-def _read(text: str, place: int) -> int:
+def _parse_iso(text: str, index: int) -> int:
     try:
         moment = datetime.fromisoformat(text)
     except ValueError:
-        raise InvalidTime(f"{text[:64]!r} is no time like 2026-01-31T12:00:00Z", place) from None
+        raise InvalidTime(f"{text[:64]!r} is not a timestamp such as 2026-01-31T12:00:00Z", index) from None
     if moment.tzinfo is None:
         moment = moment.replace(tzinfo=UTC)
     more = _FRACTION.search(text)

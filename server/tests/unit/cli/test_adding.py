@@ -28,7 +28,7 @@ class Shop:
         assert path == "/api/admin/status"
         return {"cluster": "shop"}
 
-    def ask(self, method: str, path: str, body: object) -> Any:
+    def request(self, method: str, path: str, body: object) -> Any:
         assert (method, path) == ("POST", "/api/admin/join-tokens")
         return {"token": "themis-join-x", "expires_at": "2026-12-22T00:00:00Z"}
 
@@ -73,7 +73,7 @@ def test_a_lifetime_that_no_token_may_have_is_refused_by_the_name_of_its_flag(
     with pytest.raises(SystemExit):
         main([*command, "--ttl", ttl])
 
-    assert "--ttl: it must be 60 to 2592000 seconds" in capsys.readouterr().err
+    assert "--ttl: must be 60 to 2592000 seconds" in capsys.readouterr().err
 
 
 def test_a_certificate_that_names_no_host_is_said_to_be_none_for_clients(

@@ -77,7 +77,7 @@ def test_on_another_address_it_says_what_to_do(
 
     assert main(["certs", "dev"]) == 1
 
-    assert "it lacks 10.0.0.8); delete this folder" in capsys.readouterr().err
+    assert "missing: 10.0.0.8); delete this directory" in capsys.readouterr().err
 
 
 def test_what_is_no_host_is_refused(capsys: pytest.CaptureFixture[str]) -> None:

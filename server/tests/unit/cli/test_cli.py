@@ -33,10 +33,10 @@ class Node(ModuleType):
         self.started: list[Config] = []
         self.notes: list[str] = []
 
-    def run(self, config: Config, notes: Sequence[str], *, read_again: Callable[[], Config]) -> int:
+    def run(self, config: Config, notes: Sequence[str], *, reload_config: Callable[[], Config]) -> int:
         self.started.append(config)
         self.notes += notes
-        self.read_again = read_again
+        self.reload_config = reload_config
         if isinstance(self.outcome, Exception):
             raise self.outcome
         return self.outcome
@@ -66,7 +66,7 @@ def test_start_hands_the_configuration_to_the_node_and_returns_its_code(
     assert (config.http.port, config.node.data_dir, config.log.format) == (9000, "/d", "json")
     assert (config.log.level, config.shards.count, config.node.rack) == ("error", 3, "r2")
     file.write_text("[log]\nlevel = 'info'\n")
-    changed = started.read_again()
+    changed = started.reload_config()
     assert (changed.log.level, changed.http.port) == ("info", 9000)
 
 
@@ -105,7 +105,7 @@ def test_what_kubernetes_says_of_a_service_is_left_alone_with_a_note(
 
     assert started.started == [Config()]
     (note,) = started.notes
-    assert "Kubernetes says of its service themis-http, not http.port" in note
+    assert "set by Kubernetes for its service themis-http; to set http.port" in note
     assert f"warning: {note}\n" in capsys.readouterr().err
 
 
@@ -134,7 +134,7 @@ def test_config_check_accepts_a_good_file(tmp_path: Path, capsys: pytest.Capture
     assert main(["config", "check", str(file)]) == 0
 
     printed = capsys.readouterr()
-    assert "a node starts with this configuration" in printed.out
+    assert "the configuration is valid" in printed.out
     assert printed.err.startswith("warning: raft.fsync")
 
 

@@ -83,11 +83,11 @@ def test_a_node_that_does_not_take_its_own_certificate_is_alive(
 
     with serving(context) as port:
         assert main(["health", "--port", port, *flags]) == 0
-        assert "does not take its own certificate" in capsys.readouterr().out
+        assert "does not accept its own certificate" in capsys.readouterr().out
         assert main(["health", "--port", port, "--ready", *flags]) == 1
 
 
-@pytest.mark.parametrize(("port", "why"), [("0", "http.port: is 0"), ("1", "no answer from 127.0.0.1:1")])
+@pytest.mark.parametrize(("port", "why"), [("0", "http.port: is 0"), ("1", "no response from 127.0.0.1:1")])
 def test_who_cannot_be_asked_is_not_well(port: str, why: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["health", "--port", port]) == 1
 

@@ -46,8 +46,10 @@ def test_a_plan_says_what_becomes_of_each_group_and_what_may_be_lost(
     ]
     assert any("shard_002: writes that n003 and n004 and n005 acknowledged without n001." in line for line in shown)
     assert any("UNDECIDED entries" in line for line in shown)
-    assert any("Taken out of the cluster for good: n003, n004, n005. The epoch becomes 1040." in line for line in shown)
-    assert shown[-1] == "Nothing was changed. With --out FILE it is kept."
+    assert any(
+        "Permanently removed from the cluster: n003, n004, n005. The epoch becomes 1040." in line for line in shown
+    )
+    assert shown[-1] == "Nothing was changed. Use --out FILE to save the plan."
     assert sorted(path.name for path in tmp_path.iterdir()) == ["n001.json", "n002.json"]
 
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from themis_server.cli.admin import waiting
-from themis_server.cli.admin.client import AdminError, NotFound
+from themis_server.cli.admin.client import AdminError, NotFoundError
 
 
 def healthy(node: str) -> dict[str, str]:
@@ -50,7 +50,7 @@ class Cluster:
             return {"node": {"replicas": self.replicas}}
         if path == "/api/admin/shards/metadata":
             if not self.metadata:
-                raise NotFound("shard_not_found", "there is no shard 'metadata'", 404)
+                raise NotFoundError("shard_not_found", "there is no shard 'metadata'", 404)
             return self.shard("metadata", self.metadata)
         assert path == "/api/admin/shards"
         return {"items": [self.shard(name, "voter" if name in self.on else "") for name in ("shard_001", "shard_002")]}
@@ -67,22 +67,22 @@ def patient(seconds: float) -> argparse.Namespace:
 
 @pytest.mark.parametrize("metadata", ["learner", ""])
 def test_a_drained_node_keeps_its_copy_of_the_metadata(metadata: str) -> None:
-    waiting.drained(Cluster([], 0, 1, metadata), patient(0), "node-3")  # type: ignore[arg-type]
+    waiting.until_drained(Cluster([], 0, 1, metadata), patient(0), "node-3")  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
     ("cluster", "why"),
     [
         (Cluster(on=["shard_002"], voters=0, learners=2), "1 replicas"),
-        (Cluster(on=[], voters=1, learners=0), "a vote on the metadata"),
-        (Cluster(on=[], voters=0, learners=0, metadata="voter"), "a vote on the metadata"),
+        (Cluster(on=[], voters=1, learners=0), "a metadata voter"),
+        (Cluster(on=[], voters=0, learners=0, metadata="voter"), "a metadata voter"),
         (Cluster(on=[], voters=0, learners=0, leaderless="shard_002"), "shard_002"),
         (Cluster(on=[], voters=0, learners=0, leaderless="metadata"), "metadata"),
     ],
 )
 def test_a_node_that_holds_something_still_is_not_drained(cluster: Cluster, why: str) -> None:
     with pytest.raises(AdminError, match=why):
-        waiting.drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
+        waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
 
 
 def test_who_waits_for_a_node_that_nobody_can_take_over_from_is_told(capsys: pytest.CaptureFixture[str]) -> None:
@@ -90,7 +90,7 @@ def test_who_waits_for_a_node_that_nobody_can_take_over_from_is_told(capsys: pyt
         for metadata, on in (("learner", ["shard_001"]), ("voter", [])):
             cluster = Cluster(on, voters=len(on), learners=0, metadata=metadata, spare=spare)
             with pytest.raises(AdminError):
-                waiting.drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
+                waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
             assert ("add a node" in capsys.readouterr().err) != spare
 
 
@@ -122,7 +122,7 @@ class Growing:
 )
 def test_shards_that_could_have_the_number_of_replicas_and_have_not_are_waited_for(cluster: Growing) -> None:
     with pytest.raises(AdminError, match="1 shards"):
-        waiting.replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
+        waiting.until_replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
@@ -135,7 +135,7 @@ def test_shards_that_could_have_the_number_of_replicas_and_have_not_are_waited_f
     ],
 )
 def test_replicas_that_no_node_can_take_are_not_waited_for(cluster: Growing) -> None:
-    waiting.replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
+    waiting.until_replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
 
 
 class Restarting:
@@ -159,22 +159,22 @@ class Restarting:
 
 
 def test_a_node_alone_may_be_restarted_although_it_has_no_others() -> None:
-    waiting.undisturbed(Restarting(), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
+    waiting.until_safe_to_restart(Restarting(), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
     ("amiss", "why"),
     [
-        ({"available": False}, "the metadata cannot be changed"),
+        ({"available": False}, "the metadata is not writable"),
         ({"down": 2}, "2 shards have no leader"),
         ({"unsettled": ["shard_001"]}, "replicas are still being changed: shard_001"),
         ({"unsettled": ["metadata"]}, "replicas are still being changed: metadata"),
-        ({"unreachable": [{"node_id": "node-1"}]}, "node-1 does not answer"),
+        ({"unreachable": [{"node_id": "node-1"}]}, "node-1 is not responding"),
         ({"health": "down"}, "node-1 is down"),
-        ({"lagging": 1}, "far behind"),
+        ({"lagging": 1}, "has a lagging replica"),
     ],
     ids=lambda value: "",
 )
 def test_no_node_may_be_restarted_while_another_is_missed(amiss: dict[str, object], why: str) -> None:
     with pytest.raises(AdminError, match=why):
-        waiting.undisturbed(Restarting(**amiss), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
+        waiting.until_safe_to_restart(Restarting(**amiss), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]

@@ -161,5 +161,5 @@ def test_a_value_that_keeps_its_quotes_is_warned_about() -> None:
     config = Config(http=Http(allow_insecure=True), node=Node(data_dir='"data"'))
 
     assert warnings(config) == [
-        "node.data_dir: '\"data\"' is taken with the blanks and quotes around it; 'data' is another"
+        "node.data_dir: '\"data\"' is used with its surrounding spaces and quotes; it differs from 'data'"
     ]

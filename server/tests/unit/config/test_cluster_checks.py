@@ -53,7 +53,7 @@ def test_a_peer_port_without_tls_stays_on_this_machine(host: str, fine: bool) ->
 def test_with_and_without_tls_at_once_is_a_contradiction(tmp_path: Path) -> None:
     (problem,) = check(Config(peer=replace(peer(tmp_path), allow_insecure=True)))
 
-    assert problem.startswith("peer.allow_insecure: is set although")
+    assert problem.startswith("peer.allow_insecure: conflicts with")
 
 
 @pytest.mark.parametrize("host", ["0.0.0.0", "::"])
@@ -84,7 +84,7 @@ def test_what_nodes_send_to_each_other_fits_into_a_frame(tmp_path: Path) -> None
     small = replace(peer(tmp_path), frame_bytes_max=32 * mib)
 
     (problem,) = check(Config(peer=small))
-    assert problem.startswith("peer.frame_bytes_max: 33554432 leaves no room for limits.batch_response_bytes_max")
+    assert problem.startswith("peer.frame_bytes_max: 33554432 is too small for limits.batch_response_bytes_max")
     assert check(Config(peer=small, limits=Limits(batch_response_bytes_max=31 * mib))) == []
     assert len(check(Config(peer=peer(tmp_path), raft=Raft(entry_bytes_max=64 * mib)))) == 1
     assert check(Config(peer=Peer(frame_bytes_max=mib))) == [], "a node alone sends nothing"

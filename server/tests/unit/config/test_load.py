@@ -150,12 +150,12 @@ def test_all_wrong_values_are_told_at_once(tmp_path: Path) -> None:
     found = problems(file, {"THEMIS_SHARDS_COUNT": "many"}, {"limits.headers_max": "1"})
 
     assert found.splitlines() == [
-        f"http.port ({file}:2): '80a' is not allowed; allowed is an integer from 0 to 65535",
-        f"raft.fsync ({file}:4): 2 is not allowed; allowed is true or false",
-        f"raft.tick_ms ({file}:5): true is not allowed; allowed is an integer from 5 to 10000",
-        f"log.level ({file}:7): 'loud' is not allowed; allowed is one of debug, error, info, warning",
-        "shards.count (THEMIS_SHARDS_COUNT): 'many' is not allowed; allowed is an integer from 1 to 1024",
-        "limits.headers_max (command line): '1' is not allowed; allowed is an integer from 8 to 1024",
+        f"http.port ({file}:2): '80a' is not allowed; expected an integer from 0 to 65535",
+        f"raft.fsync ({file}:4): 2 is not allowed; expected true or false",
+        f"raft.tick_ms ({file}:5): true is not allowed; expected an integer from 5 to 10000",
+        f"log.level ({file}:7): 'loud' is not allowed; expected one of debug, error, info, warning",
+        "shards.count (THEMIS_SHARDS_COUNT): 'many' is not allowed; expected an integer from 1 to 1024",
+        "limits.headers_max (command line): '1' is not allowed; expected an integer from 8 to 1024",
     ]
 
 
@@ -192,7 +192,7 @@ def test_a_value_without_quotes_that_stays_wrong_is_told_with_its_setting_and_li
     file = written(tmp_path, "[log]\nlevel = loud\n")
 
     assert problems(file) == (
-        f"log.level ({file}:2): 'loud' is not allowed; allowed is one of debug, error, info, warning"
+        f"log.level ({file}:2): 'loud' is not allowed; expected one of debug, error, info, warning"
     )
 
 
@@ -202,7 +202,7 @@ def test_a_value_without_quotes_that_stays_wrong_is_told_with_its_setting_and_li
         (b"[http\n", "is not TOML"),
         (b"[http]\nport = 1\nport = 2\n", "is not TOML"),
         (b"[http]\n# caf\xe9\n", ":2: is not UTF-8 text"),
-        (b"#" * (1 << 20) + b"#", "larger than"),
+        (b"#" * (1 << 20) + b"#", "too large"),
         (b"a = " + b"[" * 100_000, "nested too deeply"),
     ],
 )

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.config.settings import SETTINGS, Setting, Value
-from themis_server.config.values import ValueRefusedError, from_text, validate
+from themis_server.config.values import InvalidValueError, from_text, validate
 
 PORT = SETTINGS["http.port"]
 TIMEOUT = SETTINGS["limits.header_timeout_s"]
@@ -31,9 +31,9 @@ def test_an_integer_is_taken_within_its_bounds_only(number: int) -> None:
     if 0 <= number <= 65535:
         assert validate(PORT, number) == number == from_text(PORT, str(number))
     else:
-        with pytest.raises(ValueRefusedError, match="from 0 to 65535"):
+        with pytest.raises(InvalidValueError, match="from 0 to 65535"):
             validate(PORT, number)
-        with pytest.raises(ValueRefusedError):
+        with pytest.raises(InvalidValueError):
             from_text(PORT, str(number))
 
 
@@ -42,7 +42,7 @@ def test_a_number_is_taken_within_its_bounds_only(number: float) -> None:
     if 0.05 <= number <= 3600:
         assert validate(TIMEOUT, number) == number == from_text(TIMEOUT, repr(number))
     else:
-        with pytest.raises(ValueRefusedError, match=r"a number from 0\.05 to 3600"):
+        with pytest.raises(InvalidValueError, match=r"a number from 0\.05 to 3600"):
             from_text(TIMEOUT, repr(number))
 
 
@@ -78,13 +78,13 @@ def test_a_whole_number_is_a_number_too() -> None:
     ],
 )
 def test_a_value_of_another_type_or_shape_is_refused(setting: Setting, raw: object) -> None:
-    with pytest.raises(ValueRefusedError, match="is not allowed; allowed is"):
+    with pytest.raises(InvalidValueError, match="is not allowed; expected"):
         validate(setting, raw)
 
 
 @pytest.mark.parametrize("text", ["0x10", "1,000", "1 000", "1.000.000", "١", "", " ", "+-1", "1e999", "9" * 5000])
 def test_what_is_no_number_or_could_be_two_is_refused(text: str) -> None:
-    with pytest.raises(ValueRefusedError):
+    with pytest.raises(InvalidValueError):
         from_text(PORT, text)
 
 
@@ -134,7 +134,7 @@ def test_a_toml_value_of_a_near_type_is_understood(setting: Setting, raw: object
     ],
 )
 def test_what_could_be_meant_in_two_ways_is_refused_with_the_cause(setting: Setting, text: object, why: str) -> None:
-    with pytest.raises(ValueRefusedError, match=re.escape(why)):
+    with pytest.raises(InvalidValueError, match=re.escape(why)):
         validate(setting, text)
 
 
@@ -165,13 +165,13 @@ def test_no_text_does_anything_but_pass_or_be_refused(text: str) -> None:
     for setting in SETTINGS.values():
         try:
             value = from_text(setting, text)
-        except ValueRefusedError:
+        except InvalidValueError:
             continue
         assert validate(setting, list(value) if isinstance(value, tuple) else value) == value
 
 
 def test_a_long_value_is_not_repeated_at_full_length() -> None:
-    with pytest.raises(ValueRefusedError) as refused:
+    with pytest.raises(InvalidValueError) as refused:
         from_text(PORT, "x" * 10_000)
 
     assert len(str(refused.value)) < 200
@@ -180,7 +180,7 @@ def test_a_long_value_is_not_repeated_at_full_length() -> None:
 def test_a_secret_is_not_repeated() -> None:
     secret = Setting(section="s", key="token", kind="integer", default=0, description="d", maximum=1, secret=True)
 
-    with pytest.raises(ValueRefusedError) as refused:
+    with pytest.raises(InvalidValueError) as refused:
         from_text(secret, "hunter2")
 
     assert "hunter2" not in str(refused.value)

@@ -15,7 +15,7 @@ from themis_server.gateway.series import surrounding
 from themis_server.gateway.series.appending import BeyondRetention, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked
 from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.timeseries.given import given, samples
+from themis_server.timeseries.json_input import parse_points, parse_samples
 
 NOW = 20_089 * DAY_MS
 """Wednesday, 2025-01-01, where the clock of the node stands."""
@@ -54,7 +54,7 @@ async def test_retention_is_checked_where_each_series_has_one_point(node: Series
     await node.write("raw", HOST, [NOW], n=[1])
     await node.retain("raw", 2)
     sent = [{"tags": {"host": host}, "time": [time], "values": {"n": [7]}} for host, time in (("b", 5), ("c", NOW))]
-    alike = samples(json.dumps(sent).encode(), "ms", 9)
+    alike = parse_samples(json.dumps(sent).encode(), "ms", 9)
     assert alike is not None
 
     await refused(node.appending().append_given("app", "raw", GivenSamples(*alike)), ErrorCode.UNREADABLE_POINTS)
@@ -91,7 +91,7 @@ async def test_a_longer_retention_does_not_make_a_cut_window_whole(node: SeriesN
 
 async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> None:
     written = {f"h{n}": {"all": [n, n], f"own{n // 2}": [None, str(n) if n % 2 else n]} for n in range(400)}
-    series = [GivenSeries({"host": host}, given([2, 1], "ms", columns)) for host, columns in written.items()]
+    series = [GivenSeries({"host": host}, parse_points([2, 1], "ms", columns)) for host, columns in written.items()]
     await node.appending().append_given("app", "raw", series)
     await node.write("raw", {"host": "h0"}, [1], own0=["again"])
     written["h0"]["own0"] = [None, "again"]
@@ -103,7 +103,7 @@ async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> No
 
 
 async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(node: SeriesNode) -> None:
-    series = [GivenSeries({"host": str(n)}, given([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
+    series = [GivenSeries({"host": str(n)}, parse_points([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
     await node.appending().append_given("app", "raw", series)
 
     error = await refused(node.find("raw", aggregates=("sum",)), ErrorCode.INVALID_BODY)
@@ -114,7 +114,7 @@ async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(nod
 
 async def test_the_last_value_in_a_request_counts_whatever_fields_come_with_it(node: SeriesNode) -> None:
     sent: list[dict[str, list[Any]]] = [{"n": [1], "m": [1]}, {"n": [2]}, {"n": [3], "m": [3]}]
-    await node.appending().append_given("app", "raw", [GivenSeries(HOST, given([1], "ms", one)) for one in sent])
+    await node.appending().append_given("app", "raw", [GivenSeries(HOST, parse_points([1], "ms", one)) for one in sent])
     assert await values(node, "raw") == [{"n": [3], "m": [3]}]
 
 

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.schema.keys import NoKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey, row_key
 
 _VALUES = st.sampled_from([0, 1, 7, -1, "1", "a", "A", "a,b", "b%2C", "x/y", ""]) | st.integers() | st.text(max_size=3)
 _ASKED = _VALUES | st.sampled_from([None, 1.0, -0.0, 1.5, True, [1], [1, "a", None], {"a": 1}, 1e300])
@@ -23,7 +23,7 @@ def _store(rows: list[dict[str, Any]], *key: str) -> MemoryStore:
     store = MemoryStore()
     named = {}
     for row in rows:
-        with suppress(NoKey):  # such a row cannot be written
+        with suppress(InvalidPrimaryKey):  # such a row cannot be written
             named[row_key(row, key).name] = row
     store.create("rows", [{"_key": name, **row} for name, row in named.items()])
     store.row_keys["rows"] = key

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from themis_server._generated.names import key_of
-from themis_server.schema.keys import NoKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey, row_key
 
 
 def test_a_key_is_the_text_of_its_values() -> None:
@@ -24,6 +24,6 @@ def test_values_with_commas_are_told_apart() -> None:
 
 @pytest.mark.parametrize("value", [None, 1.5, True, [1], "a/b", ""])
 def test_what_can_be_no_key_is_named(value: Any) -> None:
-    with pytest.raises(NoKey) as caught:
+    with pytest.raises(InvalidPrimaryKey) as caught:
         row_key({"a": value}, ["a"])
     assert caught.value.column == "a"

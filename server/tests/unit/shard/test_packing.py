@@ -13,8 +13,8 @@ from themis_server.metadata.catalog import CollectionOptions
 from themis_server.shard import packing
 from themis_server.shard.packing import Packing
 from themis_server.storage import keys
-from themis_server.timeseries.given import given
-from themis_server.timeseries.rows import MANY
+from themis_server.timeseries.json_input import parse_points
+from themis_server.timeseries.rows import MULTI_SERIES
 
 HOSTS = [f"h{number}" for number in range(30)]
 
@@ -25,7 +25,7 @@ class Measured(SeriesNode):
     async def append(self, days: int, *, part_bytes_max: int = 1 << 20) -> None:
         times = [day * DAY_MS + second * 1000 for day in range(days) for second in range(50)]
         series = [
-            GivenSeries({"host": host}, given(times, "ms", {"n": list(range(number, number + len(times)))}))
+            GivenSeries({"host": host}, parse_points(times, "ms", {"n": list(range(number, number + len(times)))}))
             for number, host in enumerate(HOSTS)
         ]
         appended, _ = await self.appending(part_bytes_max).append_given("app", "cpu", series)
@@ -44,7 +44,7 @@ class Measured(SeriesNode):
             key
             for group in range(1, SHARDS + 1)
             for key, _ in self.state.scan(*keys.points_range(group, collection))
-            if key[-24:-8] == MANY
+            if key[-24:-8] == MULTI_SERIES
         ]
         return len(rows)
 

@@ -19,16 +19,16 @@ from themis_server.statemachine.command import (
 )
 from themis_server.storage import keys
 from themis_server.timeseries.columns import Kind
-from themis_server.timeseries.rows import Gathered, Given
+from themis_server.timeseries.rows import RawPoints, RowBuilder
 
 DAY = 200_000
 ALL = PointsPart(SHARD, 0, 1, b"", 1, DAY + 1000, b"", 1 << 20)
 
 
 def rows(*series: int, bucket: int = DAY) -> tuple[PointRow, ...]:
-    gathered = Gathered()
+    gathered = RowBuilder()
     for one in series:
-        gathered.add(one.to_bytes(16), Given([5], (("f", Kind.FLOAT),), [[1.5]]))
+        gathered.add(one.to_bytes(16), RawPoints([5], (("f", Kind.FLOAT),), [[1.5]]))
     return tuple([PointRow(1, bucket, row) for _, row in gathered.rows()])
 
 

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from themis_server.timeseries.columns import Kind
 from themis_server.timeseries.line_protocol import Precision, parse
-from themis_server.timeseries.rows import Given
+from themis_server.timeseries.rows import RawPoints
 from themis_server.timeseries.tags import RESERVED
 
 TYPES = {Kind.FLOAT: float, Kind.INTEGER: int, Kind.BOOLEAN: bool, Kind.TEXT: str}
@@ -20,7 +20,7 @@ Found = dict[tuple[str, tuple[tuple[str, str], ...]], dict[int, dict[str, Any]]]
 def read(body: bytes | str, precision: Precision = "ns", errors: int = 0) -> Found:
     """Return (measurement, tags) -> time -> field -> value."""
     parsed = parse(body.encode() if isinstance(body, str) else body, NOW, precision)
-    assert parsed.refused == errors, parsed.errors
+    assert parsed.rejected == errors, parsed.errors
     found: Found = {}
     for measurement, some in parsed.series.items():
         for tags, (times, fields, columns, absent) in some:
@@ -45,8 +45,8 @@ def test_lines_of_a_series_become_its_columns() -> None:
     first, second = parsed.series["m"]
     assert (first.tags, second.tags, parsed.accepted) == ({"a": "1"}, {"a": "2"}, 3)
     fields = (("x", Kind.INTEGER), ("y", Kind.FLOAT))
-    assert first.points == Given([10, 20], fields, [[1, 3], [2.0, 4.0]])
-    assert second.points == Given([10], fields, [[5], [6.0]])
+    assert first.points == RawPoints([10, 20], fields, [[1, 3], [2.0, 4.0]])
+    assert second.points == RawPoints([10], fields, [[5], [6.0]])
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_integers_beside_decimals_are_decimals() -> None:
         ("m =1 5", "invalid field format"),
         ("m v=1, 5", "invalid field format"),
         ("m a=1=2,3 5", "invalid field format"),
-        ('m v="open 5', "a text does not end"),
+        ('m v="open 5', "unterminated string"),
         ("m v=abc 5", "invalid value 'abc'"),
         ("m v=nan 5", "invalid value 'nan'"),
         ("m v=1_000 5", "invalid value '1_000'"),
@@ -114,13 +114,13 @@ def test_integers_beside_decimals_are_decimals() -> None:
         (f"m,a={'x' * 5000} v=1 5", "at most 4096 bytes"),
         (f"m {'x' * 300}=1 5", "at most 256 characters"),
         (",a=1 v=1 5", "missing measurement"),
-        ('m good="x" 5', "field good is a text, and a number in a line before"),
+        ('m good="x" 5', "field good is a string, but was a number in an earlier line"),
     ],
 )
 def test_a_bad_line_is_named_and_the_others_count(line: str, reason: str) -> None:
     parsed = parse(f"m good=1i 1\n{line}\nm good=2i 2".encode(), NOW)
     assert [(error.line, reason in error.reason) for error in parsed.errors] == [(2, True)], parsed.errors
-    assert (parsed.accepted, parsed.refused) == (2, 1)
+    assert (parsed.accepted, parsed.rejected) == (2, 1)
     (one,) = parsed.series["m"]
     assert one.points.values == [[1, 2]]
 
@@ -131,7 +131,7 @@ def test_a_line_that_is_not_utf8_is_refused() -> None:
 
 def test_of_many_errors_the_first_are_told() -> None:
     parsed = parse(b"\n".join([b"m v=x"] * 1000), NOW)
-    assert (parsed.refused, [error.line for error in parsed.errors]) == (1000, list(range(1, 21)))
+    assert (parsed.rejected, [error.line for error in parsed.errors]) == (1000, list(range(1, 21)))
 
 
 names = st.text(st.characters(exclude_categories=["Cs"], exclude_characters="\\\n\r\t\0"), min_size=1).filter(
@@ -173,7 +173,7 @@ def test_whatever_is_written_by_the_rules_is_read(lines: list[tuple[str, dict[st
 @given(st.binary() | st.text('m,= "\\\n#1i.', max_size=60).map(str.encode))
 def test_nothing_breaks_the_parser(body: bytes) -> None:
     parsed = parse(body, NOW)
-    assert parsed.accepted + parsed.refused <= body.count(b"\n") + 1
+    assert parsed.accepted + parsed.rejected <= body.count(b"\n") + 1
 
 
 def test_sparse_series_share_a_limit_and_the_others_are_taken() -> None:
@@ -183,7 +183,7 @@ def test_sparse_series_share_a_limit_and_the_others_are_taken() -> None:
     parsed = parse("\n".join([*sparse, *alternating]).encode(), 0)
 
     assert [one.tags["host"] for one in parsed.series["m"]] == ["a", "c"]
-    assert (parsed.accepted, parsed.refused) == (2200, 1100)
+    assert (parsed.accepted, parsed.rejected) == (2200, 1100)
     assert "1,100 different fields in 1,100 lines" in parsed.errors[0].reason
 
 

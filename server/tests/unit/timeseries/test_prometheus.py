@@ -13,10 +13,16 @@ from google.protobuf import descriptor_pb2, descriptor_pool, message_factory  # 
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.timeseries.matching import BadMatcher, Matcher, matching
+from themis_server.timeseries.matching import InvalidMatcher, Matcher, compile_matchers
 from themis_server.timeseries.points import Column, Points, Series
-from themis_server.timeseries.prometheus import answer, asked, decompressed, written, written_v2
-from themis_server.timeseries.protobuf import BadMessage
+from themis_server.timeseries.prometheus import (
+    decode_read,
+    decode_write,
+    decode_write_v2,
+    decompress,
+    encode_read_response,
+)
+from themis_server.timeseries.protobuf import InvalidMessage
 
 STALE = 0x7FF0000000000002
 
@@ -85,7 +91,7 @@ times = st.integers(-(2**40), 2**40)
     )
 )
 def test_samples_are_read_as_they_were_written(series: dict[frozenset[tuple[str, str]], dict[int, float]]) -> None:
-    found = written(sent(*(one(dict(labels), list(samples.items())) for labels, samples in series.items())))
+    found = decode_write(sent(*(one(dict(labels), list(samples.items())) for labels, samples in series.items())))
     assert found.samples == sum(map(len, series.values()))
     read = {frozenset(some.tags.items()): some for some in found.series}
     assert read.keys() == series.keys()
@@ -96,12 +102,12 @@ def test_samples_are_read_as_they_were_written(series: dict[frozenset[tuple[str,
 
 def test_a_stale_marker_comes_back_with_its_bits() -> None:
     stale = struct.unpack("<d", struct.pack("<Q", STALE))[0]
-    found = written(sent(one({"__name__": "up"}, [(1, 1.0), (2, stale)])))
+    found = decode_write(sent(one({"__name__": "up"}, [(1, 1.0), (2, stale)])))
     values = np.array(found.series[0].points.values[0])
     assert values.view(np.uint64)[1] == STALE
     series = Series({}, Points(np.array([1, 2]), {"value": Column(values)}))
     # Not read as a message: protobuf in pure Python, which the etcd extra asks for, knows one NaN only.
-    assert struct.pack("<Q", STALE) in bytes(cramjam.snappy.decompress_raw(answer([[series]])))
+    assert struct.pack("<Q", STALE) in bytes(cramjam.snappy.decompress_raw(encode_read_response([[series]])))
 
 
 def test_metadata_and_histograms_are_passed_over_and_an_empty_label_is_none() -> None:
@@ -112,22 +118,22 @@ def test_metadata_and_histograms_are_passed_over_and_an_empty_label_is_none() ->
         ],
         metadata=[{"type": 1, "metric_family_name": "up"}],
     )
-    found = written(request.SerializeToString())
+    found = decode_write(request.SerializeToString())
     assert [some.tags for some in found.series] == [{"__name__": "up"}]
     assert (found.samples, found.histograms) == (1, 1)
 
 
 def test_a_series_that_comes_twice_is_one() -> None:
-    found = written(sent(one({"a": "b"}, [(2, 2.0), (1, 1.0)]), one({"a": "b"}, [(3, 3.0), (2, 4.0)])))
+    found = decode_write(sent(one({"a": "b"}, [(2, 2.0), (1, 1.0)]), one({"a": "b"}, [(3, 3.0), (2, 4.0)])))
     assert len(found.series) == 1
     assert found.series[0].points.times == [2 * 10**6, 10**6, 3 * 10**6, 2 * 10**6]
     assert found.series[0].points.values[0] == [2.0, 1.0, 3.0, 4.0]
 
 
 def test_series_whose_labels_cannot_be_tags_are_refused_alone() -> None:
-    found = written(sent(one({"a": "b"}, [(1, 1.0)]), one({"a": "x" * 5000}, [(1, 1.0)]), one({}, [(1, 1.0)])))
+    found = decode_write(sent(one({"a": "b"}, [(1, 1.0)]), one({"a": "x" * 5000}, [(1, 1.0)]), one({}, [(1, 1.0)])))
     assert [some.tags for some in found.series] == [{"a": "b"}]
-    assert len(found.refused) == 2
+    assert len(found.rejected) == 2
 
 
 def test_answers_are_what_prometheus_reads() -> None:
@@ -136,7 +142,7 @@ def test_answers_are_what_prometheus_reads() -> None:
         {"value": Column(np.array([1, 2, 3]), np.array([True, True, False]))},
     )
     text = Points(np.array([1]), {"value": Column(np.array(["x"], object))})
-    body = answer([[Series({"job": "b", "__name__": "a"}, points)], [], [Series({"t": "x"}, text)]])
+    body = encode_read_response([[Series({"job": "b", "__name__": "a"}, points)], [], [Series({"t": "x"}, text)]])
     response = MESSAGES["ReadResponse"].FromString(bytes(cramjam.snappy.decompress_raw(body)))
     assert [len(result.timeseries) for result in response.results] == [1, 0, 1]
     first = response.results[0].timeseries[0]
@@ -149,7 +155,7 @@ def test_questions_are_read() -> None:
     request = MESSAGES["ReadRequest"](
         queries=[{"start_timestamp_ms": -1, "end_timestamp_ms": 2, "matchers": matchers}, {"end_timestamp_ms": 2**62}]
     )
-    first, second = asked(request.SerializeToString())
+    first, second = decode_read(request.SerializeToString())
     assert (first.start, first.end) == (-(10**6), 2 * 10**6)
     assert first.matchers == (
         Matcher("n0", "=", "v"),
@@ -158,8 +164,8 @@ def test_questions_are_read() -> None:
         Matcher("n3", "!~", "v"),
     )
     assert 2**62 < second.end < 2**63
-    with pytest.raises(BadMessage, match="no matcher of type 4"):
-        asked(MESSAGES["ReadRequest"](queries=[{"matchers": [{"type": 4}]}]).SerializeToString())
+    with pytest.raises(InvalidMessage, match="unknown matcher type 4"):
+        decode_read(MESSAGES["ReadRequest"](queries=[{"matchers": [{"type": 4}]}]).SerializeToString())
 
 
 @pytest.mark.parametrize(
@@ -175,16 +181,16 @@ def test_questions_are_read() -> None:
     ],
 )
 def test_matchers_mean_whole_labels_and_a_missing_one_is_empty(matcher: Matcher, fitting: list[dict[str, str]]) -> None:
-    fits = matching([matcher])
+    fits = compile_matchers([matcher])
     assert [tags for tags in ({"job": "node"}, {"job": "nodes"}, {}) if fits(tags)] == fitting
 
 
 def test_regular_expressions_have_to_be_some_and_to_end() -> None:
-    with pytest.raises(BadMatcher, match="no regular expression"):
-        matching([Matcher("a", "=~", "(")])
-    with pytest.raises(BadMatcher, match="no regular expression of RE2"):
-        matching([Matcher("a", "=~", "(?=a)a")])
-    assert not matching([Matcher("a", "=~", "(a|aa)+")])({"a": "a" * 4000 + "!"})
+    with pytest.raises(InvalidMatcher, match="not a valid RE2 regular expression"):
+        compile_matchers([Matcher("a", "=~", "(")])
+    with pytest.raises(InvalidMatcher, match="not a valid RE2 regular expression"):
+        compile_matchers([Matcher("a", "=~", "(?=a)a")])
+    assert not compile_matchers([Matcher("a", "=~", "(a|aa)+")])({"a": "a" * 4000 + "!"})
 
 
 @pytest.mark.parametrize(
@@ -199,7 +205,7 @@ def test_regular_expressions_have_to_be_some_and_to_end() -> None:
     ],
 )
 def test_regular_expressions_are_those_of_prometheus(pattern: str, fitting: str, other: str) -> None:
-    fits = matching([Matcher("a", "=~", pattern)])
+    fits = compile_matchers([Matcher("a", "=~", pattern)])
     assert (fits({"a": fitting}), fits({"a": other})) == (True, False)
 
 
@@ -217,52 +223,52 @@ def test_version_2_has_its_labels_in_a_table() -> None:
         {"samples": samples},
     )
 
-    found = written_v2(data)
+    found = decode_write_v2(data)
 
     ((tags, points),) = found.series
     assert (tags, points.times, points.values) == ({"job": "nöde"}, [-5_000_000, 7_000_000], [[1.5, 0.0]])
-    assert (found.samples, found.histograms, found.exemplars, found.refused) == (4, 2, 1, ["a series has no labels"])
+    assert (found.samples, found.histograms, found.exemplars, found.rejected) == (4, 2, 1, ["a series has no labels"])
 
 
 @pytest.mark.parametrize(
     ("references", "complaint"), [([1], "without a value"), ([1, 3], "symbol 3"), ([1, 2] * 2, "twice")]
 )
 def test_references_of_version_2_are_checked(references: list[int], complaint: str) -> None:
-    with pytest.raises(BadMessage, match=complaint):
-        written_v2(sent_v2(["", "a", "b"], {"labels_refs": references, "samples": [{}]}))
+    with pytest.raises(InvalidMessage, match=complaint):
+        decode_write_v2(sent_v2(["", "a", "b"], {"labels_refs": references, "samples": [{}]}))
 
 
 def test_a_short_request_cannot_stand_for_huge_labels() -> None:
-    with pytest.raises(BadMessage, match="characters of labels"):
-        written_v2(sent_v2(["", "x" * 10**6], {"labels_refs": [1] * 100, "samples": [{}]}))
+    with pytest.raises(InvalidMessage, match="characters of labels"):
+        decode_write_v2(sent_v2(["", "x" * 10**6], {"labels_refs": [1] * 100, "samples": [{}]}))
 
 
 def test_one_version_is_not_taken_for_an_empty_request_of_the_other() -> None:
-    with pytest.raises(BadMessage, match="remote write 2"):
-        written(sent_v2(["", "a"], {"labels_refs": [1, 1], "samples": [{}]}))
-    with pytest.raises(BadMessage, match="remote write 1"):
-        written_v2(sent(one({"a": "b"}, [(1, 1.0)])))
+    with pytest.raises(InvalidMessage, match="remote write 2"):
+        decode_write(sent_v2(["", "a"], {"labels_refs": [1, 1], "samples": [{}]}))
+    with pytest.raises(InvalidMessage, match="remote write 1"):
+        decode_write_v2(sent(one({"a": "b"}, [(1, 1.0)])))
 
 
 def test_bodies_are_checked_before_they_are_unpacked() -> None:
     body = bytes(cramjam.snappy.compress_raw(b"x" * 1000))
-    assert decompressed(body, 1000) == b"x" * 1000
-    with pytest.raises(BadMessage, match="at most 999"):
-        decompressed(body, 999)
+    assert decompress(body, 1000) == b"x" * 1000
+    with pytest.raises(InvalidMessage, match="limit 999"):
+        decompress(body, 999)
     for wrong in (b"", b"\xff" * 20, b"\x05abc", body[:-1]):
-        with pytest.raises(BadMessage):
-            decompressed(wrong, 1000)
+        with pytest.raises(InvalidMessage):
+            decompress(wrong, 1000)
 
 
 @given(st.binary())
 def test_other_bytes_are_refused_or_say_little(data: bytes) -> None:
-    for read in (written, asked):
-        with suppress(BadMessage):
+    for read in (decode_write, decode_read):
+        with suppress(InvalidMessage):
             read(data)
 
 
 def test_a_cut_off_message_is_refused() -> None:
     data = sent(one({"__name__": "up"}, [(1, 1.0)]))
     for length in range(1, len(data)):
-        with pytest.raises(BadMessage):
-            written(data[:length])
+        with pytest.raises(InvalidMessage):
+            decode_write(data[:length])

@@ -11,12 +11,12 @@ import numpy as np
 import pytest
 
 from themis_server.shard.wire import Pointed
-from themis_server.timeseries.blocks import unpacked
-from themis_server.timeseries.given import given, samples
-from themis_server.timeseries.packing import steps
+from themis_server.timeseries.blocks import decode_block
+from themis_server.timeseries.compaction import compaction_steps
+from themis_server.timeseries.json_input import parse_points, parse_samples
 from themis_server.timeseries.points import Points
-from themis_server.timeseries.reading import of_bucket, together
-from themis_server.timeseries.rows import DAY_NS, MANY, Gathered, UnreadablePoints, check, only
+from themis_server.timeseries.reading import assemble_series, read_bucket
+from themis_server.timeseries.rows import DAY_NS, MULTI_SERIES, CorruptPoints, RowBuilder, check, filter_row
 
 A, B, C = bytes([1] * 16), bytes([2] * 16), bytes([3] * 16)
 Written = dict[bytes, dict[int, dict[str, Any]]]
@@ -36,9 +36,9 @@ def shown(points: Points) -> dict[int, dict[str, Any]]:
     return found
 
 
-def gather(series: bytes, times: list[int], values: dict[str, list[Any]], into: Gathered | None = None) -> Gathered:
-    gathered = into or Gathered()
-    points = given([0] * len(times), "ms", values)
+def gather(series: bytes, times: list[int], values: dict[str, list[Any]], into: RowBuilder | None = None) -> RowBuilder:
+    gathered = into or RowBuilder()
+    points = parse_points([0] * len(times), "ms", values)
     gathered.add(series, points._replace(times=times))
     return gathered
 
@@ -53,7 +53,7 @@ class Bucket:
         self.version = 0
 
     def write(self, random: Random) -> None:
-        gathered = Gathered()
+        gathered = RowBuilder()
         for series in random.sample([A, B, C], random.randint(1, 3)):
             times = [random.randrange(200) for _ in range(random.randint(1, 8))]
             names = random.sample(["f", "i", "b", "t"], random.randint(1, 4))
@@ -66,7 +66,7 @@ class Bucket:
         ((_, row),) = gathered.rows()
         check(row)
         self.version += 1
-        self.rows[place(MANY, self.version)] = row
+        self.rows[place(MULTI_SERIES, self.version)] = row
 
     def delete(self, series: bytes) -> None:
         self.version += 1
@@ -74,7 +74,7 @@ class Bucket:
         self.written.pop(series, None)
 
     def pack(self, *, is_over: bool, until: int | None = None) -> None:
-        for step in list(steps(sorted(self.rows.items()), self.deleted, is_over=is_over))[:until]:
+        for step in list(compaction_steps(sorted(self.rows.items()), self.deleted, is_over=is_over))[:until]:
             for series, version in step.replaced:
                 del self.rows[place(series, version)]
             for series, version, block in step.blocks:
@@ -82,7 +82,7 @@ class Bucket:
                 self.rows[place(series, version)] = block
 
     def read(self) -> Written:
-        found = of_bucket(sorted(self.rows.items()), self.deleted)
+        found = read_bucket(sorted(self.rows.items()), self.deleted)
         return {series: shown(points) for series, points in found.items()}
 
 
@@ -95,7 +95,7 @@ def _value(name: str, random: Random) -> Any:
 
 @pytest.mark.parametrize("seed", range(60))
 def test_what_was_written_is_read_however_it_is_packed(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("themis_server.timeseries.packing._BYTES", 1)  # a step for each block
+    monkeypatch.setattr("themis_server.timeseries.compaction._STEP_BYTES", 1)  # a step for each block
     random, bucket = Random(seed), Bucket()
     for _ in range(40):
         event = random.random()
@@ -115,13 +115,13 @@ def test_what_was_written_is_read_however_it_is_packed(seed: int, monkeypatch: p
 def test_rows_of_the_same_series_and_fields_are_read_as_they_were_written(seed: int) -> None:
     random, bucket = Random(seed), Bucket()
     for turn in range(30):
-        gathered = Gathered()
+        gathered = RowBuilder()
         for series in (A, B):
             time, value = turn if random.random() < 0.95 else random.randrange(30), random.random()
             gather(series, [time], {"f": [value], "i": [turn]}, gathered)
             bucket.written.setdefault(series, {})[time] = {"f": value, "i": turn}
         bucket.version += 1
-        bucket.rows[place(MANY, bucket.version)] = gathered.rows()[0][1]
+        bucket.rows[place(MULTI_SERIES, bucket.version)] = gathered.rows()[0][1]
         if random.random() < 0.1:
             bucket.delete(random.choice([A, B]))
         found = bucket.read()
@@ -138,16 +138,16 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
         {"i": [random.randrange(9)], "t": [random.choice("a]é")], "f": [random.random()], "b": [random.random() < 0.5]}
         for _ in series
     ]
-    alone = Gathered()
+    alone = RowBuilder()
     for uuid, time, values in zip(series, times, columns, strict=True):
-        alone.add(uuid, given(time, "s", values))
+        alone.add(uuid, parse_points(time, "s", values))
     tags = [{"host": f'"}}]{at}'} for at in range(len(series))]
     sent = [
         {"values": dict(random.sample(list(values.items()), 4)) if at else values, "time": times[at], "tags": tags[at]}
         for at, values in enumerate(columns)
     ]
 
-    found = samples(json.dumps(sent, indent=seed % 2 or None, ensure_ascii=False).encode(), "s", len(series))
+    found = parse_samples(json.dumps(sent, indent=seed % 2 or None, ensure_ascii=False).encode(), "s", len(series))
 
     assert found is not None
     known = list(dict.fromkeys(series))
@@ -172,7 +172,7 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
 )
 def test_series_that_are_not_alike_are_looked_at_apart(times: list[list[Any]], columns: list[dict[str, Any]]) -> None:
     sent = [{"time": time, "values": values} for time, values in zip(times, columns, strict=True)]
-    assert samples(json.dumps(sent).encode(), "ms", 9) is None
+    assert parse_samples(json.dumps(sent).encode(), "ms", 9) is None
 
 
 _SAMPLE = b'{"time":[1],"values":{"a":[1],"b":[2]}}'
@@ -197,12 +197,12 @@ _SAMPLE = b'{"time":[1],"values":{"a":[1],"b":[2]}}'
 )
 def test_what_is_odd_is_left_to_the_decoder(odd: bytes) -> None:
     for pair in ((_SAMPLE, odd), (odd, _SAMPLE), (odd, odd)):
-        assert samples(b"[%b,%b]" % pair, "ms", 2) is None
+        assert parse_samples(b"[%b,%b]" % pair, "ms", 2) is None
 
 
 @pytest.mark.parametrize(("count", "are_read"), [(0, False), (1, False), (2, True), (3, True), (4, False)])
 def test_a_few_are_read_together(count: int, are_read: bool) -> None:
-    assert (samples(b"[%b]" % b",".join([_SAMPLE] * count), "ms", 3) is not None) is are_read
+    assert (parse_samples(b"[%b]" % b",".join([_SAMPLE] * count), "ms", 3) is not None) is are_read
 
 
 def test_readings_take_little_room() -> None:
@@ -210,7 +210,7 @@ def test_readings_take_little_room() -> None:
     gathered = gather(A, times, {"celsius": [round(random.gauss(21, 0.5), 1) for _ in times]})
     ((_, row),) = gathered.rows()
 
-    (step,) = steps([(place(MANY, 1), row)], {}, is_over=True)
+    (step,) = compaction_steps([(place(MULTI_SERIES, 1), row)], {}, is_over=True)
 
     ((_, _, block),) = step.blocks
     assert len(block) < 2.6 * len(times)
@@ -223,9 +223,9 @@ def test_points_of_several_days_are_a_row_each() -> None:
     rows = gathered.rows()
 
     assert len(rows) == 3
-    stored = [(bucket.to_bytes(4) + place(MANY, 1), row) for bucket, row in sorted(rows)]
+    stored = [(bucket.to_bytes(4) + place(MULTI_SERIES, 1), row) for bucket, row in sorted(rows)]
 
-    found = together([Pointed("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
+    found = assemble_series([Pointed("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
     assert shown(found[A]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
     assert shown(found[B]) == {DAY_NS: {"f": 9.0, "t": "e"}}
 
@@ -236,44 +236,44 @@ def test_others_are_left_out_of_a_row() -> None:
     gather(C, [2, 4], {"i": [5, 6], "t": ["x", None]}, gathered)
     ((_, row),) = gathered.rows()
 
-    few = only(row, frozenset([A, C]))
+    few = filter_row(row, frozenset([A, C]))
 
     check(few)
-    found = of_bucket([(place(MANY, 1), few)], {})
+    found = read_bucket([(place(MULTI_SERIES, 1), few)], {})
     assert {series: shown(points) for series, points in found.items()} == {
         A: {1: {}, 3: {"f": 1.0}},
         C: {2: {"i": 5, "t": "x"}, 4: {"i": 6}},
     }
-    assert only(row, frozenset([bytes(15) + b"\7"])) == b""
+    assert filter_row(row, frozenset([bytes(15) + b"\7"])) == b""
 
 
 def test_a_field_of_several_types_is_one_column() -> None:
     rows = []
     for version, value in enumerate([1, 2.5, True, "x"], 1):
         ((_, row),) = gather(A, [version], {"v": [value]}).rows()
-        rows.append((place(MANY, version), row))
+        rows.append((place(MULTI_SERIES, version), row))
 
-    assert shown(of_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
-    assert [point["v"] for point in shown(of_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
+    assert shown(read_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
+    assert [point["v"] for point in shown(read_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
 
 
 def test_a_block_of_several_types_is_one_of_texts_for_the_release_before() -> None:
     rows = [
-        (place(MANY, time), gather(A, [time], {"v": [value]}).rows()[0][1])
+        (place(MULTI_SERIES, time), gather(A, [time], {"v": [value]}).rows()[0][1])
         for time, value in enumerate([2.5, True, "x"], 1)
     ]
-    (step,) = steps(rows, {}, is_over=True)
+    (step,) = compaction_steps(rows, {}, is_over=True)
     ((_, _, block),) = step.blocks
 
     released = msgspec.defstruct("Block", ["count", "times", "columns"], array_like=True)
     as_released = block[:1] + msgspec.msgpack.encode(msgspec.msgpack.decode(block[1:], type=released))
 
-    assert unpacked(as_released).fields["v"].values.tolist() == ["2.5", "true", "x"]
-    assert unpacked(block).fields["v"].values.tolist() == [2.5, True, "x"]
+    assert decode_block(as_released).fields["v"].values.tolist() == ["2.5", "true", "x"]
+    assert decode_block(block).fields["v"].values.tolist() == [2.5, True, "x"]
 
 
 def test_what_is_no_row_is_refused() -> None:
     ((_, row),) = gather(A, [1], {"f": [1.0]}).rows()
     for wrong in (b"", b"\2" + row[1:], row[:-3], row[:5] + row[21:]):
-        with pytest.raises((UnreadablePoints, ValueError)):
+        with pytest.raises((CorruptPoints, ValueError)):
             check(wrong)

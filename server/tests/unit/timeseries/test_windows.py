@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from themis_server.timeseries.grids import InvalidWindow, WindowSize, parse_window_size
 from themis_server.timeseries.points import Column, Points, Series
-from themis_server.timeseries.steps import BadWindows, Every, every_from
-from themis_server.timeseries.windows import Aggregate, Windows, windows
+from themis_server.timeseries.windows import Aggregate, WindowQuery, aggregate_windows
 
 SECOND = 10**9
 SUM = Aggregate("sum", "v")
@@ -45,11 +45,11 @@ def rows(answer: Series) -> list[tuple[Any, ...]]:
 
 
 def ask(
-    some: Series | list[Series], every: Every, *functions: str, field: str = "v", **others: Any
+    some: Series | list[Series], every: WindowSize, *functions: str, field: str = "v", **others: Any
 ) -> list[list[tuple[Any, ...]]]:
     wanted = {function: Aggregate(function, field) for function in functions}
     given_series = [some] if isinstance(some, Series) else some
-    return [rows(answer) for answer in windows(given_series, Windows(wanted, every, **others))]
+    return [rows(answer) for answer in aggregate_windows(given_series, WindowQuery(wanted, every, **others))]
 
 
 values = st.integers(-(2**62), 2**62) | st.none()
@@ -107,7 +107,7 @@ def test_days_weeks_and_months_are_those_of_a_time_zone(every: str, rule: str) -
     times = moments.as_unit("ns").asi8.tolist()
     sizes = pd.Series(1, moments.tz_convert(zone)).resample(rule, closed="left", label="left").sum()
     expected = [(pd.Timestamp(str(moment)).value, size) for moment, size in sizes.items() if size]
-    assert ask(series(times, v=[1] * len(times)), every_from(every, zone), "count") == [expected]
+    assert ask(series(times, v=[1] * len(times)), parse_window_size(every, zone), "count") == [expected]
 
 
 def test_long_series_have_what_pandas_finds_whether_their_times_are_alike_or_not() -> None:
@@ -148,9 +148,9 @@ def test_texts_and_booleans_have_first_last_and_count() -> None:
     points = series([1, 2, 3, 11], text=["a", None, "c", "d"], on=[True, False, None, None])
     assert ask(points, 10, "first", "last", "count", field="text") == [[(0, "a", "c", 2), (10, "d", "d", 1)]]
     assert ask(points, 10, "first", "last", "count", field="on") == [[(0, True, False, 2)]]
-    with pytest.raises(BadWindows, match="avg needs numbers"):
+    with pytest.raises(InvalidWindow, match="avg needs numbers"):
         ask(points, 10, "avg", field="text")
-    with pytest.raises(BadWindows, match="rate needs numbers"):
+    with pytest.raises(InvalidWindow, match="rate needs numbers"):
         ask(points, 10, "rate", field="on")
 
 
@@ -205,14 +205,14 @@ def test_series_that_share_tags_are_taken_together() -> None:
         series([5, 11], {"host": "a", "core": "1"}, v=[3, 4]),
     ]
     wanted = {"middle": Aggregate("p50", "v"), "last": Aggregate("last", "v"), "more": Aggregate("increase", "v")}
-    answer = windows(some, Windows(wanted, 10, by=("host",)))
+    answer = aggregate_windows(some, WindowQuery(wanted, 10, by=("host",)))
     assert [one.tags for one in answer] == [{"host": "a"}, {"host": "b"}]
     assert [rows(one) for one in answer] == [
         [(0, 2.0, 3, None), (10, 3.0, 4, 2)],
         [(0, 10.0, 10, None), (10, 20.0, 20, 10)],
     ]
     assert ask(some, None, "count", "rate", by=()) == [[(0, 6, pytest.approx(1e8 + 10 / 12 * 1e9 + 1 / 6 * 1e9))]]
-    assert [one.tags for one in windows(some, Windows(wanted, 10, by=("rack", "host")))] == [
+    assert [one.tags for one in aggregate_windows(some, WindowQuery(wanted, 10, by=("rack", "host")))] == [
         {"host": "a"},
         {"host": "b"},
     ]
@@ -228,7 +228,7 @@ def test_percentiles_of_groups_are_those_of_all_their_points(parts: list[tuple[s
     some = [series(sorted(points), {"tag": tag}, v=[points[time] for time in sorted(points)]) for tag, points in parts]
     table = pd.DataFrame([(tag, time // 20 * 20, value) for tag, points in parts for time, value in points.items()])
     expected = table.groupby([0, 1])[2].quantile(0.9)
-    answer = windows(some, Windows({"p": Aggregate("p90", "v")}, 20, by=("tag",)))
+    answer = aggregate_windows(some, WindowQuery({"p": Aggregate("p90", "v")}, 20, by=("tag",)))
     found = {(one.tags["tag"], time): value for one in answer for time, value in rows(one)}
     assert found == pytest.approx(expected.to_dict())
 
@@ -236,13 +236,15 @@ def test_percentiles_of_groups_are_those_of_all_their_points(parts: list[tuple[s
 def test_fields_that_only_some_series_have_leave_gaps() -> None:
     some = [series([0, 10], {"host": "a"}, v=[1, 2]), series([0], {"host": "b"}, other=[5])]
     wanted = {"v": Aggregate("sum", "v"), "other": Aggregate("max", "other"), "no": Aggregate("count", "nowhere")}
-    answer = windows(some, Windows(wanted, 10))
+    answer = aggregate_windows(some, WindowQuery(wanted, 10))
     assert [rows(one) for one in answer] == [[(0, 1, None, 0), (10, 2, None, 0)], [(0, None, 5, 0)]]
 
 
 def test_series_are_taken_together_by_any_value_of_their_documents() -> None:
     racks: list[Any] = [["a", "b"], {"row": 1}, ["a", "b"], True, 1, None]
-    answer = windows([series([0], {"rack": rack}, v=[1]) for rack in racks], Windows({"n": SUM}, by=("rack",)))
+    answer = aggregate_windows(
+        [series([0], {"rack": rack}, v=[1]) for rack in racks], WindowQuery({"n": SUM}, by=("rack",))
+    )
     assert [(one.tags.get("rack"), rows(one)[0][1]) for one in answer] == [
         (["a", "b"], 2),
         *[(rack, 1) for rack in ({"row": 1}, True, 1, None)],
@@ -268,33 +270,33 @@ def test_nan_is_no_value() -> None:
 @pytest.mark.parametrize(
     ("asked", "complaint"),
     [
-        (Windows({"x": Aggregate("mean", "v")}, 10), "no aggregate 'mean'"),
-        (Windows({"x": Aggregate("p101", "v")}, 10), "no aggregate 'p101'"),
-        (Windows({}, 10), "no aggregate"),
-        (Windows({"x": Aggregate("sum", "v")}, 0), "at least a nanosecond"),
-        (Windows({"x": Aggregate("sum", "v")}, 10, start=5, end=5), "ends before it starts"),
-        (Windows({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "at most 1000000"),
+        (WindowQuery({"x": Aggregate("mean", "v")}, 10), "unknown aggregate 'mean'"),
+        (WindowQuery({"x": Aggregate("p101", "v")}, 10), "unknown aggregate 'p101'"),
+        (WindowQuery({}, 10), "no aggregate"),
+        (WindowQuery({"x": Aggregate("sum", "v")}, 0), "between 1 nanosecond"),
+        (WindowQuery({"x": Aggregate("sum", "v")}, 10, start=5, end=5), "must be before its end"),
+        (WindowQuery({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "limit 1000000"),
     ],
 )
-def test_what_cannot_be_answered_is_said(asked: Windows, complaint: str) -> None:
-    with pytest.raises(BadWindows, match=complaint):
-        windows([series([0, 10], v=[1, 2])], asked)
+def test_what_cannot_be_answered_is_said(asked: WindowQuery, complaint: str) -> None:
+    with pytest.raises(InvalidWindow, match=complaint):
+        aggregate_windows([series([0, 10], v=[1, 2])], asked)
 
 
 @pytest.mark.parametrize(
     ("text", "length"), [("5m", 300 * SECOND), ("1h30m", 5400 * SECOND), ("10us", 10_000), ("250ms", SECOND // 4)]
 )
 def test_lengths_of_time_are_read(text: str, length: int) -> None:
-    assert every_from(text) == length
+    assert parse_window_size(text) == length
 
 
 @pytest.mark.parametrize("text", ["", "5", "m", "5 m", "1d12h", "-5m", "1.5h", "5x", "1D"])
 def test_other_texts_are_no_lengths_of_time(text: str) -> None:
-    with pytest.raises(BadWindows):
-        every_from(text)
+    with pytest.raises(InvalidWindow):
+        parse_window_size(text)
 
 
 @pytest.mark.parametrize("zone", ["Europe/Atlantis", "", "../x", "/etc/passwd", "a\0b"])
 def test_a_time_zone_has_to_exist(zone: str) -> None:
-    with pytest.raises(BadWindows, match="time zone"):
-        every_from("1d", zone)
+    with pytest.raises(InvalidWindow, match="time zone"):
+        parse_window_size("1d", zone)

@@ -19,12 +19,12 @@ from themis_server.gateway.series.appending import MODEL, Appending, BeyondReten
 from themis_server.gateway.series.reading import Reading
 from themis_server.observability.metrics import Counter, Family
 from themis_server.timeseries import line_protocol, prometheus
-from themis_server.timeseries.arrived import Arrived
+from themis_server.timeseries.incoming import IncomingSeries
 from themis_server.timeseries.line_protocol import Precision
-from themis_server.timeseries.matching import BadMatcher, matching
+from themis_server.timeseries.matching import InvalidMatcher, compile_matchers
 from themis_server.timeseries.points import Series
-from themis_server.timeseries.prometheus import Question, Written
-from themis_server.timeseries.protobuf import BadMessage
+from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
+from themis_server.timeseries.protobuf import InvalidMessage
 
 _NS_PER_MS: Final = 1_000_000
 _AT_ONCE_BYTES: Final = 64 << 10
@@ -32,7 +32,10 @@ _AT_ONCE_BYTES: Final = 64 << 10
 _COLLECTIONS_AT_ONCE: Final = 16
 _ERRORS_TOLD: Final = 5
 _NAME_RULE: Final = "which has 1 to 63 letters, digits, _ . and -, and begins with neither . nor -"
-_WRITE_REQUESTS: Final = {prometheus.VERSION_1: prometheus.written, prometheus.VERSION_2: prometheus.written_v2}
+_WRITE_REQUESTS: Final = {
+    prometheus.VERSION_1: prometheus.decode_write,
+    prometheus.VERSION_2: prometheus.decode_write_v2,
+}
 _INFLUXDB_VERSION: Final = "1.8.10"
 """The release whose write API is served: it has both /write and /api/v2/write."""
 _PRECISIONS: Final = {"": "ns", "n": "ns", "u": "us"}
@@ -103,19 +106,21 @@ class AgentHandlers:
             lacking = await self._append_all(namespace, parsed.series)
         except ThemisServerError as error:
             raise for_influxdb(error) from None
-        dropped = parsed.refused + sum([count for _, count in lacking])
+        dropped = parsed.rejected + sum([count for _, count in lacking])
         if not dropped:
             return Answer(204)
         reasons = [reason for reason, _ in lacking]
         told = "; ".join([*reasons, *map(str, parsed.errors)][:_ERRORS_TOLD])
         raise for_influxdb(_unreadable(f"partial write: {told} dropped={dropped}"))
 
-    async def _append_all(self, namespace: str, measurements: Mapping[str, Sequence[Arrived]]) -> list[tuple[str, int]]:
+    async def _append_all(
+        self, namespace: str, measurements: Mapping[str, Sequence[IncomingSeries]]
+    ) -> list[tuple[str, int]]:
         """Append the points of each measurement to its collection; return why some were not written, and how many."""
         lacking: list[tuple[str, int]] = []
         room = asyncio.Semaphore(_COLLECTIONS_AT_ONCE)
 
-        async def append(measurement: str, series: Sequence[Arrived]) -> None:
+        async def append(measurement: str, series: Sequence[IncomingSeries]) -> None:
             try:
                 parse_prefix(f"urn:themis:{MODEL}:{namespace}:{measurement}:")
                 async with room:
@@ -136,7 +141,7 @@ class AgentHandlers:
                 raise error
         return lacking
 
-    async def _append(self, namespace: str, collection: str, series: Sequence[Arrived]) -> None:
+    async def _append(self, namespace: str, collection: str, series: Sequence[IncomingSeries]) -> None:
         await self._appending.append_given(namespace, collection, [GivenSeries(*one) for one in series])
 
     async def prometheus_write(self, call: Call) -> Answer:
@@ -145,9 +150,9 @@ class AgentHandlers:
         body = await call.body(encodings=("snappy",))
         read = _write_request(call.headers["Content-Type"])
         try:
-            message = prometheus.decompressed(body, call.body_limit())
+            message = prometheus.decompress(body, call.body_limit())
             sent = await asyncio.to_thread(read, message) if len(message) > _AT_ONCE_BYTES else read(message)
-        except BadMessage as error:
+        except InvalidMessage as error:
             raise AnsweredError(_unreadable(f"the body is no WriteRequest: {error}"), _written_head(0)) from None
         written, reasons = _points(sent.series), []
         try:
@@ -160,9 +165,9 @@ class AgentHandlers:
         self._exemplars.inc(sent.exemplars)
         if sent.histograms:
             reasons.append(f"{sent.histograms} native histograms were dropped: only classic ones are stored")
-        if sent.refused:
-            told = "; ".join(sent.refused[:_ERRORS_TOLD])
-            reasons.append(f"{len(sent.refused)} series were not written, the others were: {told}")
+        if sent.rejected:
+            told = "; ".join(sent.rejected[:_ERRORS_TOLD])
+            reasons.append(f"{len(sent.rejected)} series were not written, the others were: {told}")
         if reasons:
             detail = f"partial write, {written} of {sent.samples} samples were written: {'; '.join(reasons)}"
             raise AnsweredError(_unreadable(detail), _written_head(written))
@@ -173,24 +178,24 @@ class AgentHandlers:
         query = call.query()
         body = await call.body(encodings=("snappy",))
         try:
-            questions = prometheus.asked(prometheus.decompressed(body, call.body_limit()))
-        except BadMessage as error:
+            questions = prometheus.decode_read(prometheus.decompress(body, call.body_limit()))
+        except InvalidMessage as error:
             raise _unreadable(f"the body is no ReadRequest: {error}") from None
         results = []
         for question in questions:
             found = self._find(str(query["namespace"]), str(query["collection"]), question)
             results.append(await call.while_wanted(found))
-        answer = await asyncio.to_thread(prometheus.answer, results)
+        answer = await asyncio.to_thread(prometheus.encode_read_response, results)
         return Answer(200, answer, "Content-Encoding: snappy\r\n", "application/x-protobuf")
 
-    async def _find(self, namespace: str, collection: str, question: Question) -> list[Series]:
+    async def _find(self, namespace: str, collection: str, question: ReadQuery) -> list[Series]:
         # A matcher for the empty text is one for series without the tag.
         tags = {one.tag: one.value for one in question.matchers if one.operator == "=" and one.value}
         try:
-            fits = matching(question.matchers)
+            fits = compile_matchers(question.matchers)
             found, _ = await self._reading.read(namespace, collection, tags, question.start, question.end + 1)
             return await asyncio.to_thread(_fitting, found, fits)
-        except BadMatcher as error:
+        except InvalidMatcher as error:
             raise _unreadable(str(error)) from None
 
     def _now_ns(self) -> int:
@@ -199,7 +204,7 @@ class AgentHandlers:
         return self._last_ns
 
 
-def _write_request(content_type: str) -> Callable[[bytes], Written]:
+def _write_request(content_type: str) -> Callable[[bytes], RemoteWrite]:
     """Return what reads the version of remote write that a Content-Type names; without `proto` it is 1.0."""
     header = Message()
     header["Content-Type"] = content_type
@@ -228,7 +233,7 @@ def _fitting(found: Sequence[Series], fits: Callable[[Mapping[str, str]], bool])
     return [series for series in labelled if fits(series.tags)]
 
 
-def _points(series: Sequence[Arrived]) -> int:
+def _points(series: Sequence[IncomingSeries]) -> int:
     return sum([len(one.points.times) for one in series])
 
 

@@ -16,7 +16,7 @@ from themis_server.api.names import checked_name
 from themis_server.api.problems import item_error
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
-from themis_server.errors import ErrorCode, ThemisServerError, answer_full, too_many_items
+from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.batch import SLICE, Batches, ItemResult, WriteItem
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -53,7 +53,7 @@ class BatchHandlers:
             if error is not None:
                 part = self._failed(urn, error, with_key=False)
             elif size + len(stored or b"") > self._response_bytes_max:
-                part = self._failed(urn, answer_full(self._response_bytes_max), with_key=False)
+                part = self._failed(urn, batch_response_limit(self._response_bytes_max), with_key=False)
             else:
                 assert stored is not None
                 name = values.name_of(stored)

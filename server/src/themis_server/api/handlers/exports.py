@@ -21,8 +21,8 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.files.exports import Export, Exports, Wanted, losses_of
-from themis_server.files.messages import WriteCsv, given
+from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
+from themis_server.files.messages import WriteCsv, or_default
 from themis_server.gateway.router import Router
 
 _NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
@@ -69,14 +69,14 @@ class ExportHandlers:
         namespace, name = call.path_values()
         wanted = _wanted(decode_body(_of_collection, await call.body(), strict=self._strict_json), name)
         collection = await self._router.named(namespace, name)
-        export = self._exports.create_of_collection(collection, wanted)
+        export = self._exports.create_for_collection(collection, wanted)
         where = models.CollectionExport(notes=losses_of(collection, wanted), **self._address(export))
         return Answer(201, msgspec.json.encode(where))
 
     def _address(self, export: Export) -> dict[str, Any]:
         path = f"/query/exports/{export.ticket}"
         expires_at = datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC)
-        return {"path": path, "url": self._endpoint() + path, "file_name": export.wanted.name, "expires_at": expires_at}
+        return {"path": path, "url": self._endpoint() + path, "file_name": export.target.name, "expires_at": expires_at}
 
     async def download(self, call: Call) -> Answer:
         """Answer the file."""
@@ -86,7 +86,7 @@ class ExportHandlers:
             detail = "a download needs HTTP/1.1, of proxies too: without chunks a file that broke off would look whole"
             raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
         export = self._exports.find(ticket) if call.request.method == "HEAD" else self._exports.take(ticket)
-        name = export.wanted.name
+        name = export.target.name
         names = f"filename=\"{_NOT_PLAIN.sub('_', name)}\"; filename*=UTF-8''{quote(name)}"  # RFC 6266
         head = f"Content-Disposition: attachment; {names}\r\nX-Content-Type-Options: nosniff\r\n"
         answer = Answer(200, head=head, media_type="application/octet-stream")
@@ -94,7 +94,7 @@ class ExportHandlers:
         return answer
 
 
-def _wanted(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> Wanted:
-    form: models.ExportFormat = given(request.format, "ndjson")
-    name = _NOT_IN_NAMES.sub("_", given(request.file_name, f"{stem}.{form}"))
-    return Wanted(name, form, WriteCsv(given(request.separator, ","), given(request.decimal, ".")))
+def _wanted(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> ExportTarget:
+    form: models.ExportFormat = or_default(request.format, "ndjson")
+    name = _NOT_IN_NAMES.sub("_", or_default(request.file_name, f"{stem}.{form}"))
+    return ExportTarget(name, form, WriteCsv(or_default(request.separator, ","), or_default(request.decimal, ".")))

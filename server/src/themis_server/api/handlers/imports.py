@@ -14,8 +14,8 @@ from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.files.imports import Begin, End, Imports, ListRejects, Look, Take, Wish
-from themis_server.files.messages import given
+from themis_server.files.imports import Command, GetStatus, Imports, ListRejects, StartImport, StopImport, UploadPart
+from themis_server.files.messages import or_default
 
 T = TypeVar("T")
 
@@ -56,34 +56,34 @@ class ImportHandlers:
     async def get(self, call: Call) -> Answer:
         """Tell how far it is."""
         wait_s, began_s = int(call.query()["max_wait_ms"]) / 1000, perf_counter()
-        answer = await self._ask(call, Look(wait_s))
+        answer = await self._ask(call, GetStatus(wait_s))
         answer.waited_s = min(perf_counter() - began_s, wait_s)
         return answer
 
     async def delete(self, call: Call) -> Answer:
         """Delete it."""
         call.query()
-        return await self._ask(call, End(deletes=True))
+        return await self._ask(call, StopImport(deletes=True))
 
     async def send_part(self, call: Call) -> Answer:
         """Keep a part of its file."""
-        return await self._ask(call, Take(await self._body(call, _part)))
+        return await self._ask(call, UploadPart(await self._body(call, _part)))
 
     async def preview(self, call: Call) -> Answer:
         """Begin a preview."""
         request = await self._body(call, _to_preview)
-        return await self._ask(call, Begin(_checked(request.options)), 202)
+        return await self._ask(call, StartImport(_checked(request.options)), 202)
 
     async def start(self, call: Call) -> Answer:
         """Begin to store its rows."""
         request = await self._body(call, _to_start)
-        wish = Begin(_checked(request.options), given(request.namespace, "default"), request.collection)
+        wish = StartImport(_checked(request.options), or_default(request.namespace, "default"), request.collection)
         return await self._ask(call, wish, 202)
 
     async def cancel(self, call: Call) -> Answer:
         """Stop what it does."""
         call.query()
-        return await self._ask(call, End(deletes=False))
+        return await self._ask(call, StopImport(deletes=False))
 
     async def rejects(self, call: Call) -> Answer:
         """List the rows that it has not stored."""
@@ -94,18 +94,18 @@ class ImportHandlers:
         call.query()
         return decode_body(decoder, await call.body(), strict=self._strict_json)
 
-    async def _ask(self, call: Call, wish: Wish, status: int = 200) -> Answer:
+    async def _ask(self, call: Call, wish: Command, status: int = 200) -> Answer:
         (import_id,) = call.path_values()
-        return Answer(status, await self._imports.ask(import_id, wish))
+        return Answer(status, await self._imports.execute(import_id, wish))
 
 
 def _checked(sent: models.ImportSettings | msgspec.UnsetType) -> models.ImportSettings:
     """Return options of which also that holds which their schema cannot say."""
-    options = given(sent, models.ImportSettings())
+    options = or_default(sent, models.ImportSettings())
     if (options.edge_from is msgspec.UNSET) != (options.edge_to is msgspec.UNSET):
         raise ThemisServerError(ErrorCode.INVALID_BODY, "edge_from and edge_to go together", pointer="/options")
     try:
-        types = _types.decode(given(options.types, msgspec.Raw(b"{}")))
+        types = _types.decode(or_default(options.types, msgspec.Raw(b"{}")))
     except (msgspec.MsgspecError, UnicodeDecodeError):
         detail = "types says of columns that they are text, number, fraction, boolean, date or json"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/options/types") from None

@@ -26,9 +26,9 @@ from themis_server.gateway.shards import Shards
 from themis_server.metadata import schemas
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import Schema, SchemaRecord
-from themis_server.schema.filling import NOW, UUID
-from themis_server.schema.shapes import is_usable_by_0_3
+from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.validator import is_usable_by_0_3
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)

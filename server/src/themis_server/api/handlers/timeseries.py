@@ -19,9 +19,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.timeseries.answers import as_json
-from themis_server.timeseries.given import InvalidValues, given, samples, with_infinities
-from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
+from themis_server.timeseries.json_input import InvalidValues, parse_points, parse_samples, with_infinities
+from themis_server.timeseries.json_output import as_json
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
 
 _POINTS_MAX: Final = 100_000
 _FIELDS_MAX: Final = 1000
@@ -60,7 +60,7 @@ class TimeSeriesHandlers:
         call.query()
         raw = await call.body()
         body = decode_body(_append, raw, strict=self._strict_json)
-        alike = samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
+        alike = parse_samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
             found = await self._read_all(raw) if alike is None else GivenSamples(*alike)
             appended, sources = await self._appending.append_given(body.namespace, body.collection, found)
@@ -125,7 +125,7 @@ class TimeSeriesHandlers:
         if value is msgspec.UNSET:
             return otherwise
         try:
-            return asked_time(value, unit, self._clock.unix_ms())
+            return parse_query_time(value, unit, self._clock.unix_ms())
         except InvalidTime as error:
             raise _unfit(str(error), f"/{name}") from None
 
@@ -134,9 +134,9 @@ def _read(one: GivenPoints[msgspec.Raw], number: int, unit: Unit) -> GivenSeries
     """Return points of a series as the gateway takes them; raises invalid_body, which says where it is wrong."""
     try:
         columns = with_infinities(one.values, one.infinite_fields) if one.infinite_fields else one.values
-        return GivenSeries(_tags(_or(one.tags, _NO_TAGS)), given(one.time, unit, columns))
+        return GivenSeries(_tags(_or(one.tags, _NO_TAGS)), parse_points(one.time, unit, columns))
     except InvalidTime as error:
-        raise _unfit(str(error), f"/series/{number}/time/{error.place}") from None
+        raise _unfit(str(error), f"/series/{number}/time/{error.index}") from None
     except InvalidValues as error:
         raise _unfit(str(error), f"/series/{number}/values/{_escaped(error.field)}") from None
 

@@ -1,11 +1,11 @@
-"""`themis-admin`: what an operator says to a cluster.
+"""The `themis-admin` command line, for operating a cluster.
 
-parser.py    the verbs and their flags
-client.py    one request to the first node that answers
-cluster.py   the verbs that look at a cluster and change it
-waiting.py   --wait: until what was asked for is so
-certs.py     the verbs that make certificates; they talk to nobody
-output.py    table, wide, json, yaml
+parser.py    subcommands and their flags
+client.py    HTTP client with failover between endpoints
+cluster.py   subcommands that inspect and change a cluster
+waiting.py   --wait: polls until an operation has completed
+certs.py     subcommands that issue certificates (offline)
+output.py    table, wide, json and yaml output
 """
 
 from themis_server.cli.admin.parser import main

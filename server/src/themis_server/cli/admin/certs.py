@@ -1,4 +1,4 @@
-"""The verbs that make certificates. They work on files and talk to nobody."""
+"""`themis-admin certs`: creates a CA and issues certificates. Works on local files only."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from themis_server.security.certificates import Issued
 
 
 def make_ca(options: argparse.Namespace) -> int:
-    """Make a cluster's certificate authority."""
+    """Create a cluster's certificate authority."""
     made = certificates.make_ca(options.dir, options.cluster, now=datetime.now(UTC), valid_days=options.days)
     key = made.file.with_name("ca-key.pem")
     return print_text(
-        f"{made.file}  the authority of cluster {made.cluster}: every node gets a copy\n"
-        f"{key}  its key: who has it decides who is a node; keep it away from the nodes\n"
+        f"{made.file}  CA certificate of cluster {made.cluster}: copy it to every node\n"
+        f"{key}  CA private key: it can issue node certificates; do not store it on the nodes\n"
     )
 
 
@@ -30,17 +30,17 @@ def issue_node(options: argparse.Namespace) -> int:
     )
     if not options.host:
         print(
-            "The certificate names no host: it serves between nodes, but clients refuse it at the HTTPS port. "
-            "For both, say with --host where clients reach the node.",
+            "The certificate names no host: it works between nodes, but clients will reject it on the HTTPS port. "
+            "To use it for both, pass the node's client-facing address with --host.",
             file=sys.stderr,
         )
     elif options.days > certificates.NODE_DAYS:
         print(
-            f"Apple's systems refuse it at the HTTPS port: they take {certificates.NODE_DAYS} days at most.",
+            f"Apple systems will reject it on the HTTPS port: they accept at most {certificates.NODE_DAYS} days.",
             file=sys.stderr,
         )
     return print_text(
-        _files(issued)
+        _format_files(issued)
         + f"\n[peer]\ntls_cert = '{issued.certificate}'\ntls_key = '{issued.key}'\ntls_ca = '{issued.ca}'\n"
     )
 
@@ -50,8 +50,8 @@ def issue_client(options: argparse.Namespace) -> int:
     authority = certificates.load_ca(options.dir)
     into = options.into or options.dir
     issued = certificates.issue_client(authority, options.name, into, now=datetime.now(UTC), valid_days=options.days)
-    return print_text(_files(issued))
+    return print_text(_format_files(issued))
 
 
-def _files(issued: Issued) -> str:
-    return f"{issued.certificate}  certificate\n{issued.key}  private key\n{issued.ca}  the authority\n"
+def _format_files(issued: Issued) -> str:
+    return f"{issued.certificate}  certificate\n{issued.key}  private key\n{issued.ca}  CA certificate\n"

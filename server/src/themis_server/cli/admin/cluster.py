@@ -1,4 +1,4 @@
-"""The verbs that look at a cluster and change it."""
+"""`themis-admin` subcommands that inspect and change a cluster."""
 
 from __future__ import annotations
 
@@ -60,47 +60,51 @@ _TOKENS = (
 
 
 def status(client: Client, options: argparse.Namespace) -> int:
-    """Show the whole at one look; 1 if an operator should look at something, unless only the wait was asked for."""
-    waiting.undisturbed(client, options)
-    found = client.get("/api/admin/status")
+    """Print a cluster summary. Return 1 if there are findings, except with --wait."""
+    waiting.until_safe_to_restart(client, options)
+    response = client.get("/api/admin/status")
 
     def draw(wide: bool) -> str:
-        nodes, shards, metadata = found["nodes"], found["shards"], found["metadata"]
+        nodes, shards, metadata = response["nodes"], response["shards"], response["metadata"]
         is_standalone = nodes["total"] == 1 and shards["healthy"] > 0
-        replicas = "a single copy of each" if is_standalone else f"{found['replicas']} replicas each"
+        replicas = "a single copy of each" if is_standalone else f"{response['replicas']} replicas each"
         lines = [
-            f"cluster {found['cluster']}, topology epoch {found['epoch']}, as {found['node_id']} sees it",
+            f"cluster {response['cluster']}, topology epoch {response['epoch']}, reported by {response['node_id']}",
             f"nodes     {_counts(nodes)}",
             f"shards    {_counts(shards)}, {replicas}",
             f"metadata  {metadata['store']}, {'available' if metadata['available'] else 'NOT AVAILABLE'}"
             + (f", led by {metadata['leader']}" if metadata.get("leader") else ""),
         ]
         if wide:
-            lines.append(f"coordinator  {found['coordinator'] or '-'}")
-        if found["unsettled"]:
-            lines.append(f"changing  {', '.join(found['unsettled'])}")
-        lines += ["", *(f"! {finding}" for finding in found["findings"])] if found["findings"] else ["", "All is well."]
+            lines.append(f"coordinator  {response['coordinator'] or '-'}")
+        if response["unsettled"]:
+            lines.append(f"changing  {', '.join(response['unsettled'])}")
+        lines += (
+            ["", *(f"! {finding}" for finding in response["findings"])]
+            if response["findings"]
+            else ["", "No problems found."]
+        )
         return "\n".join(lines)
 
-    print_text(render(found, options.output, draw))
-    return 1 if found["findings"] and not options.wait else 0
+    print_text(render(response, options.output, draw))
+    return 1 if response["findings"] and not options.wait else 0
 
 
 def nodes(client: Client, options: argparse.Namespace) -> int:
     """List the nodes."""
-    found = client.get("/api/admin/nodes")
-    return print_text(render(found, options.output, lambda wide: table(found["items"], _NODES, wide=wide)))
+    response = client.get("/api/admin/nodes")
+    return print_text(render(response, options.output, lambda wide: table(response["items"], _NODES, wide=wide)))
 
 
 def node_show(client: Client, options: argparse.Namespace) -> int:
     """Describe one node."""
-    found = client.get(f"/api/admin/nodes/{quote(options.node)}")
+    response = client.get(f"/api/admin/nodes/{quote(options.node)}")
 
     def draw(wide: bool) -> str:
-        text = table([found["node"]], _NODES, wide=wide)
-        details = found.get("details")
+        text = table([response["node"]], _NODES, wide=wide)
+        details = response.get("details")
         if details is None:
-            return f"{text}\n\nIt does not answer."
+            return f"{text}\n\nThe node is not responding."
         columns = (
             Column("SHARD", lambda group: group["shard_id"]),
             Column("ROLE", lambda group: group["role"]),
@@ -112,19 +116,19 @@ def node_show(client: Client, options: argparse.Namespace) -> int:
         )
         return f"{text}\n\nup for {details['uptime_s']:.0f} s\n\n{table(details['groups'], columns, wide=wide)}"
 
-    return print_text(render(found, options.output, draw))
+    return print_text(render(response, options.output, draw))
 
 
 def shards(client: Client, options: argparse.Namespace) -> int:
     """List the shards."""
-    found = client.get("/api/admin/shards")
+    response = client.get("/api/admin/shards")
 
     def draw(wide: bool) -> str:
-        silent = [node["node_id"] for node in found.get("unreachable") or ()]
-        text = table(found["items"], _SHARDS, wide=wide)
-        return f"{text}\n\nno answer from {', '.join(silent)}" if silent else text
+        unreachable = [node["node_id"] for node in response.get("unreachable") or ()]
+        text = table(response["items"], _SHARDS, wide=wide)
+        return f"{text}\n\nno response from {', '.join(unreachable)}" if unreachable else text
 
-    return print_text(render(found, options.output, draw))
+    return print_text(render(response, options.output, draw))
 
 
 def shard_show(client: Client, options: argparse.Namespace) -> int:
@@ -132,18 +136,20 @@ def shard_show(client: Client, options: argparse.Namespace) -> int:
     return _show_shard(client.get(f"/api/admin/shards/{quote(options.shard)}"), options)
 
 
-def _show_shard(found: Mapping[str, Any], options: argparse.Namespace) -> int:
+def _show_shard(response: Mapping[str, Any], options: argparse.Namespace) -> int:
     def draw(wide: bool) -> str:
-        return f"{table([found], _SHARDS, wide=wide)}\n\n{table(found['replicas'], _REPLICAS, wide=wide)}"
+        return f"{table([response], _SHARDS, wide=wide)}\n\n{table(response['replicas'], _REPLICAS, wide=wide)}"
 
-    return print_text(render(found, options.output, draw))
+    return print_text(render(response, options.output, draw))
 
 
 def transfer_leader(client: Client, options: argparse.Namespace) -> int:
-    """Move the leader of a shard; answered when the new one leads."""
+    """Transfer a shard's leadership; returns once the new leader has taken over."""
     body = {"target": options.node} if options.node else {}
-    found = client.ask("POST", f"/api/admin/shards/{quote(options.shard)}/transfer-leader", body)
-    return _said(found, options, f"{found['shard_id']} is led by {found['leader']} (term {found['leader_term']})")
+    response = client.request("POST", f"/api/admin/shards/{quote(options.shard)}/transfer-leader", body)
+    return _print_result(
+        response, options, f"{response['shard_id']} is led by {response['leader']} (term {response['leader_term']})"
+    )
 
 
 def replace_replica(client: Client, options: argparse.Namespace) -> int:
@@ -152,96 +158,100 @@ def replace_replica(client: Client, options: argparse.Namespace) -> int:
     body = {"source": options.source} | ({"target": options.target} if options.target else {})
     if options.force:
         body["force"] = True
-    found = client.ask("POST", f"{path}/replace-replica", body)
-    waiting.settled(client, options, options.shard)
-    members = ", ".join(place["node_id"] for place in found["replicas"])
-    return _said(found, options, f"{found['shard_id']} shall be on {members} (epoch {found['epoch']})")
+    response = client.request("POST", f"{path}/replace-replica", body)
+    waiting.until_settled(client, options, options.shard)
+    members = ", ".join(replica["node_id"] for replica in response["replicas"])
+    return _print_result(
+        response, options, f"target placement of {response['shard_id']}: {members} (epoch {response['epoch']})"
+    )
 
 
 def set_replicas(client: Client, options: argparse.Namespace) -> int:
-    """Set how many replicas each shard shall have."""
-    found = client.ask("PUT", "/api/admin/replicas", {"replicas": options.count})
-    waiting.replicated(client, options, options.count)
-    return _said(found, options, f"each shard shall have {found['replicas']} replicas (epoch {found['epoch']})")
+    """Set the replication factor."""
+    response = client.request("PUT", "/api/admin/replicas", {"replicas": options.count})
+    waiting.until_replicated(client, options, options.count)
+    return _print_result(
+        response, options, f"replication factor set to {response['replicas']} (epoch {response['epoch']})"
+    )
 
 
 def drain(client: Client, options: argparse.Namespace) -> int:
-    """Move everything off a node."""
-    found = client.ask("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
-    waiting.drained(client, options, options.node)
-    return _said(found, options, f"{found['node_id']} is {found['state']} (epoch {found['epoch']})")
+    """Move all replicas off a node."""
+    response = client.request("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
+    waiting.until_drained(client, options, options.node)
+    return _print_result(response, options, f"{response['node_id']} is {response['state']} (epoch {response['epoch']})")
 
 
 def undrain(client: Client, options: argparse.Namespace) -> int:
-    """Let a node that is leaving stay."""
-    found = client.ask("POST", f"/api/admin/nodes/{quote(options.node)}/undrain")
-    return _said(found, options, f"{found['node_id']} is {found['state']} (epoch {found['epoch']})")
+    """Cancel the drain of a node."""
+    response = client.request("POST", f"/api/admin/nodes/{quote(options.node)}/undrain")
+    return _print_result(response, options, f"{response['node_id']} is {response['state']} (epoch {response['epoch']})")
 
 
 def remove_node(client: Client, options: argparse.Namespace) -> int:
-    """Take a node out of the cluster for good."""
+    """Remove a node from the cluster permanently."""
     if options.wait and not options.force:
-        client.ask("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
-        waiting.drained(client, options, options.node)
+        client.request("POST", f"/api/admin/nodes/{quote(options.node)}/drain")
+        waiting.until_drained(client, options, options.node)
     query = "?force=true" if options.force else ""
-    found = client.ask("DELETE", f"/api/admin/nodes/{quote(options.node)}{query}")
-    return _said(found, options, f"{found['removed']} is removed (epoch {found['epoch']})")
+    response = client.request("DELETE", f"/api/admin/nodes/{quote(options.node)}{query}")
+    return _print_result(response, options, f"{response['removed']} is removed (epoch {response['epoch']})")
 
 
 def add_node(client: Client, options: argparse.Namespace) -> int:
-    """Make a join token for a node, say how it is used, and with --wait wait until the node is up."""
-    known = client.get("/api/admin/nodes")["items"]
-    if any(node["node_id"] == options.node for node in known):
+    """Create a join token and print the start command; with --wait, wait until the node is up."""
+    members = client.get("/api/admin/nodes")["items"]
+    if any(node["node_id"] == options.node for node in members):
         raise AdminError(
-            f"{options.node} is in the cluster already, and needs no token to start on its data directory. "
-            f"Is that lost: themis-admin remove-node {options.node} --force"
+            f"{options.node} is already in the cluster and needs no token to restart on its data directory. "
+            f"If the directory is lost, run: themis-admin remove-node {options.node} --force"
         )
-    found = client.ask("POST", "/api/admin/join-tokens", {"ttl_s": options.ttl, "description": options.node})
-    seeds = [node["peer"] for node in known if node["peer"]]
-    datacenters = {node["datacenter"] for node in known}
+    response = client.request("POST", "/api/admin/join-tokens", {"ttl_s": options.ttl, "description": options.node})
+    seeds = [node["peer"] for node in members if node["peer"]]
+    datacenters = {node["datacenter"] for node in members}
     datacenter = datacenters.pop() if len(datacenters) == 1 else "DATACENTER"
     cluster = client.get("/api/admin/status")["cluster"]
-    # Both ports: a node is published in the topology, and a client port on 127.0.0.1 would send clients to themselves.
+    # Set both hosts: the topology publishes them, and a client port on 127.0.0.1 would send clients to themselves.
     ports = "".join(
         f" \\\n    --set {port}.host=ADDRESS --set {port}.{authority}=ca.pem"
         f" --set {port}.tls_cert={options.node}.pem --set {port}.tls_key={options.node}-key.pem"
         for port, authority in (("peer", "tls_ca"), ("http", "tls_client_ca"))
     )
     text = (
-        f"Join token for {options.node}, good until {found['expires_at']} and not shown again:\n\n"
-        f"  {found['token']}\n\n"
-        "On the new machine, which others reach at ADDRESS, with a certificate of the cluster's CA\n"
-        f"(themis-admin certs node {options.node} --host ADDRESS); what fails together has one RACK:\n\n"
+        f"Join token for {options.node}, valid until {response['expires_at']} (shown only once):\n\n"
+        f"  {response['token']}\n\n"
+        "Run this on the new machine. ADDRESS is where others reach it and RACK is its failure domain.\n"
+        f"It needs a certificate from the cluster's CA (themis-admin certs node {options.node} --host ADDRESS):\n\n"
         f"  themis-server start --set node.cluster={cluster} --set node.id={options.node} \\\n"
         f"    --data /var/lib/themis --set node.datacenter={datacenter} --set node.rack=RACK \\\n"
         f"    --join {','.join(seeds)} --join-token-file FILE{ports}\n"
     )
-    print_text(render(found | {"join": seeds}, options.output, lambda wide: text))
-    waiting.up(client, options, options.node)
+    print_text(render(response | {"join": seeds}, options.output, lambda wide: text))
+    waiting.until_up(client, options, options.node)
     return 0
 
 
 def create_token(client: Client, options: argparse.Namespace) -> int:
-    """Make a join token."""
+    """Create a join token."""
     body = {"ttl_s": options.ttl, "description": options.description}
-    found = client.ask("POST", "/api/admin/join-tokens", body)
-    return print_text(render(found, options.output, lambda wide: found["token"]))
+    response = client.request("POST", "/api/admin/join-tokens", body)
+    return print_text(render(response, options.output, lambda wide: response["token"]))
 
 
 def list_tokens(client: Client, options: argparse.Namespace) -> int:
     """List the join tokens."""
-    found = client.get("/api/admin/join-tokens")
-    return print_text(render(found, options.output, lambda wide: table(found["items"], _TOKENS, wide=wide)))
+    response = client.get("/api/admin/join-tokens")
+    return print_text(render(response, options.output, lambda wide: table(response["items"], _TOKENS, wide=wide)))
 
 
 def revoke_token(client: Client, options: argparse.Namespace) -> int:
     """Revoke a join token."""
-    found = client.ask("DELETE", f"/api/admin/join-tokens/{quote(options.token_id)}")
-    return _said(found, options, f"join token {found['revoked']} is revoked")
+    response = client.request("DELETE", f"/api/admin/join-tokens/{quote(options.token_id)}")
+    return _print_result(response, options, f"join token {response['revoked']} is revoked")
 
 
-def _said(found: Any, options: argparse.Namespace, sentence: str) -> int:
-    return print_text(render(found, options.output, lambda wide: sentence))
+def _print_result(response: Any, options: argparse.Namespace, message: str) -> int:
+    return print_text(render(response, options.output, lambda wide: message))
 
 
 def _members(shard: Mapping[str, Any], role: str) -> Sequence[str]:
@@ -255,8 +265,8 @@ def _lags(shard: Mapping[str, Any]) -> Sequence[str]:
 
 
 def _counts(counts: Mapping[str, int]) -> str:
-    told = [f"{counts[name]} {name}" for name in ("healthy", "degraded", "down") if counts[name]]
-    return f"{counts['total']}: {', '.join(told)}"
+    parts = [f"{counts[name]} {name}" for name in ("healthy", "degraded", "down") if counts[name]]
+    return f"{counts['total']}: {', '.join(parts)}"
 
 
 def _size(size_bytes: int | None) -> str | None:

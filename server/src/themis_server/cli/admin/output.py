@@ -1,4 +1,4 @@
-"""What is printed: tables for people, JSON and YAML for programs."""
+"""Output formats of `themis-admin`: tables, JSON and YAML."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ Format: TypeAlias = Literal["table", "wide", "json", "yaml"]
 
 
 class Column(NamedTuple):
-    """A column of a table: its head, and how a row's cell is found; `wide` ones are shown with `-o wide` only."""
+    """A table column: its header and cell getter. `wide` columns are shown only with `-o wide`."""
 
-    head: str
+    header: str
     cell: Callable[[Mapping[str, Any]], object]
     wide: bool = False
 
 
 def render(document: Any, form: Format, draw: Callable[[bool], str]) -> str:
-    """Return a document as asked for; `draw(wide)` draws it for people."""
+    """Format a document; `draw(wide)` produces the table form."""
     if form == "json":
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
     if form == "yaml":
@@ -31,9 +31,9 @@ def render(document: Any, form: Format, draw: Callable[[bool], str]) -> str:
 
 
 def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[Column], *, wide: bool) -> str:
-    """Draw rows under heads, columns as wide as their widest cell."""
+    """Format rows as a table with aligned columns."""
     shown = [column for column in columns if wide or not column.wide]
-    cells = [[column.head for column in shown]]
+    cells = [[column.header for column in shown]]
     cells += [[_text(column.cell(row)) for column in shown] for row in rows]
     widths = [max(len(line[number]) for line in cells) for number in range(len(shown))]
     return "\n".join(

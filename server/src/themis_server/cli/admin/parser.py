@@ -1,4 +1,4 @@
-"""The verbs of `themis-admin` and their flags."""
+"""Argument parser and entry point of `themis-admin`."""
 
 from __future__ import annotations
 
@@ -11,26 +11,25 @@ from typing import Final, TypeAlias
 
 from themis_server.cli.admin import certs, cluster
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
-from themis_server.config.values import bare
+from themis_server.config.values import strip_quotes
 from themis_server.security.certificates import CA_DAYS, NODE_DAYS, CertificateError
 from themis_server.security.names import InvalidName
 
 __all__ = ["main"]
 
-_REFUSED: Final = 1
-_STOPPED_BY_CTRL_C: Final = 130
+_EXIT_FAILURE: Final = 1
+_EXIT_INTERRUPTED: Final = 130
 _DEFAULT_ENDPOINT: Final = "http://127.0.0.1:8080"
 _DAY_S: Final = 86_400
 _TTL_S: Final = range(60, 30 * _DAY_S + 1)
-"""How long a join token may be good (spec/openapi.yaml)."""
-_Verb = Callable[[Client, argparse.Namespace], int]
+"""Allowed lifetimes of a join token (spec/openapi.yaml)."""
+_Handler = Callable[[Client, argparse.Namespace], int]
 
 
 def main(argv: Sequence[str] | None = None) -> int:
-    """Run one command; `argv` is without the program's name.
+    """Run one command; `argv` excludes the program name.
 
-    Returns 0 when it was done, 1 when not (the reason is on standard error) or when `status` has findings, 2 for wrong
-    usage.
+    Returns 0 on success, 1 on failure (reason on standard error) or if `status` has findings, 2 for a usage error.
     """
     options = _parser().parse_args(argv)
     try:
@@ -39,86 +38,102 @@ def main(argv: Sequence[str] | None = None) -> int:
             return offline(options)
         endpoints = options.endpoint or _endpoints()
         client = Client(endpoints, TlsFiles(options.ca, options.cert, options.key), options.request_timeout)
-        verb: _Verb = options.verb
+        verb: _Handler = options.verb
         return verb(client, options)
     except (AdminError, CertificateError, InvalidName) as error:
         print(f"themis-admin: {error}", file=sys.stderr)
-        return _REFUSED
+        return _EXIT_FAILURE
     except KeyboardInterrupt:
-        return _STOPPED_BY_CTRL_C
+        return _EXIT_INTERRUPTED
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="themis-admin",
-        description="Look after a cluster of ThemisDB.",
-        epilog=f"Nodes are found by --endpoint, else by THEMIS_ENDPOINT, else at {_DEFAULT_ENDPOINT}.",
+        description="Administer a ThemisDB cluster.",
+        epilog=f"Connects to --endpoint, else THEMIS_ENDPOINT, else {_DEFAULT_ENDPOINT}.",
         allow_abbrev=False,
     )
-    verbs = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    command = _online(verbs, "status", "show at one look how the cluster is", cluster.status)
-    _waiting(command, "until a node may be restarted, the next one in a rolling restart")
-    _online(verbs, "nodes", "list the nodes", cluster.nodes)
-    _on_node(verbs, "node", "describe a node", cluster.node_show)
-    _online(verbs, "shards", "list the shards", cluster.shards)
-    shard = verbs.add_parser("shard", help="describe a shard", allow_abbrev=False)
-    shown = _online(
+    command = _add_api_command(commands, "status", "show a summary of cluster health", cluster.status)
+    _add_wait_flags(command, "wait until it is safe to restart a node (for rolling restarts)")
+    _add_api_command(commands, "nodes", "list the nodes", cluster.nodes)
+    _add_node_command(commands, "node", "describe a node", cluster.node_show)
+    _add_api_command(commands, "shards", "list the shards", cluster.shards)
+    shard = commands.add_parser("shard", help="describe a shard", allow_abbrev=False)
+    shown = _add_api_command(
         shard.add_subparsers(metavar="COMMAND", required=True), "show", "describe a shard", cluster.shard_show
     )
-    shown.add_argument("shard", metavar="SHARD", help="its id, e.g. shard_001")
+    shown.add_argument("shard", metavar="SHARD", help="shard id, e.g. shard_001")
 
-    command = _online(verbs, "transfer-leader", "let another node lead a shard", cluster.transfer_leader)
-    command.add_argument("shard", metavar="SHARD", help="its id")
-    command.add_argument("node", metavar="NODE", nargs="?", help="who shall lead (default: the voter that is furthest)")
+    command = _add_api_command(
+        commands, "transfer-leader", "transfer a shard's leadership to another node", cluster.transfer_leader
+    )
+    command.add_argument("shard", metavar="SHARD", help="shard id")
+    command.add_argument("node", metavar="NODE", nargs="?", help="new leader (default: the most up-to-date voter)")
 
-    command = _waiting(_online(verbs, "add-node", "admit a node: make its join token", cluster.add_node))
-    command.add_argument("node", metavar="NODE", help="the name that it will have")
-    command.add_argument("--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="how long the token is good")
-
-    _waiting(_on_node(verbs, "drain", "move everything off a node", cluster.drain))
-    _on_node(verbs, "undrain", "let a node that is drained stay", cluster.undrain)
-    command = _waiting(_on_node(verbs, "remove-node", "take a node out for good", cluster.remove_node))
-    command.add_argument("--force", action="store_true", help="although it holds replicas: it will never come back")
-
-    command = _waiting(_online(verbs, "replace-replica", "move a replica to another node", cluster.replace_replica))
-    command.add_argument("shard", metavar="SHARD", help="its id")
-    command.add_argument("source", metavar="FROM", help="the node that has the replica")
-    command.add_argument("target", metavar="TO", nargs="?", help="the node that gets it (default: the cluster chooses)")
+    command = _add_wait_flags(
+        _add_api_command(commands, "add-node", "create a join token and start command for a new node", cluster.add_node)
+    )
+    command.add_argument("node", metavar="NODE", help="id of the new node")
     command.add_argument(
-        "--force", action="store_true", help="although the shard has no leader: what only lost nodes have is given up"
+        "--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="token lifetime in seconds (default: 86400)"
     )
 
-    command = _waiting(_online(verbs, "set-replicas", "set how many replicas shards have", cluster.set_replicas))
-    command.add_argument("count", metavar="N", type=int, help="how many; an odd number is best")
+    _add_wait_flags(_add_node_command(commands, "drain", "move all replicas off a node", cluster.drain))
+    _add_node_command(commands, "undrain", "cancel the drain of a node", cluster.undrain)
+    command = _add_wait_flags(
+        _add_node_command(commands, "remove-node", "remove a node permanently", cluster.remove_node)
+    )
+    command.add_argument(
+        "--force", action="store_true", help="remove it even if it holds replicas; it can never rejoin"
+    )
 
-    _add_tokens(verbs)
-    _add_certs(verbs)
+    command = _add_wait_flags(
+        _add_api_command(commands, "replace-replica", "move a replica to another node", cluster.replace_replica)
+    )
+    command.add_argument("shard", metavar="SHARD", help="shard id")
+    command.add_argument("source", metavar="FROM", help="node that holds the replica")
+    command.add_argument("target", metavar="TO", nargs="?", help="destination node (default: chosen by the cluster)")
+    command.add_argument(
+        "--force",
+        action="store_true",
+        help="proceed even if the shard has no leader; data held only by lost nodes is discarded",
+    )
+
+    command = _add_wait_flags(
+        _add_api_command(commands, "set-replicas", "set the replication factor", cluster.set_replicas)
+    )
+    command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
+
+    _add_tokens(commands)
+    _add_certs(commands)
     return parser
 
 
 def _from_environment(variable: str) -> str:
-    """Return a variable without the quotes that an env file may have put around it; "" if it is not set."""
-    return bare(os.environ.get(variable, ""))
+    """Return an environment variable without the quotes that an env file may add; "" if it is unset."""
+    return strip_quotes(os.environ.get(variable, ""))
 
 
 def _endpoints() -> list[str]:
-    listed = (bare(url) for url in _from_environment("THEMIS_ENDPOINT").split(","))
+    listed = (strip_quotes(url) for url in _from_environment("THEMIS_ENDPOINT").split(","))
     return [url for url in listed if url] or [_DEFAULT_ENDPOINT]
 
 
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 
 
-def _online(verbs: _Actions, name: str, about: str, verb: _Verb) -> argparse.ArgumentParser:
-    command = verbs.add_parser(name, help=about, description=about, allow_abbrev=False)
+def _add_api_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+    command = commands.add_parser(name, help=summary, description=summary, allow_abbrev=False)
     command.add_argument(
-        "--endpoint", metavar="URL", action="append", help="a node; may be repeated, the first that answers is asked"
+        "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first reachable one is used"
     )
     for flag, what in (
-        ("ca", "authority of the nodes' HTTPS certificates"),
-        ("cert", "certificate to show them"),
-        ("key", "its private key"),
+        ("ca", "CA of the nodes' HTTPS certificates"),
+        ("cert", "client certificate"),
+        ("key", "private key of the client certificate"),
     ):
         variable = f"THEMIS_{flag.upper()}"
         command.add_argument(
@@ -129,57 +144,73 @@ def _online(verbs: _Actions, name: str, about: str, verb: _Verb) -> argparse.Arg
             help=f"{what} (PEM; default: {variable})",
         )
     command.add_argument(
-        "--request-timeout", metavar="SECONDS", type=float, default=15.0, help="for one request (default: 15)"
+        "--request-timeout", metavar="SECONDS", type=float, default=15.0, help="timeout of each request (default: 15)"
     )
     command.add_argument(
-        "-o", "--output", choices=("table", "wide", "json", "yaml"), default="table", help="how to show it"
+        "-o",
+        "--output",
+        choices=("table", "wide", "json", "yaml"),
+        default="table",
+        help="output format (default: table)",
     )
     command.set_defaults(verb=verb, wait=False)
     return command
 
 
-def _on_node(verbs: _Actions, name: str, about: str, verb: _Verb) -> argparse.ArgumentParser:
-    command = _online(verbs, name, about, verb)
-    command.add_argument("node", metavar="NODE", help="its id")
+def _add_node_command(commands: _Actions, name: str, summary: str, verb: _Handler) -> argparse.ArgumentParser:
+    command = _add_api_command(commands, name, summary, verb)
+    command.add_argument("node", metavar="NODE", help="node id")
     return command
 
 
-def _waiting(command: argparse.ArgumentParser, until: str = "until it is done") -> argparse.ArgumentParser:
-    command.add_argument("--wait", action="store_true", help=until)
-    command.add_argument("--timeout", metavar="SECONDS", type=float, default=600.0, help="for --wait (default: 600)")
+def _add_wait_flags(
+    command: argparse.ArgumentParser, help_text: str = "wait until the operation has completed"
+) -> argparse.ArgumentParser:
+    command.add_argument("--wait", action="store_true", help=help_text)
+    command.add_argument(
+        "--timeout", metavar="SECONDS", type=float, default=600.0, help="timeout of --wait (default: 600)"
+    )
     return command
 
 
 def _ttl(text: str) -> int:
     if not text.isdecimal() or int(text) not in _TTL_S:
-        raise argparse.ArgumentTypeError(f"it must be {_TTL_S[0]} to {_TTL_S[-1]} seconds, not {text!r}")
+        raise argparse.ArgumentTypeError(f"must be {_TTL_S[0]} to {_TTL_S[-1]} seconds, not {text!r}")
     return int(text)
 
 
-def _add_tokens(verbs: _Actions) -> None:
-    tokens = verbs.add_parser("join-token", help="make, list and revoke join tokens", allow_abbrev=False)
+def _add_tokens(commands: _Actions) -> None:
+    tokens = commands.add_parser("join-token", help="create, list and revoke join tokens", allow_abbrev=False)
     actions = tokens.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    create = _online(actions, "create", "make a join token, and print it once", cluster.create_token)
-    create.add_argument("--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="how long it is good (a day)")
-    create.add_argument("--description", metavar="TEXT", default="", help="what it is for")
-    _online(actions, "list", "list the tokens that are good", cluster.list_tokens)
-    revoke = _online(actions, "revoke", "revoke a token", cluster.revoke_token)
-    revoke.add_argument("token_id", metavar="ID", help="its id, as `list` shows it")
+    create = _add_api_command(actions, "create", "create a join token and print it once", cluster.create_token)
+    create.add_argument(
+        "--ttl", metavar="SECONDS", type=_ttl, default=_DAY_S, help="token lifetime in seconds (default: 86400)"
+    )
+    create.add_argument("--description", metavar="TEXT", default="", help="note on the token's purpose")
+    _add_api_command(actions, "list", "list the valid tokens", cluster.list_tokens)
+    revoke = _add_api_command(actions, "revoke", "revoke a token", cluster.revoke_token)
+    revoke.add_argument("token_id", metavar="ID", help="token id, as shown by `list`")
 
 
-def _add_certs(verbs: _Actions) -> None:
-    made = verbs.add_parser("certs", help="make certificates for nodes and clients", allow_abbrev=False)
-    actions = made.add_subparsers(title="commands", metavar="COMMAND", required=True)
+def _add_certs(commands: _Actions) -> None:
+    group = commands.add_parser("certs", help="issue certificates for nodes and clients", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    def add(name: str, about: str, offline: Callable[[argparse.Namespace], int], days: int) -> argparse.ArgumentParser:
-        command = actions.add_parser(name, help=about, description=about, allow_abbrev=False)
-        command.add_argument("--dir", metavar="DIR", type=Path, default=Path("certs"), help="of the authority (certs)")
-        command.add_argument("--days", metavar="N", type=int, default=days, help=f"how long it is good ({days})")
+    def add(
+        name: str, summary: str, offline: Callable[[argparse.Namespace], int], days: int
+    ) -> argparse.ArgumentParser:
+        command = actions.add_parser(name, help=summary, description=summary, allow_abbrev=False)
+        command.add_argument(
+            "--dir", metavar="DIR", type=Path, default=Path("certs"), help="CA directory (default: certs)"
+        )
+        command.add_argument("--days", metavar="N", type=int, default=days, help=f"validity in days (default: {days})")
         command.set_defaults(offline=offline)
         return command
 
-    ca = add("ca", "make a cluster's certificate authority", certs.make_ca, CA_DAYS)
-    ca.add_argument("--cluster", metavar="NAME", default="themis", help="node.cluster of its nodes (themis)")
+    ca = add("ca", "create a cluster's certificate authority (CA)", certs.make_ca, CA_DAYS)
+    ca.add_argument(
+        "--cluster", metavar="NAME", default="themis", help="cluster name, as in node.cluster (default: themis)"
+    )
     node = add("node", "issue a node's certificate", certs.issue_node, NODE_DAYS)
     node.add_argument("node", metavar="NODE", help="node.id of the node")
     node.add_argument(
@@ -187,9 +218,9 @@ def _add_certs(verbs: _Actions) -> None:
         metavar="NAME",
         action="append",
         default=[],
-        help="a name or address of it, for HTTPS; may be repeated",
+        help="host name or IP address of the node, for HTTPS; repeatable",
     )
-    node.add_argument("--into", metavar="DIR", type=Path, help="where the files go (default: beside the authority)")
+    node.add_argument("--into", metavar="DIR", type=Path, help="output directory (default: the CA directory)")
     client = add("client", "issue a client's certificate", certs.issue_client, NODE_DAYS)
-    client.add_argument("name", metavar="NAME", help="whose it is")
-    client.add_argument("--into", metavar="DIR", type=Path, help="where the files go (default: beside the authority)")
+    client.add_argument("name", metavar="NAME", help="client name")
+    client.add_argument("--into", metavar="DIR", type=Path, help="output directory (default: the CA directory)")

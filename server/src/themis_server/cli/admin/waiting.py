@@ -1,4 +1,4 @@
-"""`--wait`: until what was asked for is so, or the time has passed."""
+"""`--wait`: polls the cluster until an operation has completed or the timeout expires."""
 
 from __future__ import annotations
 
@@ -9,43 +9,43 @@ from collections.abc import Callable, Mapping, Set
 from typing import Any
 from urllib.parse import quote
 
-from themis_server.cli.admin.client import AdminError, Client, NotFound, Unreachable
+from themis_server.cli.admin.client import AdminError, Client, NotFoundError, UnreachableError
 
 _POLL_S = 0.5
 _ENOUGH_VOTERS = 3
-_LACKING = ", and no other node can take over: add a node"
+_NO_SUCCESSOR_HINT = ", and no other node can take over: add a node"
 
 
-def settled(client: Client, options: argparse.Namespace, shard: str) -> None:
-    """Wait until the replicas of a shard are where the topology wants them."""
+def until_settled(client: Client, options: argparse.Namespace, shard: str) -> None:
+    """Wait until a shard's replicas match the topology."""
 
-    def left() -> str:
-        found = client.get(f"/api/admin/shards/{quote(shard)}")
-        return "" if found.get("settled") else f"{shard} is still being changed"
+    def pending() -> str:
+        response = client.get(f"/api/admin/shards/{quote(shard)}")
+        return "" if response.get("settled") else f"{shard} is still being changed"
 
-    _until(options, left)
+    _poll(options, pending)
 
 
-def replicated(client: Client, options: argparse.Namespace, count: int) -> None:
-    """Wait until each shard has `count` voting replicas, or as many as there are nodes for.
+def until_replicated(client: Client, options: argparse.Namespace, count: int) -> None:
+    """Wait until each shard has `count` voters, or as many as the nodes allow.
 
-    That nothing is on its way is not enough: so it is, too, before the coordinator has planned anything.
+    It is not enough that no change is in progress: that also holds before the coordinator has planned any.
     """
 
-    def left() -> str:
-        able = _able(client)
+    def pending() -> str:
+        eligible = _eligible_nodes(client)
         shards = client.get("/api/admin/shards")["items"]
         changing = sum(
-            not shard.get("settled") or len(_voters(shard)) != _reachable(_voters(shard), able, count)
+            not shard.get("settled") or len(_voters(shard)) != _target_voter_count(_voters(shard), eligible, count)
             for shard in shards
         )
         return f"{changing} shards are still being changed" if changing else ""
 
-    _until(options, left)
+    _poll(options, pending)
 
 
-def _able(client: Client) -> set[str]:
-    """Return the nodes that new voters may be placed on now."""
+def _eligible_nodes(client: Client) -> set[str]:
+    """Return the nodes that can currently host new voters."""
     return {
         node["node_id"]
         for node in client.get("/api/admin/nodes")["items"]
@@ -57,99 +57,98 @@ def _voters(shard: Mapping[str, Any]) -> set[str]:
     return {replica["node_id"] for replica in shard["replicas"] if replica["role"] == "voter"}
 
 
-def _reachable(voters: Set[str], able: Set[str], count: int) -> int:
-    """Return how many voters a shard gets: where nodes are too few, an odd number, as an even one bears no more."""
-    most = min(count, len(voters | able))
+def _target_voter_count(voters: Set[str], eligible: Set[str], count: int) -> int:
+    """Return how many voters a shard gets. With too few nodes it is odd: one more would tolerate no more failures."""
+    most = min(count, len(voters | eligible))
     return most if most == count or most % 2 else max(most - 1, len(voters))
 
 
-def drained(client: Client, options: argparse.Namespace, node: str) -> None:
-    """Wait until a node holds no replica of a shard any more, and has no vote on the metadata.
+def until_drained(client: Client, options: argparse.Namespace, node: str) -> None:
+    """Wait until a node holds no shard replica and is no longer a metadata voter.
 
-    The leaders say so: without one, what is shown is where replicas shall be. Where the metadata is in the cluster
-    itself, every node keeps a copy of it until it is removed.
+    Only leaders report actual membership; without one, the API shows the target placement. With embedded metadata,
+    every node keeps a copy of it until the node is removed.
     """
 
-    def left() -> str:
+    def pending() -> str:
         shards = client.get("/api/admin/shards")["items"]
         held = [shard for shard in shards if any(replica["node_id"] == node for replica in shard["replicas"])]
-        others = _able(client) - {node}
+        others = _eligible_nodes(client) - {node}
         replicas = client.get(f"/api/admin/nodes/{quote(node)}")["node"]["replicas"]
         if held:
-            nobody = all(node in _voters(shard) and others <= _voters(shard) for shard in held)
-            return (
-                f"{node} still holds {len(held)} replicas and leads {replicas['leaders']}{_LACKING if nobody else ''}"
-            )
+            no_successor = all(node in _voters(shard) and others <= _voters(shard) for shard in held)
+            hint = _NO_SUCCESSOR_HINT if no_successor else ""
+            return f"{node} still holds {len(held)} replicas and leads {replicas['leaders']}{hint}"
         metadata = _metadata(client)
-        silent = [shard["shard_id"] for shard in (*shards, *metadata) if shard.get("settled") is None]
-        if silent:
-            return f"nobody leads {', '.join(silent[:5])}, so who has it is not known"
+        leaderless = [shard["shard_id"] for shard in (*shards, *metadata) if shard.get("settled") is None]
+        if leaderless:
+            return f"no leader for {', '.join(leaderless[:5])}, so the membership is unknown"
         votes = replicas["voters"] or any(
             replica["node_id"] == node and "voter" in (replica["role"], replica["wanted"])
             for group in metadata
             for replica in group["replicas"]
         )
-        # Where three others have a vote, it gives its own up without a successor.
-        nobody = len(others) < _ENOUGH_VOTERS and any(others <= _voters(group) for group in metadata)
-        return f"{node} still has a vote on the metadata{_LACKING if nobody else ''}" if votes else ""
+        # With three other voters, it gives up its vote without a successor.
+        no_successor = len(others) < _ENOUGH_VOTERS and any(others <= _voters(group) for group in metadata)
+        return f"{node} is still a metadata voter{_NO_SUCCESSOR_HINT if no_successor else ''}" if votes else ""
 
-    _until(options, left)
+    _poll(options, pending)
 
 
 def _metadata(client: Client) -> list[Any]:
-    """Return the group of the metadata as a shard is shown, nothing where the metadata is elsewhere."""
+    """Return the status of the metadata Raft group in a list, which is empty if the metadata is in etcd."""
     try:
         return [client.get("/api/admin/shards/metadata")]
-    except NotFound:
+    except NotFoundError:
         return []
 
 
-def undisturbed(client: Client, options: argparse.Namespace) -> None:
-    """Wait until a node may be restarted: all are well, each shard is led, and nobody is behind or being moved.
+def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:
+    """Wait until a node can be restarted safely: all are healthy, all shards have leaders, no replica lags or moves.
 
-    What does not pass by itself, such as too few nodes for the replicas that are wanted, is not waited for.
+    Conditions that do not resolve by themselves, such as too few nodes for the replication factor, are ignored.
     """
 
-    def left() -> str:
-        found = client.get("/api/admin/status")
-        if not found["metadata"]["available"]:
-            return "the metadata cannot be changed"
-        if found["shards"]["down"]:
-            return f"{found['shards']['down']} shards have no leader"
-        if found["unsettled"]:
-            return f"replicas are still being changed: {', '.join(found['unsettled'][:5])}"
-        silent = {node["node_id"] for node in found.get("unreachable") or ()}
+    def pending() -> str:
+        response = client.get("/api/admin/status")
+        if not response["metadata"]["available"]:
+            return "the metadata is not writable"
+        if response["shards"]["down"]:
+            return f"{response['shards']['down']} shards have no leader"
+        if response["unsettled"]:
+            return f"replicas are still being changed: {', '.join(response['unsettled'][:5])}"
+        unreachable = {node["node_id"] for node in response.get("unreachable") or ()}
         for node in client.get("/api/admin/nodes")["items"]:
-            if node["node_id"] in silent:
-                return f"{node['node_id']} does not answer"
+            if node["node_id"] in unreachable:
+                return f"{node['node_id']} is not responding"
             if node["health"] != "healthy":
                 return f"{node['node_id']} is {node['health']}"
             if node["replicas"]["lagging"]:
-                return f"a replica of what {node['node_id']} leads is far behind"
+                return f"a shard led by {node['node_id']} has a lagging replica"
         return ""
 
-    _until(options, left)
+    _poll(options, pending)
 
 
-def up(client: Client, options: argparse.Namespace, node: str) -> None:
+def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
     """Wait until a node has joined and is up."""
 
-    def left() -> str:
+    def pending() -> str:
         try:
-            found = client.get(f"/api/admin/nodes/{quote(node)}")["node"]
-        except NotFound:
+            response = client.get(f"/api/admin/nodes/{quote(node)}")["node"]
+        except NotFoundError:
             return f"{node} has not joined yet"
-        well = found["state"] == "up" and found["health"] == "healthy"
-        return "" if well else f"{node} is {found['state']}, {found['health']}"
+        ready = response["state"] == "up" and response["health"] == "healthy"
+        return "" if ready else f"{node} is {response['state']}, {response['health']}"
 
-    _until(options, left)
+    _poll(options, pending)
 
 
-def _until(options: argparse.Namespace, left: Callable[[], str]) -> None:
-    """Poll until `left` returns nothing; its last word is shown as it changes. Does nothing without --wait.
+def _poll(options: argparse.Namespace, pending: Callable[[], str]) -> None:
+    """With --wait, poll until `pending` returns "", printing its status whenever it changes.
 
     Raises:
-        AdminError: the time has passed; what was asked for goes on.
+        AdminError: the timeout expired; the operation continues in the cluster.
     """
     if not options.wait:
         return
@@ -157,14 +156,14 @@ def _until(options: argparse.Namespace, left: Callable[[], str]) -> None:
     shown = ""
     while True:
         try:
-            why = left()
-        except Unreachable as error:  # the node that was asked may be the one that restarts
-            why = str(error).splitlines()[0]
-        if not why:
+            status = pending()
+        except UnreachableError as error:  # the endpoint may be the node that is restarting
+            status = str(error).splitlines()[0]
+        if not status:
             return
-        if why != shown:
-            print(why, file=sys.stderr, flush=True)
-            shown = why
+        if status != shown:
+            print(status, file=sys.stderr, flush=True)
+            shown = status
         if time.monotonic() >= deadline_s:
-            raise AdminError(f"not done after {options.timeout:g} s, and it goes on: {why}")
+            raise AdminError(f"timed out after {options.timeout:g} s (the operation continues): {status}")
         time.sleep(_POLL_S)

@@ -1,5 +1,5 @@
-"""What runs in a child process: `themis import` and `themis export`, with a node in the place of a terminal.
+"""The child process that runs the code of `themis import` and `themis export` on behalf of a node.
 
-Its one job: translate between the API's terms and those of `themis.files`. Invariant: it decides nothing about how a
-file is read. Must not know: anything of the node but `messages` and `rejects`. The node never imports it.
+It only adapts between the HTTP API's models and `themis.files`, and decides nothing about how a file is read. Of the
+server it uses only `messages` and `rejects`; the node never imports it.
 """

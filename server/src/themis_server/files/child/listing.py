@@ -1,4 +1,4 @@
-"""Reading all rows of a collection, for its export."""
+"""Streams all rows of a collection to the node, for an export."""
 
 from __future__ import annotations
 
@@ -9,32 +9,34 @@ import msgspec
 
 from themis import ThemisClient, ThemisError
 from themis.files.contents import rows_of
-from themis_server.files.child.door import DoorTransport
-from themis_server.files.messages import Listed, ListRows
+from themis_server.files.child.transport import SocketPairTransport
+from themis_server.files.messages import ListRows, RowBlockHeader
 
 _BLOCK_BYTES: Final = 256 << 10
 _encode: Final = msgspec.json.Encoder().encode
 
 
-def list_rows(order: ListRows, door: socket.socket, out: BinaryIO) -> None:
-    """Carry out an order."""
+def list_rows(task: ListRows, control: socket.socket, out: BinaryIO) -> None:
+    """Write the rows in blocks, each preceded by a `RowBlockHeader`."""
     block, losses = bytearray(), list[str]()
 
     def flush() -> None:
         if block:
-            out.write(_encode(Listed(len(block))) + b"\n" + block)
+            out.write(_encode(RowBlockHeader(len(block))) + b"\n" + block)
             block.clear()
 
     try:
-        with ThemisClient("http://localhost", order.namespace, transport=DoorTransport(door), discover=False) as client:
-            for row in rows_of(client, order.collection, losses):
+        with ThemisClient(
+            "http://localhost", task.namespace, transport=SocketPairTransport(control), discover=False
+        ) as client:
+            for row in rows_of(client, task.collection, losses):
                 block.extend(_encode(row) + b"\n")
                 if len(block) >= _BLOCK_BYTES:
                     flush()
         flush()
-        end = Listed(losses=losses)
+        end = RowBlockHeader(losses=losses)
     except ThemisError as error:
-        end = Listed(error=str(error))
+        end = RowBlockHeader(error=str(error))
     except MemoryError:
-        end = Listed(error="reading the collection takes more memory than it may (files.memory_bytes_max)")
+        end = RowBlockHeader(error="reading the collection exceeded the memory limit (files.memory_bytes_max)")
     out.write(_encode(end) + b"\n")

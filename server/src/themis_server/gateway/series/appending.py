@@ -24,9 +24,9 @@ from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, PointRow, Status, Write, WriteOp
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Series
-from themis_server.timeseries.retention import retained, retained_from
-from themis_server.timeseries.rows import Gathered, Given, Samples
-from themis_server.timeseries.tags import InvalidTags, named
+from themis_server.timeseries.retention import drop_expired, retained_from
+from themis_server.timeseries.rows import RawPoints, RowBuilder, Samples
+from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, iso_text
 
 MODEL: Final = "timeseries"
@@ -47,7 +47,7 @@ class GivenSeries(NamedTuple):
     """Points of a series as they came."""
 
     tags: Mapping[str, Any]
-    points: Given
+    points: RawPoints
 
 
 class GivenSamples(NamedTuple):
@@ -74,7 +74,7 @@ class _Known:
     __slots__ = ("document", "epoch", "is_there", "name", "shard_id", "uuid", "uuid_text")
 
     def __init__(self, tags: Mapping[str, Any]) -> None:
-        self.uuid_text, self.name, self.document = named(tags)
+        self.uuid_text, self.name, self.document = identify_series(tags)
         self.uuid = uuid_to_bytes(self.uuid_text)
         self.epoch = -1
         self.shard_id = ""
@@ -95,7 +95,7 @@ class _Part:
 
     def __init__(self, wave: int) -> None:
         self.wave = wave
-        self.gathered = Gathered()
+        self.gathered = RowBuilder()
         self.series: dict[bytes, _Known] = {}
         self.size_bytes = 0
 
@@ -149,7 +149,7 @@ class Appending:
         oldest = _oldest(series) if days else earliest
         if oldest >= earliest:
             return _count(series), await self._append(found, series)
-        kept = [GivenSeries(tags, retained(points, earliest)) for tags, points in _one_by_one(series)]
+        kept = [GivenSeries(tags, drop_expired(points, earliest)) for tags, points in _one_by_one(series)]
         await self._append(found, kept)
         written, dropped = _count(kept), _count(series) - _count(kept)
         self._expired.inc(dropped)
@@ -319,7 +319,9 @@ def _one_by_one(series: Sequence[GivenSeries] | GivenSamples) -> Sequence[GivenS
         return series
     times, fields, values = series.samples
     rows = zip(series.tags, times.tolist(), *[column.tolist() for column in values], strict=True)
-    return [GivenSeries(_tags(tags), Given([time], fields, [[value] for value in row])) for tags, time, *row in rows]
+    return [
+        GivenSeries(_tags(tags), RawPoints([time], fields, [[value] for value in row])) for tags, time, *row in rows
+    ]
 
 
 def _command(collection: Collection, part: _Going, table_epoch: int) -> Mutate:
@@ -338,14 +340,14 @@ def _command(collection: Collection, part: _Going, table_epoch: int) -> Mutate:
     return Mutate(tuple(made), 0, table_epoch=table_epoch, points=rows)
 
 
-def _cut(points: Given, bytes_max: int) -> Iterator[Given]:
+def _cut(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:
     """Yield points in pieces that fit into a command."""
     step = max(bytes_max // (2 * _NUMBER_BYTES * (len(points.fields) + 1)), 1)
     for start in range(0, len(points.times), step):
         end = start + step
         values = [column[start:end] for column in points.values]
         present = {at: has[start:end] for at, has in points.present.items()}
-        yield Given(points.times[start:end], points.fields, values, present)
+        yield RawPoints(points.times[start:end], points.fields, values, present)
 
 
 def _given(series: Series) -> GivenSeries:
@@ -354,4 +356,4 @@ def _given(series: Series) -> GivenSeries:
     fields = tuple([(name, kind_of(column.values)) for name, column in columns])
     values = [column.values.tolist() for _, column in columns]
     present = {at: column.present.tolist() for at, (_, column) in enumerate(columns) if column.present is not None}
-    return GivenSeries(series.tags, Given(points.times.tolist(), fields, values, present))
+    return GivenSeries(series.tags, RawPoints(points.times.tolist(), fields, values, present))

@@ -13,12 +13,12 @@ from themis_server.gateway.series.reading import Reading
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.columns import numeric
-from themis_server.timeseries.context import contexts
 from themis_server.timeseries.fills import Fill
+from themis_server.timeseries.grids import InvalidWindow, WindowSize, parse_window_size, parse_zone
+from themis_server.timeseries.lookback import range_extensions
 from themis_server.timeseries.points import Points, Series
-from themis_server.timeseries.steps import BadWindows, Every, every_from, zone_from
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
-from themis_server.timeseries.windows import Aggregate, Windows, windows
+from themis_server.timeseries.windows import Aggregate, WindowQuery, aggregate_windows
 
 MISSING_FIELDS_MAX: Final = 2_000_000
 
@@ -52,14 +52,14 @@ class Asking:
         try:
             for name in asked.aggregates:
                 aggregates.check(name)
-            zone_from(asked.zone)
-            every = None if asked.every is None else every_from(asked.every, asked.zone)
-            needed = contexts(asked.fields, asked.aggregates, every, asked.fill)
+            parse_zone(asked.zone)
+            every = None if asked.every is None else parse_window_size(asked.every, asked.zone)
+            needed = range_extensions(asked.fields, asked.aggregates, every, asked.fill)
             found, sources = await self._reading.read(
                 asked.namespace, asked.collection, asked.tags, asked.start, asked.end, consistency, needed
             )
             return await asyncio.to_thread(_answered, found, asked, every), sources
-        except BadWindows as error:
+        except InvalidWindow as error:
             raise _unfit(str(error), "") from None
 
 
@@ -73,7 +73,7 @@ def _check(asked: Asked) -> None:
                 raise _unfit(f"{name} is for aggregates: say which", f"/{name}")
 
 
-def _answered(found: Sequence[Series], asked: Asked, every: Every) -> list[Series]:
+def _answered(found: Sequence[Series], asked: Asked, every: WindowSize) -> list[Series]:
     series = [_with_fields(one, asked.fields) for one in found] if asked.fields else list(found)
     if not asked.aggregates:
         return [one for one in series if len(one.points.times)]
@@ -99,7 +99,7 @@ def _answered(found: Sequence[Series], asked: Asked, every: Every) -> list[Serie
         if aggregate.field in numbers or not aggregates.needs_numbers(aggregate.function) or asked.fields
     }
     start, end = None if asked.start == TIME_MIN else asked.start, None if asked.end == TIME_MAX else asked.end
-    return windows(series, Windows(wanted or every_pair, every, start, end, asked.fill, asked.by))
+    return aggregate_windows(series, WindowQuery(wanted or every_pair, every, start, end, asked.fill, asked.by))
 
 
 def _with_fields(series: Series, wanted: Sequence[str]) -> Series:

@@ -20,12 +20,12 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import Appending, BeyondRetention
 from themis_server.gateway.series.asking import Asked, Asking
-from themis_server.timeseries.aggregates import GROWTH
-from themis_server.timeseries.merging import some_of
+from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
+from themis_server.timeseries.grids import InvalidWindow, parse_window_size, window_start
+from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.points import Column, Points, Series
 from themis_server.timeseries.retention import complete_from
-from themis_server.timeseries.steps import BadWindows, every_from, window_start
-from themis_server.timeseries.tags import InvalidTags, named
+from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, iso_text
 
 _POINTS: Final = 20_000
@@ -46,17 +46,17 @@ class Downsampling:
         """Return how many points were written; raises `ThemisServerError`."""
         if into == asked.collection:
             raise _invalid("windows are kept in another collection", "/into")
-        if grown := [name for name in asked.aggregates if name in GROWTH]:
+        if grown := [name for name in asked.aggregates if name in COUNTER_FUNCTIONS]:
             detail = f"{grown[0]} depends on the window before: keep last, and ask that for its {grown[0]}"
             raise _invalid(detail, "/aggregates")
         try:
-            every = every_from(asked.every or "", asked.zone)
+            every = parse_window_size(asked.every or "", asked.zone)
             start = TIME_MIN if asked.start == TIME_MIN else window_start(every, asked.start)
             end = TIME_MAX if asked.end == TIME_MAX else window_start(every, asked.end)
             if start == end:
                 return 0
             last_window = window_start(every, max(start, min(end - 1, self._clock.unix_ms() * _NS_PER_MS)))
-        except BadWindows as error:
+        except InvalidWindow as error:
             raise _invalid(str(error), "/every") from None
         found, _ = await self._asking.ask(replace(asked, start=start, end=end))
         windows = await asyncio.to_thread(_with_text_tags, found, asked.by)
@@ -103,7 +103,7 @@ def _with_text_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[b
     for series in found:
         tags = _text_tags(series.tags, by or ())
         try:
-            key = named(tags).document
+            key = identify_series(tags).document
         except InvalidTags as error:
             raise _invalid(f"{error}; name the tags to keep in by", "/by") from None
         if key in windows:
@@ -136,7 +136,7 @@ def _without_kept(windows: Mapping[bytes, Series], kept: Sequence[Series]) -> tu
             fields[name] = Column(column.values, present)
             is_left |= present
             is_any_kept |= bool(is_kept.any())
-        new[key] = Series(new[key].tags, some_of(Points(points.times, fields), is_left))
+        new[key] = Series(new[key].tags, take_points(Points(points.times, fields), is_left))
     return list(new.values()), is_any_kept
 
 

@@ -22,9 +22,9 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.shard.wire import Pointed, PointsPart
 from themis_server.storage import values
-from themis_server.timeseries.context import Context
+from themis_server.timeseries.lookback import RangeExtension
 from themis_server.timeseries.points import Points, Series
-from themis_server.timeseries.reading import together
+from themis_server.timeseries.reading import assemble_series
 from themis_server.timeseries.rows import bucket_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
@@ -51,7 +51,7 @@ class Reading:
         start: int = TIME_MIN,
         end: int = TIME_MAX,
         consistency: Consistency = STRONG,
-        contexts: Sequence[Context] = (),
+        contexts: Sequence[RangeExtension] = (),
     ) -> tuple[list[Series], Provenance]:
         """Return the points with start <= time < end (nanoseconds) of all series that have some tags, in their order.
 
@@ -180,7 +180,7 @@ class Reading:
                     limit=bytes_max,
                 )
             left = more
-        return await asyncio.to_thread(together, whole.values(), *times), size
+        return await asyncio.to_thread(assemble_series, whole.values(), *times), size
 
 
 def _has(value: Any, wanted: set[str]) -> bool:

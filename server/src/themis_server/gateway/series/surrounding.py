@@ -7,8 +7,8 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Final, TypeAlias
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.timeseries.context import Context
-from themis_server.timeseries.merging import merged
+from themis_server.timeseries.lookback import RangeExtension
+from themis_server.timeseries.merging import merge_points
 from themis_server.timeseries.points import Points
 from themis_server.timeseries.rows import DAY_NS, bucket_of, start_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
@@ -21,12 +21,12 @@ _STEP_BYTES: Final = 8 << 20
 """A step over several days that meets more is taken again, shorter."""
 _DISCOVERY_BYTES: Final = 1 << 20
 """Where no fields are named, so much is searched for fields that the nearest points lack."""
-_NO_POINTS: Final = merged([])
+_NO_POINTS: Final = merge_points([])
 
 
 async def surrounding(
     fetch: Fetch,
-    context: Context,
+    context: RangeExtension,
     series: Sequence[bytes],
     inside: Mapping[bytes, Points],
     times: tuple[int, int],
@@ -61,7 +61,7 @@ async def surrounding(
 
 
 def _take(
-    context: Context,
+    context: RangeExtension,
     series: Sequence[bytes],
     inside: Mapping[bytes, Points],
     found: dict[bytes, Points],
@@ -71,8 +71,8 @@ def _take(
     """Add what is needed of `more` to `found`; return the series that may need points from further out."""
     incomplete = []
     for uuid in series:
-        outside = merged([more.get(uuid, _NO_POINTS), found.get(uuid, _NO_POINTS)])
-        needed, is_complete = context.trimmed(inside.get(uuid), outside, reached)
+        outside = merge_points([more.get(uuid, _NO_POINTS), found.get(uuid, _NO_POINTS)])
+        needed, is_complete = context.trim(inside.get(uuid), outside, reached)
         if len(needed.times):
             found[uuid] = needed
         if not is_complete:
@@ -83,4 +83,4 @@ def _take(
 def extended(points: Mapping[bytes, Points], outside: Mapping[bytes, Points]) -> dict[bytes, Points]:
     """Return the points of each series together with those around them."""
     pieces = {uuid: [points.get(uuid, _NO_POINTS), more] for uuid, more in outside.items()}
-    return {**points, **{uuid: merged(both) for uuid, both in pieces.items()}}
+    return {**points, **{uuid: merge_points(both) for uuid, both in pieces.items()}}

@@ -26,7 +26,7 @@ from themis_server.query.execution.write_log import BATCH_MAX, NOT_KEPT
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
-from themis_server.schema.keys import NoKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey, row_key
 from themis_server.storage import values
 
 Document = dict[str, Any]
@@ -137,7 +137,7 @@ class Writer:
     def _new_key(self, document: Document, plain: Document) -> Key:
         """Return the key of a document that names none: that of its primary key, or a new uuid."""
         if self.collection.primary_key:
-            with suppress(NoKey):  # whoever checks the document says what is missing
+            with suppress(InvalidPrimaryKey):  # whoever checks the document says what is missing
                 return row_key(document, self.collection.primary_key)
         log, name = self.store.log, self.collection.name
         if log.ahead(name) and (uuid := log.generated_uuid(name, _encode(plain))) is not None:

@@ -14,7 +14,7 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import SeriesPoints, SeriesQuery
 from themis_server.timeseries.fills import Fill
-from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, asked_time
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
 
 
 class _Windows(msgspec.Struct, forbid_unknown_fields=True):
@@ -49,7 +49,7 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
         wanted = msgspec.convert(tags or {}, _TAGS)
         more = msgspec.convert(windows or {}, _Windows)
         first, behind = [
-            limit if time is None else asked_time(time, more.unit, run.now_ms)
+            limit if time is None else parse_query_time(time, more.unit, run.now_ms)
             for time, limit in ((start, TIME_MIN), (end, TIME_MAX))
         ]
     except (msgspec.ValidationError, InvalidTime) as error:

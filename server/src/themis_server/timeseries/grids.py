@@ -1,4 +1,4 @@
-"""How long windows are, which window a time is in, and when windows start."""
+"""Window sizes (fixed, wall-clock or calendar) and the grids that map timestamps to windows."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.timeseries.zones import offsets
 
 WINDOWS_MAX: Final = 1_000_000
-"""How many windows may be made where no points are."""
+"""The maximum number of windows when empty ones are generated too."""
 
 _SECOND: Final = 1_000_000_000
 _UNITS: Final = {
@@ -38,14 +38,14 @@ _CALENDAR: Final[dict[str, tuple[Literal["day", "month"], int]]] = {
 _LENGTH: Final = re.compile(r"([0-9]{1,18})(ns|us|µs|ms|s|mo|m|h|d|w|y)")
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _OFFSET_MAX: Final = 2 * 86_400 * _SECOND
-"""More than any zone is off UTC, or has moved its clock at once."""
-_OUT_OF_RANGE: Final = "windows of this length reach beyond the times that there are, the years 1677 to 2262"
+"""Larger than any zone's UTC offset or clock change."""
+_OUT_OF_RANGE: Final = "windows of this length extend beyond the supported time range, the years 1677 to 2262"
 _FIRST_DAY: Final = date(1970, 1, 1).toordinal()
 _FIRST_MONDAY: Final = date(1970, 1, 5).toordinal()
 
 
-class BadWindows(ValueError):
-    """Windows that cannot be made; the text says why."""
+class InvalidWindow(ValueError):
+    """A window specification is invalid."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,36 +70,36 @@ class WallClock:
 
 Step = int | Calendar | WallClock
 """A number is nanoseconds, counted from 1970 in UTC."""
-Every = Step | None
+WindowSize = Step | None
 """None: one window for everything."""
 
 
-def zone_from(name: str) -> tzinfo:
-    """Return a time zone of the IANA database; raises `BadWindows`."""
+def parse_zone(name: str) -> tzinfo:
+    """Return a time zone of the IANA database; raises `InvalidWindow`."""
     try:
         return UTC if name == "UTC" else ZoneInfo(name)
     except (KeyError, OSError, ValueError):
-        raise BadWindows(f"there is no time zone {name[:64]!r}; name one like Europe/Berlin") from None
+        raise InvalidWindow(f"unknown time zone {name[:64]!r}; use an IANA name such as Europe/Berlin") from None
 
 
-def every_from(text: str, zone: str = "UTC") -> Step:
-    """Return how long windows are from a text like `5m`, `1h30m`, `1d`, `2w`, `1mo` or `1y`.
+def parse_window_size(text: str, zone: str = "UTC") -> Step:
+    """Parse a window size such as `5m`, `1h30m`, `1d`, `2w`, `1mo` or `1y`.
 
     Raises:
-        BadWindows: it is no such text, or there is no such time zone.
+        InvalidWindow: the size or the time zone is invalid.
     """
     parts = _LENGTH.findall(text)
     if not parts or "".join(number + unit for number, unit in parts) != text:
-        raise BadWindows(f"{text[:64]!r} is no length of time like 30s, 5m, 1h, 1d, 1w, 1mo or 1y")
+        raise InvalidWindow(f"{text[:64]!r} is not a duration such as 30s, 5m, 1h, 1d, 1w, 1mo or 1y")
     if len(parts) == 1 and parts[0][1] in _CALENDAR:
         unit, times = _CALENDAR[parts[0][1]]
-        return Calendar(unit, int(parts[0][0]) * times, zone_from(zone))
+        return Calendar(unit, int(parts[0][0]) * times, parse_zone(zone))
     if any(unit in _CALENDAR for _, unit in parts):
-        raise BadWindows(f"{text[:64]!r} mixes units: days, weeks, months and years stand alone")
+        raise InvalidWindow(f"{text[:64]!r} mixes units: days, weeks, months and years cannot be combined with others")
     length = sum(int(number) * _UNITS[unit] for number, unit in parts)
     if not 0 < length <= TIME_MAX:
-        raise BadWindows("windows are at least a nanosecond long, and at most 292 years")
-    return length if zone == "UTC" else WallClock(length, zone_from(zone))
+        raise InvalidWindow("the window size must be between 1 nanosecond and 292 years")
+    return length if zone == "UTC" else WallClock(length, parse_zone(zone))
 
 
 class Grid(Protocol):
@@ -137,9 +137,9 @@ class _FixedGrid:
 
     def __init__(self, length: int, first: int, last: int) -> None:
         if not 0 < length <= TIME_MAX:
-            raise BadWindows("windows are at least a nanosecond long, and at most 292 years")
+            raise InvalidWindow("the window size must be between 1 nanosecond and 292 years")
         if first - first % length < TIME_MIN:
-            raise BadWindows(_OUT_OF_RANGE)
+            raise InvalidWindow(_OUT_OF_RANGE)
         self._length, self._base = length, first // length
         self.count = last // length - self._base + 1
 
@@ -157,7 +157,7 @@ class _WallClockGrid:
         length = self._length = step.nanoseconds
         earliest = first - length - _OFFSET_MAX
         if earliest - _OFFSET_MAX < TIME_MIN or last + _OFFSET_MAX > TIME_MAX:
-            raise BadWindows(_OUT_OF_RANGE)
+            raise InvalidWindow(_OUT_OF_RANGE)
         periods = offsets(step.zone, earliest, last)
         shifts, lasts = [0], []  # what is added to the steps of the clock in each period, and its last window
         for (_, before), (since, offset) in pairwise(periods):
@@ -182,31 +182,31 @@ class _WallClockGrid:
         return np.asarray(np.maximum(on_the_clock, self._since[period]))
 
 
-def grid_between(every: Every, first: int, last: int) -> Grid:
-    """Return the windows between two times, both included; raises `BadWindows`."""
+def grid_between(every: WindowSize, first: int, last: int) -> Grid:
+    """Return the windows between two times, both inclusive; raises `InvalidWindow`."""
     if isinstance(every, int):
         return _FixedGrid(every, first, last)
     if isinstance(every, WallClock):
         return _WallClockGrid(every, first, last)
     try:
         return EdgeGrid(np.array([first] if every is None else _edges(every, first, last), np.int64))
-    except BadWindows:
+    except InvalidWindow:
         raise
     except (OverflowError, ValueError):
-        raise BadWindows(_OUT_OF_RANGE) from None
+        raise InvalidWindow(_OUT_OF_RANGE) from None
 
 
 @lru_cache(maxsize=4096)
 def window_start(every: Step, time: int) -> int:
-    """Return when the window starts that a time is in; raises `BadWindows`."""
+    """Return the start of the window that contains a time; raises `InvalidWindow`."""
     grid = grid_between(every, time, time)
     return int(grid.starts(grid.of(np.array([time], np.int64)))[0])
 
 
 def _edges(every: Calendar, first: int, last: int) -> list[int]:
-    """Return when the days or months start that hold two times and what is between them."""
+    """Return the starts of the calendar windows that cover `first` to `last`."""
     if not 0 < every.count <= 100_000:
-        raise BadWindows("a window by the calendar has 1 to 100,000 days or months")
+        raise InvalidWindow("a calendar window must span 1 to 100,000 days or months")
     day = (_EPOCH + timedelta(microseconds=first // 1000)).astimezone(every.zone).date()
     if every.unit == "day":
         origin = _FIRST_DAY if every.count % 7 else _FIRST_MONDAY
@@ -228,4 +228,4 @@ def _edges(every: Calendar, first: int, last: int) -> list[int]:
             edges.append(edge)
         step += 1
         if len(edges) > WINDOWS_MAX:
-            raise BadWindows(f"there are more than {WINDOWS_MAX} windows between the first time and the last")
+            raise InvalidWindow(f"there are more than {WINDOWS_MAX} windows between the first time and the last")

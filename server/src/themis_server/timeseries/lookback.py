@@ -1,6 +1,7 @@
-"""The points outside of a time range that its windows depend on, so that a result does not depend on the range.
+"""Finds the points outside a time range that its windows depend on, so that results do not depend on the range.
 
-Growth needs the value before the first. The fills `previous` and `linear` need the nearest window that has a value.
+Counter functions need the value before the first one. The fills `previous` and `linear` need the nearest non-empty
+window.
 """
 
 from __future__ import annotations
@@ -14,32 +15,32 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from themis_server.timeseries.aggregates import GROWTH, needs_numbers
+from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS, needs_numbers
 from themis_server.timeseries.columns import numeric
-from themis_server.timeseries.fills import CARRYING, Fill
-from themis_server.timeseries.merging import some_of
+from themis_server.timeseries.fills import CARRYING_FILLS, Fill
+from themis_server.timeseries.grids import Step, WindowSize, window_start
+from themis_server.timeseries.merging import take_points
+from themis_server.timeseries.partitioning import present_values
 from themis_server.timeseries.points import Column, Points
-from themis_server.timeseries.pooling import known_values
-from themis_server.timeseries.steps import Every, Step, window_start
 from themis_server.timeseries.times import TIME_MAX
 
 
 @dataclass(frozen=True, slots=True)
-class Context:
-    """What is needed on one side of a time range."""
+class RangeExtension:
+    """The lookback or lookahead that a query needs on one side of its time range."""
 
     is_before: bool
     fields: tuple[str, ...]
-    """The fields that were named; none: those that a series turns out to have."""
+    """The requested fields; empty: all fields of each series."""
     functions: tuple[str, ...]
     step: Step | None
-    """The windows of which the nearest is needed; None if only the value before is, for growth."""
+    """The window size if the nearest window is needed; None if only the preceding value is, for counter functions."""
 
-    def trimmed(self, inside: Points | None, outside: Points, reached: int) -> tuple[Points, bool]:
-        """Return the needed points among those found so far, and whether none can be further out.
+    def trim(self, inside: Points | None, outside: Points, reached: int) -> tuple[Points, bool]:
+        """Return the needed points among those found so far, and whether the search is complete.
 
         Args:
-            inside: the points of the series in the time range.
+            inside: the series' points in the time range.
             outside: those found on this side of it.
             reached: the time up to which this side was searched.
         """
@@ -54,10 +55,10 @@ class Context:
                 needed, is_all = self._needed(times, reached)
                 keep[np.searchsorted(outside.times, needed)] = True
                 is_complete &= is_all
-        return some_of(outside, keep), is_complete
+        return take_points(outside, keep), is_complete
 
     def _times(self, inside: Column | None, outside: Points, name: str) -> Iterator[NDArray[Any]]:
-        """Yield when a field has any value and when it has a number, as far as the functions need either."""
+        """Yield the times at which a field has a number and at which it has any value, as the functions require."""
         column = outside.fields.get(name)
         numbers = None if column is None else numeric(column)
         is_numeric = numbers is not None or (inside is not None and numeric(inside) is not None)
@@ -68,12 +69,12 @@ class Context:
         if not all(map(needs_numbers, self.functions)):
             views.append(column)
         for view in views:
-            yield outside.times[:0] if view is None else known_values(outside.times, view, 0, len(outside.times))[0]
+            yield outside.times[:0] if view is None else present_values(outside.times, view, 0, len(outside.times))[0]
 
     def _needed(self, times: NDArray[Any], reached: int) -> tuple[NDArray[Any], bool]:
         if self.step is None:
             return times[-1:], len(times) > 0
-        extra = int(any(name in GROWTH for name in self.functions))  # growth takes two values
+        extra = int(any(name in COUNTER_FUNCTIONS for name in self.functions))  # counter functions need two values
         if len(times) <= extra:
             return times, False
         if self.is_before:
@@ -85,11 +86,13 @@ class Context:
         return times[:end], reached == TIME_MAX or window_start(self.step, reached) > start
 
 
-def contexts(fields: tuple[str, ...], functions: Sequence[str], every: Every, fill: Fill) -> list[Context]:
-    """Return what windows need before and after their time range."""
+def range_extensions(
+    fields: tuple[str, ...], functions: Sequence[str], every: WindowSize, fill: Fill
+) -> list[RangeExtension]:
+    """Return the lookback and lookahead that the windows need."""
     carried = tuple([name for name in functions if name != "count"])
-    if fill in CARRYING and carried:
+    if fill in CARRYING_FILLS and carried:
         sides = (True, False) if fill == "linear" else (True,)
-        return [Context(is_before, fields, carried, every or 1) for is_before in sides]
-    growing = tuple([name for name in functions if name in GROWTH])
-    return [Context(is_before=True, fields=fields, functions=growing, step=None)] if growing else []
+        return [RangeExtension(is_before, fields, carried, every or 1) for is_before in sides]
+    growing = tuple([name for name in functions if name in COUNTER_FUNCTIONS])
+    return [RangeExtension(is_before=True, fields=fields, functions=growing, step=None)] if growing else []

@@ -1,4 +1,4 @@
-"""Series as they are answered: JSON with columns."""
+"""Encodes series as the columnar JSON of API responses."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ _NUMPY: Final = orjson.OPT_SERIALIZE_NUMPY
 _INFINITIES: Final = {np.inf: "Infinity", -np.inf: "-Infinity"}
 
 
-def as_json(found: Sequence[Series], unit: Unit) -> bytes:
+def as_json(results: Sequence[Series], unit: Unit) -> bytes:
     """Return series as JSON: `PointsFound` of the specification."""
     series: list[dict[str, Any]] = []
     before, times = None, dict[str, orjson.Fragment]()
-    for one in found:
-        if (raw := one.points.times.tobytes()) != before:  # windows are mostly those of the series before
-            before, times = raw, _times(one.points.times, unit)
-        fields = one.points.fields
+    for item in results:
+        if (raw := item.points.times.tobytes()) != before:  # consecutive series usually share their timestamps
+            before, times = raw, _times(item.points.times, unit)
+        fields = item.points.fields
         infinite = [name for name, column in fields.items() if _has_infinity(column)]
-        values = {name: _shown(column) for name, column in fields.items()}
+        values = {name: _with_nulls(column) for name, column in fields.items()}
         for name in infinite:
             values[name] = [_INFINITIES.get(value, value) for value in np.asarray(values[name], object).tolist()]
-        series.append({"tags": one.tags, **times, "values": values})
+        series.append({"tags": item.tags, **times, "values": values})
         if infinite:
             series[-1]["infinite_fields"] = infinite
     return orjson.dumps({"series": series}, option=_NUMPY)
 
 
 def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:
-    """Return the members for times. Nanoseconds exceed 2^53, which many JSON parsers round, so they go as texts."""
+    """Return the timestamp members. Nanoseconds exceed 2^53, which many JSON parsers round, so they are strings."""
     if unit == "ns":
         return _times(times, "ms") | {"time_ns": orjson.Fragment(orjson.dumps(list(map(str, times.tolist()))))}
     return {"time": orjson.Fragment(orjson.dumps(times // NANOSECONDS[unit], option=_NUMPY))}
@@ -49,7 +49,7 @@ def _has_infinity(column: Column) -> bool:
     return bool(np.isinf(numbers.values if numbers.present is None else numbers.values[numbers.present]).any())
 
 
-def _shown(column: Column) -> Any:
+def _with_nulls(column: Column) -> Any:
     """Return a column with null where a point has no value."""
     values, present = column.values, column.present
     if values.dtype.kind == "O" or (present is not None and values.dtype.kind != "f"):

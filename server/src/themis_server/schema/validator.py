@@ -1,6 +1,6 @@
-"""JSON Schema (2020-12): the shape of documents, and everything that is wrong with one.
+"""Validates documents against a JSON Schema (2020-12) and reports all violations.
 
-Nothing is ever fetched, and no pattern takes more than a bounded time (see `patterns`).
+Remote references are never fetched, and pattern matching is bounded in time (see `patterns`).
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from themis_server.schema.subschemas import (
 )
 
 VIOLATIONS_MAX: Final = 100
-"""A document with thousands of mistakes in an array is told the first of them."""
+"""The most violations reported for one document."""
 _DRAFT: Final = "https://json-schema.org/draft/2020-12/schema"
 _FORMAT_ASSERTION: Final = "https://json-schema.org/draft/2020-12/vocab/format-assertion"
 _BACKTRACKING: Final = "x-themis-backtracking-pattern"
@@ -45,18 +45,18 @@ _STEPS_MAX: Final = 100_000
 
 
 class Violation(msgspec.Struct, frozen=True):
-    """One thing that is wrong with a document."""
+    """One schema violation in a document."""
 
     column: str
-    """The attribute of the document that is concerned; empty if it is the document as a whole."""
+    """The affected top-level attribute; empty for the document as a whole."""
     pointer: str
-    """Where in the document, as a JSON pointer; of what is missing, where it should be."""
+    """The location as a JSON pointer; for a missing attribute, where it should be."""
     rule: str
     message: str
 
 
-class Shape:
-    """A compiled schema. Not for several threads at once."""
+class CompiledSchema:
+    """A compiled JSON Schema. Not thread-safe."""
 
     def __init__(
         self, schema: Mapping[str, Any], *, asserts_formats: bool = False, system: Collection[str] = ()
@@ -65,8 +65,8 @@ class Shape:
 
         Args:
             schema: JSON Schema.
-            asserts_formats: whether `format` is checked even if the schema does not ask for it.
-            system: attributes at the top of a document that the schema is about only where it names them.
+            asserts_formats: whether `format` is checked even if the schema does not require it.
+            system: top-level attributes that are validated only if the schema names them.
         """
         draft = schema.get("$schema", _DRAFT)
         if not isinstance(draft, str) or draft.rstrip("#") != _DRAFT:
@@ -79,7 +79,7 @@ class Shape:
         self._originals: dict[str, str] = {}
         """Patterns as the user wrote them, by their translations."""
         self._schema = copy_of(schema)
-        self._hidden = _admit(self._schema, system)
+        self._hidden = _allow_system_attributes(self._schema, system)
         self._names_backtrack = any(map(patterns.needs_backtracking, _name_patterns(self._schema)))
         self._translate_patterns()
         self.subschemas = dict(subschemas(self._schema))
@@ -93,7 +93,7 @@ class Shape:
             raise InvalidSchema(self._readable(error.message), pointer_of(error.instance_path)) from None
         except (jsonschema_rs.ReferencingError, ValueError, RecursionError) as error:
             raise InvalidSchema(self._readable(str(error))) from None
-        self._parts: dict[str, jsonschema_rs.Validator] = {}
+        self._subvalidators: dict[str, jsonschema_rs.Validator] = {}
         self._name_matchers: dict[str, jsonschema_rs.Validator] = {}
 
     def _translate_patterns(self) -> None:
@@ -102,24 +102,26 @@ class Shape:
             pattern = subschema.get("pattern")
             if isinstance(pattern, str) and (self._names_backtrack or patterns.needs_backtracking(pattern)):
                 try:
-                    patterns.compiled(pattern)
+                    patterns.compile_backtracking(pattern)
                 except ValueError as error:
-                    raise InvalidSchema(_short(f"{pattern!r} is no usable pattern: {error}"), f"{at}/pattern") from None
+                    raise InvalidSchema(
+                        _truncate(f"{pattern!r} is not a usable pattern: {error}"), f"{at}/pattern"
+                    ) from None
                 subschema[_BACKTRACKING] = subschema.pop("pattern")
             elif isinstance(pattern, str):
-                subschema["pattern"] = self._translated(pattern)
+                subschema["pattern"] = self._translate(pattern)
             by_pattern = subschema.get("patternProperties")
             if isinstance(by_pattern, dict) and not keeps_names:
                 # An empty group keeps two patterns apart that are translated alike.
                 subschema["patternProperties"] = renamed = {}
                 for pattern, member in by_pattern.items():
-                    name = self._translated(pattern)
+                    name = self._translate(pattern)
                     while name in renamed:
                         name += "(?:)"
                     renamed[name] = member
 
-    def _translated(self, pattern: str) -> str:
-        translated = patterns.translated(pattern, backtracks=self._names_backtrack)
+    def _translate(self, pattern: str) -> str:
+        translated = patterns.translate(pattern, backtracks=self._names_backtrack)
         self._originals[translated] = pattern
         return translated
 
@@ -139,24 +141,28 @@ class Shape:
     # Documents
 
     def begin_document(self) -> None:
-        """Give patterns their time anew."""
+        """Reset the time budget for patterns."""
         self._deadline.reset()
 
     def violations(self, document: Mapping[str, Any]) -> Iterator[Violation]:
-        """Yield what is wrong with a document."""
+        """Yield the violations in a document."""
         if self._hidden:
             document = {name: value for name, value in document.items() if name not in self._hidden}
         if self._has_long_name(document):
-            why = f"with lookarounds or backreferences in patternProperties, a name has at most {NAME_MAX} characters"
-            yield Violation("", "", "patternProperties", why)
+            message = (
+                f"with lookarounds or backreferences in patternProperties, a name has at most {NAME_MAX} characters"
+            )
+            yield Violation("", "", "patternProperties", message)
             return
         self.begin_document()
-        if self._validator.is_valid(document) and not self._deadline.is_over:
+        if self._validator.is_valid(document) and not self._deadline.expired:
             return
-        errors = () if self._deadline.is_over else self._errors(document)
-        if self._deadline.is_over:
-            why = f"patterns took more than {patterns.SECONDS_MAX:g} s on it: shorten the text, or simplify the pattern"
-            yield Violation("", "", "pattern", why)
+        errors = () if self._deadline.expired else self._errors(document)
+        if self._deadline.expired:
+            message = (
+                f"patterns took more than {patterns.SECONDS_MAX:g} s on it: shorten the text, or simplify the pattern"
+            )
+            yield Violation("", "", "pattern", message)
             return
         for error in errors:
             yield from _violations_of(error, self._readable(error.message))
@@ -167,9 +173,9 @@ class Shape:
 
     def accepts(self, pointer: str, value: Any) -> bool:
         """Whether a value conforms to a subschema."""
-        if pointer not in self._parts:
-            self._parts[pointer] = self._compile({"$ref": uri_of(self._schema, pointer)}, self._registry)
-        return not self._has_long_name(value) and self._parts[pointer].is_valid(value)
+        if pointer not in self._subvalidators:
+            self._subvalidators[pointer] = self._compile({"$ref": uri_of(self._schema, pointer)}, self._registry)
+        return not self._has_long_name(value) and self._subvalidators[pointer].is_valid(value)
 
     def matches(self, pattern: str, name: str) -> bool:
         """Whether a name matches one of the `patternProperties` in `subschemas`."""
@@ -193,7 +199,7 @@ class Shape:
         for translated, original in self._originals.items():
             message = message.replace(f'"{translated}"', f'"{original}"')
             message = message.replace(orjson.dumps(translated).decode(), orjson.dumps(original).decode())
-        return _short(message)
+        return _truncate(message)
 
 
 def is_usable_by_0_3(schema: dict[str, Any]) -> bool:
@@ -207,11 +213,11 @@ def is_usable_by_0_3(schema: dict[str, Any]) -> bool:
     return True
 
 
-def _admit(schema: dict[str, Any], system: Collection[str]) -> set[str]:
-    """Let a schema allow the system attributes that it names; return the others, which it is not shown."""
+def _allow_system_attributes(schema: dict[str, Any], system: Collection[str]) -> set[str]:
+    """Allow the system attributes that the schema names; return the others, which are hidden from it."""
     text = orjson.dumps(schema)
     named = [name for name in system if orjson.dumps(name) in text]
-    # Without `properties` the validator does not say which attributes are too many.
+    # Without `properties` the validator does not report which attributes are unexpected.
     if isinstance(properties := schema.setdefault("properties", {}), dict):
         schema["properties"] = {**dict.fromkeys(named, True), **properties}
     return set(system) - set(named)
@@ -226,7 +232,7 @@ def _name_patterns(schema: dict[str, Any]) -> Iterator[str]:
 def _backtracking_keyword(deadline: patterns.Deadline) -> type[Any]:
     class Keyword:
         def __init__(self, parent_schema: dict[str, Any], value: Any, schema_path: list[str | int]) -> None:
-            self._text, self._pattern = value, patterns.compiled(value)
+            self._text, self._pattern = value, patterns.compile_backtracking(value)
 
         def validate(self, instance: Any) -> None:
             if isinstance(instance, str) and not deadline.search(self._pattern, instance):
@@ -251,5 +257,5 @@ def _violations_of(error: jsonschema_rs.ValidationError, message: str) -> Iterat
         yield Violation(str(where[0]) if where else "", pointer_of(where), rule, message)
 
 
-def _short(text: str) -> str:
+def _truncate(text: str) -> str:
     return text if len(text) <= _MESSAGE_MAX else f"{text[:_MESSAGE_MAX]}..."

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from themis_server.schema import patterns
-from themis_server.schema.shapes import Shape, is_usable_by_0_3
 from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.validator import CompiledSchema, is_usable_by_0_3
 
 PRODUCT = {
     "type": "object",
@@ -21,14 +21,14 @@ PRODUCT = {
 }
 
 
-def _broken(shape: Shape, document: dict[str, Any]) -> set[tuple[str, str]]:
+def _broken(shape: CompiledSchema, document: dict[str, Any]) -> set[tuple[str, str]]:
     return {(one.pointer, one.rule) for one in shape.violations(document)}
 
 
 def test_all_violations_have_their_places() -> None:
     wrong = {"price": -1, "lines": [{"n": 1}, {}], "a/b": 1, "c": 2}
 
-    found = {(one.column, one.pointer, one.rule) for one in Shape({**PRODUCT, "properties": {
+    found = {(one.column, one.pointer, one.rule) for one in CompiledSchema({**PRODUCT, "properties": {
         **PRODUCT["properties"], "sku": {},  # type: ignore[dict-item]
     }}).violations(wrong)}  # fmt: skip
 
@@ -59,12 +59,12 @@ def test_all_violations_have_their_places() -> None:
 )
 def test_a_schema_that_cannot_be_used_is_refused(schema: dict[str, Any], pointer: str) -> None:
     with pytest.raises(InvalidSchema) as caught:
-        Shape(schema)
+        CompiledSchema(schema)
     assert caught.value.pointer == pointer
 
 
 def test_no_pattern_takes_long() -> None:
-    shape = Shape({"properties": {"a": {"type": "string", "pattern": "^(a+)+$"}}})
+    shape = CompiledSchema({"properties": {"a": {"type": "string", "pattern": "^(a+)+$"}}})
     began = time.process_time()
     assert _broken(shape, {"a": "a" * 5000 + "!"}) == {("/a", "pattern")}
     assert time.process_time() - began < 1
@@ -80,7 +80,9 @@ def test_no_pattern_takes_long() -> None:
     ],
 )
 def test_a_reference_finds_a_part_by_its_id_or_anchor(root: Any, target: Any, reference: str) -> None:
-    shape = Shape({**root, "properties": {"n": {"$ref": reference}}, "$defs": {"n": {**target, "type": "integer"}}})
+    shape = CompiledSchema(
+        {**root, "properties": {"n": {"$ref": reference}}, "$defs": {"n": {**target, "type": "integer"}}}
+    )
 
     assert shape.targets == {"/properties/n": ["/$defs/n"]}
     assert [_broken(shape, {"n": n}) for n in (1, "one")] == [set(), {("/n", "type")}]
@@ -90,7 +92,7 @@ def test_a_relative_reference_is_resolved_within_its_resource() -> None:
     inner = {"$id": "parts/a.json", "items": {"$ref": "#/$defs/n"}, "$defs": {"n": {"$ref": "b.json"}}}
     definitions = {"a": inner, "b": {"$id": "parts/b.json", "type": "integer"}, "n": {"type": "string"}}
 
-    shape = Shape({"properties": {"a": {"$ref": "parts/a.json"}}, "$defs": definitions})
+    shape = CompiledSchema({"properties": {"a": {"$ref": "parts/a.json"}}, "$defs": definitions})
 
     assert _broken(shape, {"a": [1, "two"]}) == {("/a/1", "type")}
 
@@ -108,7 +110,7 @@ def test_a_relative_reference_is_resolved_within_its_resource() -> None:
 )
 def test_references_are_relative_to_the_id_of_the_schema(root: str, part: str, reference: str) -> None:
     definitions = {"n": {"$id": part, "type": "integer"}}
-    shape = Shape({"$id": root, "properties": {"n": {"$ref": reference}}, "$defs": definitions})
+    shape = CompiledSchema({"$id": root, "properties": {"n": {"$ref": reference}}, "$defs": definitions})
 
     assert shape.targets == {"/properties/n": ["/$defs/n"]}
     assert [_broken(shape, {"n": n}) for n in (1, "one")] == [set(), {("/n", "type")}]
@@ -118,7 +120,7 @@ def test_references_are_relative_to_the_id_of_the_schema(root: str, part: str, r
 def test_data_in_a_schema_is_not_taken_for_keywords() -> None:
     data = {"$ref": "elsewhere.json", "pattern": "."}
 
-    assert _broken(Shape({"properties": {"pattern": {"const": data}}}), {"pattern": data}) == set()
+    assert _broken(CompiledSchema({"properties": {"pattern": {"const": data}}}), {"pattern": data}) == set()
 
 
 @pytest.mark.parametrize(("name", "value"), [("date-time", "2026-03-01T08:00:00"), ("email", "x"), ("uuid", "1")])
@@ -126,8 +128,8 @@ def test_formats_assert_only_where_that_is_asked_for(name: str, value: str) -> N
     schema = {"properties": {"a": {"format": name}}}
     asking = {**schema, "$vocabulary": {"https://json-schema.org/draft/2020-12/vocab/format-assertion": True}}
 
-    assert _broken(Shape(schema), {"a": value}) == set()
-    for shape in (Shape(asking), Shape(schema, asserts_formats=True)):
+    assert _broken(CompiledSchema(schema), {"a": value}) == set()
+    for shape in (CompiledSchema(asking), CompiledSchema(schema, asserts_formats=True)):
         assert _broken(shape, {"a": value}) == {("/a", "format")}
 
 
@@ -160,8 +162,8 @@ _EXTENSIONS = [(r"(?i)^ab\z", "AB", "abc"), (r"(?s)^.$", "\n", ""), (r"^a[^]]$",
 @pytest.mark.parametrize(("pattern", "good", "bad"), [*_PATTERNS, *_EXTENSIONS])
 @pytest.mark.parametrize("lookahead", ["", "(?!#)"])
 def test_patterns_mean_what_they_do_in_javascript(pattern: str, good: str, bad: str, lookahead: str) -> None:
-    of_values = Shape({"properties": {"a": {"pattern": pattern + lookahead}}})
-    of_names = Shape({"patternProperties": {pattern + lookahead: True}, "additionalProperties": False})
+    of_values = CompiledSchema({"properties": {"a": {"pattern": pattern + lookahead}}})
+    of_names = CompiledSchema({"patternProperties": {pattern + lookahead: True}, "additionalProperties": False})
 
     assert _broken(of_values, {"a": good}) == _broken(of_values, {"a": 1}) == _broken(of_names, {good: 1}) == set()
     (violation,) = of_values.violations({"a": bad})
@@ -176,7 +178,7 @@ def test_a_document_on_which_backtracking_takes_too_long_is_refused(
 ) -> None:
     monkeypatch.setattr(patterns, "SECONDS_MAX", 0.05)
     slow = {"pattern": r"^(?=a)(a|aa)+\1$"}
-    shape = Shape({"properties": {"a": {"items": {"not": slow} if negated else slow}}})
+    shape = CompiledSchema({"properties": {"a": {"items": {"not": slow} if negated else slow}}})
     began = time.process_time()
 
     assert _broken(shape, {"a": ["a" * 90 + "!"] * 1000}) == {("", "pattern")}
@@ -185,7 +187,7 @@ def test_a_document_on_which_backtracking_takes_too_long_is_refused(
 
 
 def test_names_are_limited_where_their_patterns_backtrack() -> None:
-    shape = Shape({"patternProperties": {r"(?=.*\d)a": True}})
+    shape = CompiledSchema({"patternProperties": {r"(?=.*\d)a": True}})
 
     assert _broken(shape, {"b": [{"a" * 257: 1}]}) == {("", "patternProperties")}
 
@@ -202,15 +204,17 @@ def test_names_are_limited_where_their_patterns_backtrack() -> None:
 )
 def test_the_ends_of_an_edge_need_not_be_allowed(schema: dict[str, Any]) -> None:
     edge = {"_from": "a/1", "_to": "b/2"}
-    shape = Shape(schema, system=("_from", "_to"))
+    shape = CompiledSchema(schema, system=("_from", "_to"))
 
     assert _broken(shape, edge) == set()
     assert _broken(shape, {**edge, "more": "x"})
-    assert _broken(Shape(schema), edge)
+    assert _broken(CompiledSchema(schema), edge)
 
 
 def test_an_end_that_the_schema_names_is_checked() -> None:
-    shape = Shape({"properties": {"_to": {"pattern": "^b/"}}, "additionalProperties": False}, system=("_from", "_to"))
+    shape = CompiledSchema(
+        {"properties": {"_to": {"pattern": "^b/"}}, "additionalProperties": False}, system=("_from", "_to")
+    )
 
     assert _broken(shape, {"_from": "a/1", "_to": "c/2", "x": 1}) == {
         ("/_to", "pattern"),

@@ -1,4 +1,4 @@
-"""Points as JSON has them: when they are, and of which type the values of each field are together."""
+"""Parses points from JSON requests: converts timestamps and infers the type of each field."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import numpy as np
 
 from themis_server.storage.attributes import read_samples
 from themis_server.timeseries.columns import DTYPES, KINDS_BY_TYPE, Kind
-from themis_server.timeseries.rows import Given, Samples
+from themis_server.timeseries.rows import RawPoints, Samples
 from themis_server.timeseries.times import NANOSECONDS, TIME_MAX, TIME_MIN, Unit, nanoseconds
 
 _NAME_MAX: Final = 1000
@@ -17,39 +17,39 @@ _BLANKS: Final[dict[int, Any]] = {Kind.FLOAT: 0.0, Kind.INTEGER: 0, Kind.BOOLEAN
 
 
 class InvalidValues(ValueError):
-    """These cannot be the values of a field; the text says why."""
+    """The values of a field are invalid."""
 
     def __init__(self, detail: str, field: str) -> None:
         super().__init__(detail)
         self.field = field
 
 
-def given(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) -> Given:
-    """Return points of a series; raises `InvalidTime` and `InvalidValues`."""
+def parse_points(times: Sequence[Any], unit: Unit, columns: Mapping[str, list[Any]]) -> RawPoints:
+    """Parse the points of one series; raises `InvalidTime` and `InvalidValues`."""
     found, count = nanoseconds(times, unit), len(times)
     fields: list[tuple[str, int]] = []
     values: list[Sequence[Any]] = []
     present: dict[int, Sequence[bool]] = {}
     for name, column in columns.items():
         if not 0 < len(name) <= _NAME_MAX:
-            raise InvalidValues(f"the name of a field has 1 to {_NAME_MAX} characters", name[:_NAME_MAX])
+            raise InvalidValues(f"a field name must have 1 to {_NAME_MAX} characters", name[:_NAME_MAX])
         if len(column) != count:
             raise InvalidValues(f"there are {len(column)} values for {count} times", name)
         kind = KINDS_BY_TYPE.get(type(column[0])) if count == 1 else None
         if kind is None:
-            known = _of_one_type(name, column)
+            known = _infer_type(name, column)
             if known is None:
                 continue
-            kind, column, has = known
-            if has is not None:
-                present[len(fields)] = has
+            kind, column, mask = known
+            if mask is not None:
+                present[len(fields)] = mask
         fields.append((name, kind))
         values.append(column)
-    return Given(found, tuple(fields), values, present)
+    return RawPoints(found, tuple(fields), values, present)
 
 
 def with_infinities(columns: Mapping[str, list[Any]], names: Sequence[str]) -> dict[str, list[Any]]:
-    """Return columns in which the named ones have numbers for "Infinity" and "-Infinity"; raises `InvalidValues`."""
+    """Convert "Infinity" and "-Infinity" to floats in the named columns; raises `InvalidValues`."""
     decoded = dict(columns)
     for name in dict.fromkeys(names):
         if name not in columns:
@@ -58,10 +58,10 @@ def with_infinities(columns: Mapping[str, list[Any]], names: Sequence[str]) -> d
     return decoded
 
 
-def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Samples] | None:
-    """Return the tags of many series as JSON and the one point of each, given the valid JSON of them all.
+def parse_samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Samples] | None:
+    """Fast path for many series with one point each: return their tags as JSON and their points.
 
-    None if it is only one, or they are too many or not alike, and have to be looked at apart.
+    `series` must be valid JSON. Returns None for a single series, too many, or ones with different fields.
     """
     found = read_samples(series, count_max)
     if found is None or len(found[0]) == 1:
@@ -80,13 +80,13 @@ def samples(series: bytes, unit: Unit, count_max: int) -> tuple[list[bytes], Sam
     return tags, Samples(np.array(moments, np.int64) * factor, tuple(fields), values)
 
 
-def _of_one_type(name: str, values: list[Any]) -> tuple[int, list[Any], list[bool] | None] | None:
-    """Return the type of values, them, and which are there (None: all); None if none is."""
+def _infer_type(name: str, values: list[Any]) -> tuple[int, list[Any], list[bool] | None] | None:
+    """Return the values' type, the values and their presence mask (None: all present); None if all are null."""
     types = set(map(type, values))
-    has = None
+    mask = None
     if type(None) in types:
         types.discard(type(None))
-        has = [value is not None for value in values]
+        mask = [value is not None for value in values]
     if not types:
         return None
     if types == {int, float}:
@@ -95,10 +95,10 @@ def _of_one_type(name: str, values: list[Any]) -> tuple[int, list[Any], list[boo
         known = KINDS_BY_TYPE.get(next(iter(types))) if len(types) == 1 else None
         if known is None:
             raise InvalidValues(
-                "values are numbers, texts or booleans, all of one kind, and null where there is none", name
+                "values must be numbers, strings or booleans, all of one type, with null for missing values", name
             )
         kind = known
-    if has is None:
+    if mask is None:
         return kind, values, None
     blank = _BLANKS[kind]
-    return kind, [blank if value is None else value for value in values], has
+    return kind, [blank if value is None else value for value in values], mask

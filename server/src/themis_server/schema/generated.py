@@ -1,4 +1,4 @@
-"""What a row gets that does not say it: the moment, a new uuid; and how additions get into its text."""
+"""Generated attributes (timestamps, uuids), and splicing added attributes into a document's original JSON."""
 
 from __future__ import annotations
 
@@ -19,23 +19,25 @@ _read: Final = json.JSONDecoder(parse_int=float).raw_decode
 """Finds the end of a value. (Python refuses to make an int of thousands of digits.)"""
 
 
-def generated(kinds: Mapping[str, str], document: Mapping[str, Any], uuid: str | None, now_ms: int) -> dict[str, str]:
+def generate_attributes(
+    kinds: Mapping[str, str], document: Mapping[str, Any], uuid: str | None, now_ms: int
+) -> dict[str, str]:
     """Return the generated attributes that a document lacks.
 
     Args:
-        kinds: `NOW` or `UUID`, by the attribute's name.
-        document: as it was sent.
-        uuid: the uuid that it gets for a key that is generated, since there the two are one; else None.
+        kinds: `NOW` or `UUID`, by attribute name.
+        document: as received.
+        uuid: the document's uuid if its key is generated, since the two are then the same; else None.
         now_ms: Unix time in milliseconds.
     """
     return {
-        name: _moment(now_ms) if kind == NOW else uuid or str(uuid4())
+        name: _iso_timestamp(now_ms) if kind == NOW else uuid or str(uuid4())
         for name, kind in kinds.items()
         if name not in document
     }
 
 
-def _moment(now_ms: int) -> str:
+def _iso_timestamp(now_ms: int) -> str:
     return datetime.fromtimestamp(now_ms / 1000, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
@@ -57,7 +59,7 @@ def _next(text: str, at: int) -> int:
 
 def _additions(text: str, start: int, old: Any, new: Any) -> Iterator[tuple[int, str]]:
     """Yield in order where the array or object at `start` gets additions, and their text."""
-    members: dict[Any, int] = {}  # of a name that is there twice the last one counts
+    members: dict[Any, int] = {}  # for a duplicate name, the last one wins
     end = start + 1
     while text[at := _next(text, end)] not in "]}":
         key = len(members)
@@ -74,7 +76,7 @@ def _additions(text: str, start: int, old: Any, new: Any) -> Iterator[tuple[int,
         yield end, ("," if old else "") + added[1:-1].decode()
 
 
-def extended_patch(patch: Any, before: Any, filled: Any) -> Any:
+def extend_patch(patch: Any, before: Any, filled: Any) -> Any:
     """Return a merge patch with the defaults of the objects that it creates.
 
     Args:
@@ -84,8 +86,8 @@ def extended_patch(patch: Any, before: Any, filled: Any) -> Any:
     """
     if not isinstance(patch, dict):
         return filled if isinstance(patch, list) else patch
-    there = before if isinstance(before, dict) else {}
-    extended = {name: extended_patch(value, there.get(name), filled.get(name)) for name, value in patch.items()}
-    if there is not before:
+    existing = before if isinstance(before, dict) else {}
+    extended = {name: extend_patch(value, existing.get(name), filled.get(name)) for name, value in patch.items()}
+    if existing is not before:
         extended.update({name: value for name, value in filled.items() if name not in patch})
     return extended

@@ -1,0 +1,153 @@
+"""One import: its file is uploaded once and can then be previewed or loaded repeatedly, each time by a child."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import NamedTuple
+
+import msgspec
+
+from themis_server._generated import models
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.files import rejects
+from themis_server.files.children import ChildLauncher
+from themis_server.files.messages import ImportStatus, Read
+from themis_server.files.spool import Spool, remove
+from themis_server.files.upload import Upload
+from themis_server.observability.log import get_logger
+
+_log = get_logger(__name__)
+
+
+class ImportResources(NamedTuple):
+    """The resources shared by all imports of a node."""
+
+    spool: Spool
+    children: ChildLauncher
+    slots: asyncio.Semaphore
+    part_bytes: int
+    runtime_s: float
+
+
+class ImportJob:
+    """The state of one import. Event loop only; methods raise `ThemisServerError`."""
+
+    def __init__(self, import_id: str, file_name: str, size: int, resources: ImportResources) -> None:
+        self.id = import_id
+        self._file_name = file_name
+        self._resources = resources
+        self._folder = resources.spool.path / import_id
+        self._rejects = self._folder / "rejects"
+        self.upload = Upload(self._folder / "file", size, resources.part_bytes)
+        self.status = ImportStatus("receiving")
+        self._task: Read | None = None
+        self._work: asyncio.Task[None] | None = None
+        self._lock = asyncio.Lock()
+        self._is_deleted = False
+        self.touch()
+
+    def touch(self) -> None:
+        """Reset the idle timer."""
+        self.used_s = asyncio.get_running_loop().time()
+
+    def to_model(self) -> models.FileImport:
+        """Return the API representation."""
+        return models.FileImport(
+            import_id=self.id,
+            file_name=self._file_name,
+            size=self.upload.size,
+            part_bytes=self.upload.part_bytes,
+            parts=self.upload.parts,
+            parts_received=len(self.upload.received),
+            **msgspec.structs.asdict(self.status),
+        )
+
+    async def wait(self, timeout_s: float) -> None:
+        """Wait up to `timeout_s` for the current preview or load to finish."""
+        if self._work is not None and timeout_s:
+            await asyncio.wait([self._work], timeout=timeout_s)
+
+    async def list_rejects(self, cursor: str, limit: int) -> models.RejectList:
+        """Return a page of the rows that the latest run rejected."""
+        return await asyncio.to_thread(rejects.read_page, self._rejects, cursor, limit)
+
+    async def upload_part(self, part: models.ImportPart) -> None:
+        """Store a part of the file."""
+        async with self._locked():
+            await self.upload.write_part(part.part, part.data, self._resources.spool.available_bytes())
+            if self.upload.is_complete and self.status.state == "receiving":
+                self.status = ImportStatus("received")
+
+    async def begin(self, options: models.ImportSettings, namespace: str, collection: str | None) -> None:
+        """Start loading the file into a collection or, without one, previewing it."""
+        task = Read(str(self.upload.path), self._file_name, str(self._rejects), options, namespace, collection)
+        async with self._locked():
+            self.upload.check_complete()
+            if task == self._task and self.status.state not in ("failed", "cancelled"):
+                return  # a retry: the response may have been lost
+            if self.status.state == "loading":
+                raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, "the import is loading rows: wait or cancel it")
+            await self._end_work()
+            self._rejects.unlink(missing_ok=True)
+            self._task, self.status = task, ImportStatus("reading" if collection is None else "loading")
+            self._work = asyncio.create_task(self._run(task), name="import")
+
+    async def cancel(self) -> None:
+        """Cancel the current preview or load."""
+        async with self._locked():
+            await self._cancel()
+
+    async def delete(self) -> None:
+        """Cancel any work and remove the files."""
+        async with self._lock:
+            self._is_deleted = True
+            await self._cancel()
+            await asyncio.to_thread(remove, self._folder)
+
+    @asynccontextmanager
+    async def _locked(self) -> AsyncIterator[None]:
+        async with self._lock:
+            if self._is_deleted:
+                raise not_found()
+            yield
+
+    async def _cancel(self) -> None:
+        await self._end_work()
+        if self.status.is_busy:
+            self.status = ImportStatus("cancelled", progress=self.status.progress)
+
+    async def _end_work(self) -> None:
+        if self._work is not None:
+            self._work.cancel()
+            await asyncio.wait([self._work])
+
+    async def _run(self, task: Read) -> None:
+        resources = self._resources
+        try:
+            async with resources.slots, asyncio.timeout(resources.runtime_s), resources.children.running(task) as child:
+                while self.status.is_busy:
+                    line = await child.reader.readline()
+                    if not line.endswith(b"\n"):
+                        raise ChildProcessError(f"its process exited with status {await child.status()}")
+                    self._update_status(msgspec.json.decode(line, type=ImportStatus))
+        except TimeoutError:
+            self._update_status(
+                ImportStatus("failed", error=f"Timed out after {resources.runtime_s:g} s (files.runtime_max_s).")
+            )
+        except Exception as error:  # this task is never awaited, so report through the status
+            _log.warning("import.failed", import_id=self.id, why=repr(error))
+            self._update_status(ImportStatus("failed", error=f"The node could not read the file: {error}"))
+
+    def _update_status(self, status: ImportStatus) -> None:
+        self.status = msgspec.structs.replace(status, progress=status.progress or self.status.progress)
+        self.touch()
+
+
+def not_found() -> ThemisServerError:
+    """Return the error for an unknown import id."""
+    return ThemisServerError(
+        ErrorCode.IMPORT_NOT_FOUND,
+        "there is no such import: it was deleted, was idle for too long, or its node was restarted",
+    )
