@@ -18,21 +18,20 @@ from themis_server import __version__
 from themis_server._generated.urn import UrnPrefix, split_urn
 from themis_server.clock import Clock, ManualClock, SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import Freshness
-from themis_server.gateway.commands import WriteLimits, Writer
+from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.dispatcher import Reach, ReachLimits
-from themis_server.gateway.entities import Entities
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.hedge import Hedge
-from themis_server.gateway.listing import Listing
 from themis_server.gateway.metadata_group import MetadataGroup
-from themis_server.gateway.router import Router
+from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing import METADATA, Routing
 from themis_server.gateway.routing_changes import News
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.embedded import EmbeddedStore
 from themis_server.metadata.topology_manager import load_or_create
 from themis_server.replication.driver import Driver, DriverLimits, Work
@@ -42,6 +41,7 @@ from themis_server.replication.ports import Transport
 from themis_server.shard import rules
 from themis_server.shard.local import LocalHost
 from themis_server.shard.pending import Pending
+from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.shard.remote import Calls
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -223,18 +223,29 @@ class InProcess:
         self.freshness = Freshness(self.catalog, lambda: self.metadata.is_alone, clock)
         self.shards = Shards(self.routing, self.reach, SystemClock())
         self.changes = CatalogChanges(self.freshness, self.store, self.shards, clock, retention_ms=RETENTION_MS)
-        self.router = Router(self.freshness, self.topology, self.replicas, clock)
-        self.writer = Writer(self.shards, clock, WriteLimits(self._document_bytes_max, RETENTION_MS, 100))
-        self.entities = Entities(self.router, self.shards, self.writer)
-        self.batches = Batches(
-            self.router,
+        self.gateway = self.new_gateway(self._part_bytes_max, self._page_bytes_max)
+        self.router, self.resolver = self.gateway.router, self.gateway.resolver
+        self.entities, self.batches, self.listing = self.gateway.entities, self.gateway.batches, self.gateway.listing
+
+    def new_gateway(self, command_bytes_max: int = 1 << 20, response_bytes_max: int = 1 << 20) -> Gateway:
+        """Return a gateway to this node with other limits."""
+        limits = WriteLimits(self._document_bytes_max, RETENTION_MS, 100, command_bytes_max, 100_000)
+        return Gateway(
+            self.freshness,
             self.shards,
-            self.writer,
-            clock,
-            part_bytes_max=self._part_bytes_max,
-            response_bytes_max=1 << 20,
+            self._time,
+            limits,
+            response_bytes_max=response_bytes_max,
+            request_timeout_s=self._timeout_s,
         )
-        self.listing = Listing(self.shards, page_bytes_max=self._page_bytes_max)
+
+    async def collection(self, name: str, action: Action = Action.READ) -> Collection:
+        """Resolve a URN prefix."""
+        return (await self.gateway.resolve(name, action)).collection
+
+    def handle(self, collection: Collection, consistency: Consistency = STRONG) -> CollectionHandle:
+        """Return a handle for reading a collection, whether or not it still exists."""
+        return CollectionHandle(RequestContext(consistency), collection.prefix.text, Action.READ, collection)
 
     async def go_by_newest_rules(self) -> None:
         """Have the shards that are led here go by the rules that all nodes know."""
@@ -308,5 +319,5 @@ class InProcess:
 
     def document(self, name: str) -> bytes | None:
         """Return the stored form of the entity of a URN, as the leader here has it."""
-        found = self.entities.read_here(*split_urn(name))
+        found = self.entities.read_here(BACKGROUND, *split_urn(name))
         return None if found is None else found.stored

@@ -17,6 +17,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.clock import SystemClock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.entities import Found, Written
 from themis_server.gateway.hedge import Hedge
 from themis_server.metadata import topology as topologies
@@ -232,12 +233,12 @@ class InProcessCluster:
 
 async def put(node: InProcess, number: int, document: bytes = b"{}", key: str | None = None) -> Written:
     """Write an entity of the usual collection through a node."""
-    return await node.entities.write(WriteOp.PUT, *split_urn(urn(number)), document, None, key)
+    return await node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(number)), document, None, key)
 
 
 async def get(node: InProcess, number: int, consistency: Consistency = STRONG) -> Found:
     """Read an entity of the usual collection through a node."""
-    return await node.entities.read(*split_urn(urn(number)), consistency)
+    return await node.entities.read(RequestContext(consistency), *split_urn(urn(number)))
 
 
 def document(found: Found) -> bytes | None:
@@ -250,5 +251,5 @@ async def leads_all(cluster: InProcessCluster) -> InProcess:
     node = cluster.nodes["node-1"]
     for group in range(1, 5):
         await cluster.move(group, node)
-    await node.batches.write(WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
+    await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
     return node

@@ -9,6 +9,7 @@ import msgspec
 import orjson
 
 from server.tests.unit.inprocess import InProcess
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.appending import Appending, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.reading import Reading
@@ -31,20 +32,24 @@ class SeriesNode(InProcess):
 
     def appending(self, part_bytes_max: int = 1 << 20) -> Appending:
         """Return what appends points."""
-        return Appending(self.router, self.shards, self.clock, self.expired, part_bytes_max=part_bytes_max)
+        return Appending(self.new_gateway(part_bytes_max), self.clock, self.expired)
 
     def asking(self) -> Asking:
         """Return what queries points."""
-        return Asking(Reading(self.router, self.shards, self.listing))
+        return Asking(Reading(self.gateway, self.shards))
 
     async def write(self, collection: str, tags: Mapping[str, str], times: Sequence[int], **values: list[Any]) -> None:
         """Append points of one series."""
-        await self.appending().append_given("app", collection, [GivenSeries(tags, parse_points(times, "ms", values))])
+        await self.appending().append_given(
+            BACKGROUND, "app", collection, [GivenSeries(tags, parse_points(times, "ms", values))]
+        )
 
     async def find(self, collection: str, **options: Any) -> list[dict[str, Any]]:
         """Return series as the API does."""
         options |= {name: options[name] * 10**6 for name in ("start", "end") if name in options}
-        found, _ = await self.asking().ask(Asked(namespace="app", collection=collection, tags={}, **options))
+        found, _ = await self.asking().ask(
+            BACKGROUND, Asked(namespace="app", collection=collection, tags={}, **options)
+        )
         series: list[dict[str, Any]] = orjson.loads(as_json(found, "ms"))["series"]
         return series
 

@@ -7,29 +7,24 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
+import msgspec
+
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_leader
 from themis_server.coordinator.locks import HeldLocks, LockManager
 from themis_server.coordinator.query_writer import Changes
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
-from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.graphs import graph_of
-from themis_server.gateway.provenance import ServedBy
-from themis_server.gateway.read_session import UUID_BYTES, Reads, as_known
-from themis_server.gateway.records import Records
-from themis_server.gateway.router import Router
-from themis_server.gateway.schemas import learn
+from themis_server.gateway.read_session import Reads, as_known
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.series import asking
-from themis_server.gateway.shards import PageWanted, Shards
-from themis_server.gateway.snapshot import Here
+from themis_server.gateway.snapshot import Here, intact_shards
 from themis_server.metadata import releases
-from themis_server.metadata.topology import shard_id
 from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, FragmentRows, Graph
-from themis_server.shard.replica import Replica
-from themis_server.shard.wire import FoundPart
 from themis_server.storage.engine import EngineError
 from themis_server.timeseries.json_output import as_json
 from themis_server.worker.messages import (
@@ -83,9 +78,7 @@ _log = get_logger(__name__).limited()
 class DataOf:
     """The data of the cluster, as queries need it."""
 
-    router: Router
-    freshness: Freshness
-    shards: Shards
+    gateway: Gateway
     changes: Changes
     here: Here
     cache: EntityCache
@@ -94,7 +87,6 @@ class DataOf:
     series: asking.Asking
     timeout_s: float
     """How long a replica of this node may take to prove that it is current."""
-    records: Records
     locks: LockManager
 
 
@@ -104,7 +96,7 @@ class QueryData:
     def __init__(self, of: DataOf, asked: QueryRequest, reads: Reads, runner: FragmentRunner | None) -> None:
         self._of = of
         self.reads = reads
-        routing = of.shards.routing
+        routing = of.gateway.routing
         self._is_part = bool(asked.fragment_shards)
         self._makes_all = asked.is_index_build or self._is_part
         """Whether it may take the time to make columns of whole collections."""
@@ -133,8 +125,6 @@ class QueryData:
         """A file of columns that its worker makes."""
         self._makes_kept: dict[DerivedKind, str] = {}
         """Other files that it makes."""
-        self._seen_here: tuple[Replica, ...] = ()
-        """The replicas of this node whose state the query reads from files."""
         self.written = 0
         """How many documents the query has written."""
         self.wrote = False
@@ -201,10 +191,11 @@ class QueryData:
 
     async def _find(self, request: FindCollection) -> Collection | None:
         try:
-            found = await self._of.router.named(request.namespace, request.name)
+            name = QualifiedName(request.namespace, request.name)
+            found = (await self._of.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             if self._is_part:  # it is planned as where it was asked, and there no single documents were found
                 return as_known(found, finds_rows=False)
-            await learn(self._of.shards, found, asyncio.get_running_loop().time())
+            await self._of.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
             return as_known(found)
         except ThemisServerError as error:
             if error.code not in _ABSENT:
@@ -212,13 +203,17 @@ class QueryData:
             return None
 
     async def _list(self, request: ListCollections) -> list[Collection]:
-        await self._of.freshness.confirm_all()
-        found = self._of.freshness.catalog.collections.get(request.namespace, {})
-        return [as_known(found[name]) for name in sorted(found)]
+        try:
+            handles = await self._of.gateway.resolver.resolve_all(self.reads.context, request.namespace, Action.READ)
+        except ThemisServerError as error:
+            if error.code not in _ABSENT:
+                raise
+            return []
+        return [as_known(handle.collection) for handle in handles]
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:
         try:
-            found = await graph_of(self._of.freshness, request.namespace, request.name)
+            found = await graph_of(self._of.gateway.freshness, request.namespace, request.name)
         except ThemisServerError as error:
             if error.code != ErrorCode.GRAPH_NOT_FOUND:
                 raise
@@ -228,12 +223,8 @@ class QueryData:
     # Reading
 
     async def _page(self, request: ReadPage) -> Page:
-        shards = self._of.shards
-        place = shards.routing.place(shard_id(request.shard))
-        wanted = PageWanted(place, request.collection, request.after, _PAGE_ITEMS, _PAGE_BYTES)
-        ((page, served),) = await shards.pages([wanted], self.reads.consistency(place.shard_id))
-        self.reads.saw(served)
-        return Page(page.pairs, page.more)
+        page = await self.reads.scan_page(request.collection, request.shard, request.after, _PAGE_ITEMS, _PAGE_BYTES)
+        return Page(*page)
 
     async def _gather(self, _: Gather) -> FragmentRows | None:
         assert self._parts is not None, "only a query that has parts is split"
@@ -245,7 +236,7 @@ class QueryData:
         here.spare_replay()
         self._marks = self._of.columns.marks()
         self._kept_marks = {kind: kept.marks() for kind, kept in self._of.kept.items()}
-        self._seen_here = await self.reads.prove_here(here, self.shards, self._of.timeout_s)
+        await self.reads.prove_here(here, self.shards, self._of.timeout_s)
         return self._sight()
 
     async def _look_again(self, _: ValidateSnapshot) -> SnapshotInfo:
@@ -253,26 +244,22 @@ class QueryData:
 
     def _sight(self) -> SnapshotInfo:
         # Looked at before and after: a state that is replaced meanwhile may be half there as of that write.
-        before = [replica.view.installs for replica in self._seen_here]
+        before = self.reads.snapshot_shards()
         try:
             landmark = self._of.here.landmark()
         except EngineError as error:  # it may have to write, and the disk be full: the node serves the pages then
             _log.warning("query.files.unavailable", why=str(error))
             return SnapshotInfo(0, {})
-        whole = {
-            replica.group: installs
-            for replica, installs in zip(self._seen_here, before, strict=True)
-            if replica.view.installs == installs and not installs & 1 and not replica.view.removed
-        }
-        ring = self._of.shards.routing.topology.table_epoch
+        whole = dict(before.items() & self.reads.snapshot_shards().items())
+        ring = self._of.gateway.routing.topology.table_epoch
         return SnapshotInfo(landmark, whole, tuple({place[0] for place in self._marks}), ring)
 
     async def _find_ring(self, _: FindRing) -> Ring:
-        topology = self._of.shards.routing.topology
+        topology = self._of.gateway.routing.topology
         return Ring(topology.table_epoch, topology.table.items(), topology.groups)
 
     def _shards_here(self) -> tuple[tuple[int, int], ...]:
-        return tuple(sorted([(replica.group, replica.view.installs) for replica in self._seen_here]))
+        return tuple(sorted(self.reads.snapshot_shards().items()))
 
     async def _scanned(self, request: ReportScan) -> None:
         self._of.columns.record_scan(request.collection, request.names, self._shards_here())
@@ -293,8 +280,8 @@ class QueryData:
         self._of.columns.finish_build(request.path, request.names, self._marks, request.rows, request.size)
 
     async def _watch_kept(self, request: WatchDerivedFile) -> None:
-        here = self._of.shards.routing.replicas.by_shard.values()
-        shards = sorted([(replica.group, replica.view.installs) for replica in here if replica.group in self.shards])
+        local = intact_shards(self._of.gateway.routing.replicas.by_shard.values())
+        shards = sorted([(group, installs) for group, installs in local.items() if group in self.shards])
         self._of.kept[request.kind].record_scan(request.collection, request.names, tuple(shards))
 
     async def _find_kept(self, request: FindDerivedFile) -> DerivedFileInfo | None:
@@ -316,60 +303,24 @@ class QueryData:
         self._of.kept[kind].finish_build(request.path, request.names, marks, request.rows, request.size)
 
     async def _end_scan(self, request: EndScan) -> Collection | None:
-        """Tell whether what was read is all there is: a dropped collection has nothing, wherever one is in it."""
-        collection = request.collection
-        if not await self._is_dropped(collection):
-            return None
-        if request.found:
-            raise collection_not_found(collection.namespace, collection.name)
-        return await self.reads.replaced(collection)
-
-    async def _is_dropped(self, collection: Collection) -> bool:
-        """Whether any shard that the query reads has dropped it: a drop empties them one by one."""
-        nobody = collection.id.to_bytes(4) + bytes(UUID_BYTES)
-        wanted = {shard_id(number): nobody for number in self.shards}
-        fetched = await self._of.shards.read_many(wanted, self.reads.consistency(*wanted), _PAGE_BYTES)
-        for got in fetched.values():
-            if got.error is not None:
-                raise got.error
-        return any(got.dropped for got in fetched.values())
+        return await self.reads.end_scan(request.collection, self.shards, found_any=request.found)
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
-        shards = self._of.shards
-        if not releases.at_least(shards.routing.topology.current.release, _SPLITTING):
+        if not releases.at_least(self._of.gateway.routing.topology.current.release, _SPLITTING):
             return None
-        places = [shards.routing.place(shard_id(number)) for number in request.shards]
-        consistency = self.reads.consistency(*[place.shard_id for place in places])
-        wanted = []
-        for place in places:
-            version = consistency.session.get(place.shard_id, 0)
-            part = FoundPart(place.group, version, request.collection, request.index, request.spans, _FOUND_MAX)
-            wanted.append((place, part))
-        uuids = []
-        for found, served in await shards.found(wanted, consistency):
-            if found.uuids is None:
-                return None
-            self.reads.saw(served)
-            uuids.append(found.uuids)
-        return b"".join(uuids)
+        return await self.reads.index_lookup(
+            request.collection, request.shards, request.index, request.spans, _FOUND_MAX
+        )
 
     async def _fetch(self, request: Fetch) -> list[bytes | None]:
         return await self.reads.fetch(request.collection, request.uuids)
 
     async def _count(self, request: CountEntities) -> int:
-        collection, shards = request.collection, self._of.shards
-        everywhere = self.reads.consistency(*[place.shard_id for place in shards.routing.places()])
-        total = 0
-        for job, counted in shards.answered(await shards.count([collection.id], everywhere)):
-            total += counted.counts[0]
-            self.reads.saw(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
-        if not total and await self._is_dropped(collection) and (instead := await self.reads.replaced(collection)):
-            return await self._count(CountEntities(request.number, instead))
-        return total
+        return await self.reads.count(request.collection, self.shards)
 
     async def _points(self, request: ReadPoints) -> bytes:
         collection, wanted = request.collection, request.wanted
-        everywhere = self.reads.consistency(*[place.shard_id for place in self._of.shards.routing.places()])
+        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.of_all_shards())
         asked = asking.Asked(
             namespace=collection.namespace,
             collection=collection.name,
@@ -383,9 +334,8 @@ class QueryData:
             by=wanted.by,
             zone=wanted.zone,
         )
-        found, sources = await self._of.series.ask(asked, everywhere)
-        for shard, version in sources.session.items():
-            self.reads.session[shard] = max(version, self.reads.session.get(shard, 0))
+        found, sources = await self._of.series.ask(context, asked)
+        self.reads.advance(sources)
         return await asyncio.to_thread(as_json, found, wanted.unit)
 
     # Writing
@@ -394,7 +344,7 @@ class QueryData:
         self.reads.refresh()
 
     async def _swap_record(self, request: SwapRecord) -> bytes:
-        return await self._of.records.swap(request.key, request.fingerprint, request.expected, request.wanted)
+        return await self._of.gateway.records.swap(request.key, request.fingerprint, request.expected, request.wanted)
 
     async def _lock(self, request: Lock) -> None:
         if not self._is_closed:  # or nobody would release them
@@ -411,12 +361,10 @@ class QueryData:
         self.wrote = True
         sources = self.reads.sources
         made = await self._of.changes.make(
-            request.collection, request.changes, sources, atomic=request.atomic, key=request.key
+            self.reads.context, request.collection, request.changes, sources, atomic=request.atomic, key=request.key
         )
         self.written += made.written
         if made.error is not None:
             raise made.error
-        session = self.reads.session
-        for written_shard, version in sources.session.items():
-            session[written_shard] = max(version, session.get(written_shard, 0))
+        self.reads.advance(sources)
         return made.ends

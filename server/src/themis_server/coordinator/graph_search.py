@@ -11,7 +11,8 @@ from typing import Any, Final, Literal
 from themis_server._generated.urn import parse_prefix, split_urn
 from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.storage.references import canonical_reference, normalized_reference
 
 Direction = Literal["outbound", "inbound", "any"]
@@ -37,8 +38,8 @@ FOR p IN {direction} K_SHORTEST_PATHS @start TO @target {edges} OPTIONS {{weight
 class GraphSearch:
     """Asks about graphs."""
 
-    def __init__(self, freshness: Freshness, questions: GeneratedQueries) -> None:
-        self._freshness = freshness
+    def __init__(self, gateway: Gateway, questions: GeneratedQueries) -> None:
+        self._gateway = gateway
         self._queries = questions
 
     async def traverse(
@@ -96,14 +97,11 @@ class GraphSearch:
 
     async def _edge_collections(self, namespace: str, name: str | None) -> list[str]:
         """Return the collections of edges to follow: the one that is named, or all of them."""
-        catalog = self._freshness.catalog
         if name is not None:
-            await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)
+            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)
             return [name]
-        await self._freshness.confirm_all()
-        catalog.namespace(namespace)
-        found = catalog.collections.get(namespace, {})
-        return [name for name in sorted(found) if found[name].record.model == _EDGE_MODEL]
+        handles = await self._gateway.resolver.resolve_all(self._gateway.context(), namespace, Action.READ)
+        return [handle.collection.name for handle in handles if handle.collection.record.model == _EDGE_MODEL]
 
 
 def _namespace_of(reference: str, what: str, namespace: str) -> str:

@@ -16,7 +16,6 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.cluster_health import Standing
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.read_session import Reads
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Consistency, Level
@@ -84,7 +83,7 @@ class IndexVerifier:
             idle_ttl_s=0,
             consistency=_ANY_REPLICA,
         )
-        data = QueryData(self._data, asked, Reads(self._data.router, self._data.shards, _ANY_REPLICA), None)
+        data = QueryData(self._data, asked, self._data.gateway.read_session(_ANY_REPLICA), None)
         async with self._lock:
             worker = await self._workers.acquire()
             try:

@@ -20,10 +20,10 @@ from themis_server.coordinator.inline_stats import said_of_lookups
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.lookups import DOCUMENT_BYTES_MAX, DOCUMENTS_MAX, Lookups
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.read_session import NotProven, Reads, as_known
+from themis_server.gateway.read_session import NotProven, Reads
+from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import Pairs
-from themis_server.metadata.catalog import Catalog
 from themis_server.query.engine import Statement, execute_query
 from themis_server.query.errors import QueryError
 from themis_server.query.planning import PLANS_KEPT
@@ -40,7 +40,6 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import Formula
-from themis_server.shard.replica import Replica
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.batches import encode_row
 from themis_server.worker.messages import Rows
@@ -81,8 +80,7 @@ _FOR_WORKERS: Final = (QueryError, RecursionError, _TooMuch)
 class InlineExecutor:
     """Knows the texts of brief questions, and answers them."""
 
-    def __init__(self, catalog: Catalog, clock: Clock, lookups: Lookups, matrices: InlineVectorSearch) -> None:
-        self._catalog = catalog
+    def __init__(self, clock: Clock, lookups: Lookups, matrices: InlineVectorSearch) -> None:
         self._clock = clock
         self._known: OrderedDict[str, int] = OrderedDict()
         """Each with how many times more it goes to a worker, because it was too much the last time."""
@@ -109,7 +107,7 @@ class InlineExecutor:
         if not self._knows(asked):
             return None
         try:
-            return self._answered(asked, _Documents(asked.namespace, self._catalog, reads, {}, self._matrices))
+            return self._answered(asked, _Documents(asked.namespace, reads, {}, self._matrices))
         except _TooMuch:
             self._known[asked.text] = _SPARED
             return None
@@ -132,7 +130,7 @@ class InlineExecutor:
         fetched: Fetched = {}
         for _ in range(_TURNS_MAX):
             try:
-                return self._answered(asked, _Documents(asked.namespace, self._catalog, reads, fetched, self._matrices))
+                return self._answered(asked, _Documents(asked.namespace, reads, fetched, self._matrices))
             except _NotHere as missing:
                 collection, uuids = missing.collection, missing.uuids
                 found = await reads.fetch(collection, b"".join(uuids))
@@ -196,11 +194,8 @@ class _Documents:
     fragment_count = 1
     has_all_data = True
 
-    def __init__(
-        self, namespace: str, catalog: Catalog, reads: Reads, fetched: Fetched, matrices: InlineVectorSearch
-    ) -> None:
+    def __init__(self, namespace: str, reads: Reads, fetched: Fetched, matrices: InlineVectorSearch) -> None:
         self.namespace = namespace
-        self._catalog = catalog
         self._reads = reads
         self._fetched = fetched
         self._matrices = matrices
@@ -209,14 +204,14 @@ class _Documents:
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         """Find a collection by its name, if this node knows it."""
-        found = self._catalog.collections.get(namespace or self.namespace, {}).get(name)
-        return _too_much() if found is None else as_known(found)
+        found = self._reads.find_cached(namespace or self.namespace, name)
+        return _too_much() if found is None else found
 
     def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Pairs]:
         """Read the entities whose vectors are nearest to one."""
 
-        def read(replicas: Sequence[Replica]) -> tuple[list[Pairs], bool] | None:
-            return self._matrices.nearest(collection.id, near, replicas, self._documents_left)
+        def read(local: LocalView) -> tuple[list[Pairs], bool] | None:
+            return self._matrices.nearest(collection.id, near, local, self._documents_left)
 
         found = self._reads.all_now(collection, read)
         if found is None:

@@ -7,10 +7,10 @@ from itertools import islice
 from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
+from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.secondary.lookup import Pairs
 from themis_server.indexes.vector.vector_file import VectorReader
 from themis_server.query.store import VectorQuery
-from themis_server.shard.replica import Replica
 from themis_server.worker.columns import ColumnFiles, MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
 from themis_server.worker.vectors import VectorFiles, vector_file_names
@@ -33,14 +33,14 @@ class InlineVectorSearch:
         self._columns = ColumnFiles()
 
     def nearest(
-        self, collection: int, near: VectorQuery, replicas: Sequence[Replica], count_max: int
+        self, collection: int, near: VectorQuery, local: LocalView, count_max: int
     ) -> tuple[list[Pairs], bool] | None:
         """Return the nearest entities, as many as are wanted or some more, and whether those are all.
 
         None if a worker has to look: there is no file, too much has changed, or it takes too long.
         """
         try:
-            search = self.search(collection, near, replicas)
+            search = self.search(collection, near, local)
             if search is None:
                 return None
             found, count = list[Pairs](), 0
@@ -55,14 +55,14 @@ class InlineVectorSearch:
             return None
         return found, True
 
-    def search(self, collection: int, near: VectorQuery, replicas: Sequence[Replica]) -> NeighborSearch | None:
+    def search(self, collection: int, near: VectorQuery, local: LocalView) -> NeighborSearch | None:
         """Return a search of all shards with a small budget; None if a worker must run it.
 
         Raises:
             OSError: a file cannot be opened.
         """
-        shards = tuple(sorted([(replica.group, replica.view.installs) for replica in replicas]))
-        view = replicas[0].engine
+        shards = tuple(sorted(local.shards))
+        view = local.engine
         known = _found(self._kept_vectors, collection, vector_file_names(near), shards)
         if known is None:
             return None

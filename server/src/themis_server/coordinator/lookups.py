@@ -19,13 +19,13 @@ from themis_server.clock import Clock
 from themis_server.coordinator.inline_stats import said_of_lookups
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
-from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards, is_strong
+from themis_server.gateway.facade import Gateway
 from themis_server.indexes.secondary import entries
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.query.lookup import ByIndex, Lookup
 from themis_server.query.planning import PLANS_KEPT
+from themis_server.shard.read_guard import STRONG, is_strong
 from themis_server.storage import values
 from themis_server.worker.messages import Rows
 
@@ -52,9 +52,8 @@ class _Kept(NamedTuple):
 class Lookups:
     """Knows the texts of look-ups, and answers them."""
 
-    def __init__(self, router: Router, shards: Shards, cache: EntityCache, clock: Clock) -> None:
-        self._router = router
-        self._shards = shards
+    def __init__(self, gateway: Gateway, cache: EntityCache, clock: Clock) -> None:
+        self._gateway = gateway
         self._cache = cache
         self._now_s = clock.monotonic_s
         self._kept: OrderedDict[tuple[str, str], _Kept] = OrderedDict()
@@ -81,7 +80,9 @@ class Lookups:
             return None
         lookup, prefix, others = kept
         value = given.pop(lookup.parameter, None)
-        known = self._router.known(prefix)  # after a drop, another collection may have the name
+        known = self._gateway.freshness.catalog.by_prefix.get(
+            prefix
+        )  # after a drop, another collection may have the name
         if value is None or given != others or known is None or known.id != lookup.collection.id:
             return None
         if lookup.by_index is None:
@@ -92,7 +93,7 @@ class Lookups:
 
     def _by_index(self, lookup: Lookup, by: ByIndex, value: str | int, rows_max: int) -> tuple[Rows, str] | None:
         """Read all shards as `Replica.get_by_lease` reads one."""
-        began_s, replicas = self._now_s(), self._shards.routing.all_here()
+        began_s, replicas = self._now_s(), self._gateway.routing.all_here()
         if replicas is None or not all(map(_lease_until_s, replicas)):
             return None
         installs = list(map(_installs, replicas))
@@ -130,16 +131,16 @@ class Lookups:
             uuid = key_of(text).uuid
         except InvalidName:
             return None
-        replica, raw_uuid = self._router.replica_of(uuid), uuid_to_bytes(uuid)
-        stored = None if replica is None else replica.get_by_lease(collection.id, raw_uuid)
-        if replica is None or stored is None or len(stored) > DOCUMENT_BYTES_MAX:
+        reads, raw_uuid = self._gateway.read_session(STRONG), uuid_to_bytes(uuid)
+        (stored,) = reads.fetch_now(collection, [raw_uuid]) or (None,)
+        if stored is None or len(stored) > DOCUMENT_BYTES_MAX:
             return None
         # A uuid finds its document however it is written, and names are not the uuids that they stand for.
         if (values.name_of(stored) or uuid) != text:
             return None
         json = lookup.rows([raw_uuid], [stored])
         rows = Rows(json, 1, False, said_of_lookups(1, self._now_s() - began_s), 1)
-        return rows, f"{replica.shard_id}:{replica.view.version_ahead}"
+        return rows, session.render(reads.sources.session)
 
 
 @lru_cache(1)

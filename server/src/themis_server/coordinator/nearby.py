@@ -17,11 +17,11 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.vector_filters import Comparison, Condition
 from themis_server.gateway.read_session import Reads, as_known
+from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.secondary.entries import value_at
 from themis_server.indexes.vector.ranking import Measure
 from themis_server.metadata.catalog import Collection
 from themis_server.query.store import VectorQuery
-from themis_server.shard.replica import Replica
 from themis_server.storage import attributes
 from themis_server.storage.pages import Pair
 from themis_server.worker.neighbor_search import BudgetExceeded
@@ -59,9 +59,9 @@ class Nearby:
     def rows(self, matrices: InlineVectorSearch, reads: Reads) -> list[Any] | None:
         """Return `urn`, `score` and `doc` of the nearest; None if the query has to be run. Raises `NotProven`."""
 
-        def read(replicas: Sequence[Replica]) -> list[tuple[float, bytes, Any]] | None:
+        def read(local: LocalView) -> list[tuple[float, bytes, Any]] | None:
             try:
-                search = matrices.search(self._collection.id, self._near, replicas)
+                search = matrices.search(self._collection.id, self._near, local)
                 return None if search is None else self._enough(search.pages(self._near, with_nulls=False))
             except (BudgetExceeded, OSError):
                 return None

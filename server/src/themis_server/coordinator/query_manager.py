@@ -91,10 +91,10 @@ class QueryManager:
         self._metrics = QueryMetrics(instruments, lambda: self._active.values(), lambda: len(workers.all))
         self._active: dict[str, RunningQuery] = {}
         self._finished = FinishedQueries()
-        self._results = ResultCache(data.shards, data.freshness.catalog, limits.result_cache_bytes_max)
-        self._lookups = Lookups(data.router, data.shards, data.cache, clock)
+        self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
+        self._lookups = Lookups(data.gateway, data.cache, clock)
         self._matrices = InlineVectorSearch(data.kept["vectors"], data.columns)
-        self._inline = InlineExecutor(data.freshness.catalog, clock, self._lookups, self._matrices)
+        self._inline = InlineExecutor(clock, self._lookups, self._matrices)
         self._language: bytes | None = None
         self._ids = RequestIds()
         """For queries of which nobody asks more."""
@@ -145,7 +145,7 @@ class QueryManager:
 
     async def nearby(self, search: Nearby) -> list[Any] | None:
         """Return the rows of a search by a vector; None: its query has to be run. Raises `ThemisServerError`."""
-        reads, rows = Reads(self._data.router, self._data.shards, STRONG), None
+        reads, rows = self._data.gateway.read_session(STRONG), None
         for is_proven in () if self._closing else (False, True):
             try:
                 rows = search.rows(self._matrices, reads)
@@ -158,7 +158,7 @@ class QueryManager:
         return rows
 
     def _reads(self, asked: QueryRequest) -> Reads:
-        return Reads(self._data.router, self._data.shards, asked.consistency)
+        return self._data.gateway.read_session(asked.consistency)
 
     async def run(self, asked: QueryRequest) -> FirstResponse:
         """Run a query and return its first rows; raises `ThemisServerError`."""
@@ -192,17 +192,14 @@ class QueryManager:
 
     async def _session_of(self, query: RunningQuery) -> str:
         """Return a session that includes the writes of a query, also if an earlier request has made them."""
-        sources, shards = query.data.reads.sources, self._data.shards
         if query.is_replay:
-            for job in await shards.count((), STRONG):
-                if job.answer is not None:
-                    sources.add_write(job.node_id, job.place.shard_id, job.answer.version)
-        return session.render(sources.session)
+            await query.data.reads.include_latest()
+        return session.render(query.data.reads.sources.session)
 
     async def _prove_all(self, reads: Reads) -> bool:
         """Have this node's replicas proven current; return whether there is one of every shard."""
-        shards = [place.group for place in self._data.shards.routing.places()]
-        return len(await reads.prove_here(self._data.here, shards, self._data.timeout_s)) == len(shards)
+        shards = [place.group for place in self._data.gateway.routing.places()]
+        return await reads.prove_here(self._data.here, shards, self._data.timeout_s) == len(shards)
 
     def _complete_response(self, asked: QueryRequest, token: str, rows: Rows, reads: Reads) -> FirstResponse:
         body = encode_response(asked, self._id_of(asked, token), rows, None)

@@ -18,10 +18,9 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.provenance import Provenance, ServedBy
-from themis_server.gateway.shards import Shards, is_strong
-from themis_server.metadata.catalog import Catalog
-from themis_server.shard.read_guard import STRONG
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.provenance import Provenance
+from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
 _RUNTIME_MIN_S: Final = 0.002
@@ -65,9 +64,9 @@ _MISS: Final = CacheLookup()
 class ResultCache:
     """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
 
-    def __init__(self, shards: Shards, catalog: Catalog, bytes_max: int) -> None:
-        self._catalog = catalog
-        self._shards = shards
+    def __init__(self, gateway: Gateway, bytes_max: int) -> None:
+        self._catalog = gateway.freshness.catalog
+        self._listing = gateway.listing
         self._bytes_max = bytes_max
         self._candidates: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
         self._entries: OrderedDict[Key, _Entry] = OrderedDict()
@@ -82,7 +81,7 @@ class ResultCache:
         collections = self._candidates.get(key) if kept is None else kept.collections
         if collections is None:
             return _MISS
-        versions = await self._versions(collections, sources)
+        versions = await self._listing.versions(collections, sources)
         # A drop removes the name first. The shards follow, after a crash only much later.
         if versions is None or not all(collection in self._catalog.by_id for collection in collections):
             self._forget(key)
@@ -96,24 +95,6 @@ class ResultCache:
             b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
         )
         return CacheLookup(msgspec.structs.replace(kept.rows, extra=extra))
-
-    async def _versions(self, collections: tuple[int, ...], sources: Provenance) -> Versions | None:
-        """Return which versions collections have; None if a shard does not say.
-
-        None as well if one is empty: it may have been dropped, and another have its name, before this node hears of it.
-        """
-        if not collections:
-            return ()
-        totals = [0] * len(collections)
-        found = []
-        for job, counted in self._shards.answered(await self._shards.count(collections, STRONG)):
-            if counted.versions is None:
-                return None
-            shard_id = job.place.shard_id
-            sources.add(ServedBy(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
-            found.append((shard_id, tuple(counted.versions)))
-            totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
-        return tuple(sorted(found)) if all(totals) else None
 
     def store(self, asked: QueryRequest, known: CacheLookup, rows: Rows | None, worked_s: float) -> None:
         """Take note of a question that was run; `rows` are all that it has, None if there were more."""

@@ -12,7 +12,8 @@ from themis_server.coordinator.nearby import Nearby
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.vector_filters import Condition, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
@@ -63,9 +64,9 @@ class TextQuery(NamedTuple):
 class VectorSearch:
     """Looks for what is near."""
 
-    def __init__(self, freshness: Freshness, queries: QueryManager, questions: GeneratedQueries) -> None:
+    def __init__(self, gateway: Gateway, queries: QueryManager, questions: GeneratedQueries) -> None:
         self._queries = queries
-        self._freshness = freshness
+        self._gateway = gateway
         self._questions = questions
 
     async def nearest(
@@ -181,13 +182,10 @@ class VectorSearch:
         return await self._questions.rows(text, params, collection.namespace)
 
     async def _collections(self, namespace: str, name: str | None) -> list[Collection]:
-        catalog = self._freshness.catalog
         if name is not None:
-            return [await self._freshness.found(lambda: catalog.collection(namespace, name), namespace, name)]
-        await self._freshness.confirm_all()
-        catalog.namespace(namespace)
-        collections = catalog.collections.get(namespace, {})
-        found = [collections[name] for name in sorted(collections) if collections[name].record.model == _VECTOR_MODEL]
+            return [(await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)).collection]
+        handles = await self._gateway.resolver.resolve_all(self._gateway.context(), namespace, Action.READ)
+        found = [handle.collection for handle in handles if handle.collection.record.model == _VECTOR_MODEL]
         if not found:
             detail = f"the namespace {namespace!r} has no collection of model vector: say in which collection to look"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)

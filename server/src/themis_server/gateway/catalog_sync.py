@@ -13,7 +13,7 @@ from typing import Any, Final, TypeVar
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog import Catalog
 
 T = TypeVar("T")
 
@@ -83,18 +83,6 @@ class Freshness:
                 raise
         await self._join((namespace, name))
         return look_up()
-
-    async def renewed(self, collection: Collection) -> bool:
-        """Ask the metadata about a collection that a shard says was dropped; return whether it is another one now.
-
-        Raises:
-            ThemisServerError: the metadata cannot be asked.
-        """
-        if self._is_current():
-            return False
-        await self.confirm(collection.namespace, collection.name)
-        current = self.catalog.by_prefix.get(collection.prefix.text)
-        return current is None or current.id != collection.id
 
     async def _join(self, key: tuple[str, str]) -> None:
         waiting = self._waiting.get(key)

@@ -19,10 +19,9 @@ from themis_server.errors import (
     precondition_failed,
 )
 from themis_server.gateway.edge_ends import with_normalized_ends
-from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import UNCHECKED, Checked
 from themis_server.metadata.catalog import Collection
-from themis_server.statemachine.command import SUCCEEDED, KeyReused, Mutate, MutateResult, Outcome, Status, Write
+from themis_server.statemachine.command import SUCCEEDED, Mutate, Outcome, Status, Write
 from themis_server.storage.values import NAME_BYTES_MAX
 
 ABSENT = (0,)
@@ -41,13 +40,16 @@ class WriteLimits:
     document_bytes_max: int
     idempotency_retention_ms: int
     idempotency_records_max: int
+    command_bytes_max: int
+    """Writes to one shard are split into commands of about this size."""
+    atomic_bytes_max: int
+    """The largest command, for writes that must not be split."""
 
 
-class Writer:
-    """Turns writes into commands and brings them to their shards."""
+class CommandBuilder:
+    """Encodes writes as state machine commands."""
 
-    def __init__(self, shards: Shards, clock: Clock, limits: WriteLimits) -> None:
-        self._shards = shards
+    def __init__(self, clock: Clock, limits: WriteLimits) -> None:
         self.now_ms = clock.unix_ms
         self.limits = limits
 
@@ -99,31 +101,6 @@ class Writer:
             schema=checked.schema,
             merged_with=checked.merged_with,
         )
-
-    async def mutate(
-        self,
-        shard_id: str,
-        writes: tuple[Write, ...],
-        key: str | None,
-        *,
-        atomic: bool = False,
-        table_epoch: int = 0,
-        checked: Checked = UNCHECKED,
-    ) -> tuple[MutateResult, str]:
-        """Write to one shard, with an idempotency `key` at most once; return the outcomes and the node that led.
-
-        The arguments are those of `command`.
-
-        Raises:
-            ThemisServerError: idempotency_key_reused; stale_epoch, if another shard has a key by now, and
-                schema_changed, if documents have to be checked again: then nothing was written; and what
-                `Shards.mutate` raises.
-        """
-        command = self.command(writes, key, atomic=atomic, table_epoch=table_epoch, checked=checked)
-        result, node_id = await self._shards.mutate(shard_id, command)
-        if isinstance(result, KeyReused):
-            raise key_reused()
-        return result, node_id
 
 
 def key_in_collection(key: str | None, collection_id: int) -> str | None:

@@ -1,4 +1,4 @@
-"""Single entities: read one, write one."""
+"""Reads and writes of single entities."""
 
 from __future__ import annotations
 
@@ -8,30 +8,25 @@ import msgspec
 
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.commands import Writer, key_in_collection, outcome_error
+from themis_server.gateway.commands import key_in_collection, outcome_error
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards, is_strong
-from themis_server.gateway.validation import (
-    TURNS_MAX,
-    UNCHECKED,
-    Checked,
-    check_patched,
-    conforming,
-    revision_of,
-    violated,
-)
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.validation import UNCHECKED, Checked, check_patched, conforming, revision_of, violated
+from themis_server.gateway.write import WritePath, is_rejection
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, Need
-from themis_server.shard.refusal import Refused
 from themis_server.statemachine.command import Status, Write, WriteOp
 
 _STRONG: Final = Need()
+_READ: Final = Action.READ
 
 
 class Found(msgspec.Struct, frozen=True, gc=False):
-    """What a read found: the collection, the stored form (see storage.values; None: no such entity), who answered."""
+    """The result of a read. `stored` is the stored form (see `storage.values`), None if there is no such entity."""
 
     collection: Collection
     stored: bytes | None
@@ -39,20 +34,20 @@ class Found(msgspec.Struct, frozen=True, gc=False):
 
 
 class Written(NamedTuple):
-    """A write that was made, now or (`replayed`) by an earlier request with the same idempotency key."""
+    """A write that was applied, now or (`replayed`) by an earlier request with the same idempotency key."""
 
     version: int
     created: bool
     replayed: bool
     served: ServedBy
     uuid: str
-    """Of a new document it may be another one than was asked for: that of its primary key."""
+    """For a new document with a primary key, the uuid derived from that key."""
 
 
 class NotWritten(ThemisServerError):
-    """A shard's answer that an entity was not written, which says as of which version: a session has seen that, too."""
+    """A shard did not apply a write. It carries the version that the shard checked, which the session has now seen."""
 
-    __slots__ = ("served",)
+    __slots__ = ("replayed", "served")
 
     def __init__(self, error: ThemisServerError, served: ServedBy, *, replayed: bool) -> None:
         super().__init__(error.code, error.detail, **error.fields)
@@ -61,90 +56,42 @@ class NotWritten(ThemisServerError):
 
 
 class Entities:
-    """Reads and writes of one entity each."""
+    """Reads and writes one entity, given as its normalized URN up to the uuid (`prefix`) and its lower-case uuid."""
 
-    def __init__(self, router: Router, shards: Shards, writer: Writer) -> None:
+    def __init__(self, resolver: Resolver, router: Router, shards: Shards, writes: WritePath) -> None:
+        self._resolver = resolver
         self._router = router
         self._shards = shards
-        self._writer = writer
-        self._me = shards.routing.me
+        self._writes = writes
 
-    def read_here(self, prefix: str, uuid: str) -> Found | None:
-        """Read for a strong read what this node can answer without waiting: most of what it leads. None: use `read`.
-
-        Args:
-            prefix: the normalised text of the URN up to the uuid.
-            uuid: its uuid in lower case.
-        """
-        router = self._router
-        collection = router.known(prefix)
-        replica = router.replica_of(uuid)
-        if collection is None or replica is None:
+    def read_here(self, context: RequestContext, prefix: str, uuid: str) -> Found | None:
+        """Do a strong read without waiting, if this node holds the lease and the entity exists; else return None."""
+        handle = self._resolver.resolve_cached(context, prefix, _READ)
+        if handle is None:
             return None
-        stored = replica.get_by_lease(collection.id, uuid_to_bytes(uuid))
-        if stored is None:
-            return None
-        return Found(collection, stored, ServedBy(self._me, replica.shard_id, "leader", 0, replica.view.version_ahead))
+        collection = handle.collection
+        hit = self._shards.get_local(self._router.shard_of(uuid), collection.id, uuid_to_bytes(uuid), _STRONG)
+        return None if hit is None else Found(collection, *hit)
 
-    async def read(self, prefix: str, uuid: str, consistency: Consistency) -> Found:
-        """Read an entity wherever it is.
-
-        Args:
-            prefix: the normalised text of the URN up to the uuid.
-            uuid: its uuid in lower case.
-            consistency: how fresh the answer must be.
+    async def read(self, context: RequestContext, prefix: str, uuid: str) -> Found:
+        """Read an entity from a replica that meets the context's consistency level.
 
         Raises:
-            ThemisServerError: what the catalog says, or that no replica that may answer can be reached.
+            ThemisServerError: the collection cannot be resolved, or no such replica is reachable.
         """
-        read = self._shards.read_one
-        if is_strong(consistency):
-            try:
-                found = await self._read_led(prefix, uuid)
-            except Refused:
-                read = self._shards.read_far
-            else:
-                if found is not None:
-                    return found
-        shard_id, raw_uuid = self._router.shard_of(uuid), uuid_to_bytes(uuid)
-        collection = await self._router.collection(prefix)
-        entity = await read(shard_id, collection.id.to_bytes(4) + raw_uuid, consistency)
-        if entity.dropped and await self._router.renewed(collection):
-            collection = await self._router.collection(prefix)
-            entity = await self._shards.read_one(shard_id, collection.id.to_bytes(4) + raw_uuid, consistency)
-        return Found(collection, entity.stored, entity.served)
+        handle = await self._resolver.resolve(context, prefix, _READ)
+        return await self._read(handle, uuid, context.consistency)
 
-    async def _read_led(self, prefix: str, uuid: str) -> Found | None:
-        """Read for a strong read what this node leads, after a proof that it does; None: it takes a longer way.
-
-        Raises:
-            Refused: this node cannot prove that it leads.
-        """
-        collection = self._router.known(prefix)
-        replica = self._router.replica_of(uuid)
-        if collection is None or replica is None or not replica.view.is_leader:
-            return None
-        view, raw_uuid = replica.view, uuid_to_bytes(uuid)
-        if view.lease_until_s:
-            stored, served = await replica.read(lambda: replica.get(collection.id, raw_uuid), _STRONG)
-        else:
-            proof = replica.begin_proof(_STRONG)
-            await proof
-            installs = view.installs
-            stored = replica.get(collection.id, raw_uuid)
-            # The short form of the rule again, for who has its proof and still leads after the read.
-            ours = view.is_leader and not view.removed and view.installs == installs and not installs & 1
-            if ours and stored is not None:
-                return Found(collection, stored, ServedBy(self._me, replica.shard_id, "leader", 0, view.version_ahead))
-            stored, served = replica.read_after(proof, lambda: replica.get(collection.id, raw_uuid), _STRONG)
-        if stored is None and replica.is_dropped(collection.id):
-            return None
-        return Found(
-            collection, stored, ServedBy(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
-        )
+    async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency) -> Found:
+        place = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
+        entity = await self._shards.read_one(self._router.shard_of(uuid), place, consistency)
+        if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
+            return await self._read(replacement, uuid, consistency)
+        return Found(handle.collection, entity.stored, entity.served)
 
     async def write(
         self,
+        context: RequestContext,
         op: WriteOp,
         prefix: str,
         uuid: str,
@@ -158,73 +105,74 @@ class Entities:
         """Write one entity.
 
         Args:
-            op: what to do.
-            prefix: the normalised text of the URN up to the uuid.
-            uuid: its uuid in lower case.
+            context: of the request.
+            op: put, patch or delete.
+            prefix: the normalized URN up to the uuid.
+            uuid: in lower case.
             document: JSON: the document of a put, the merge patch of a patch; empty for a delete.
-            expect: the versions one of which it must have now (see statemachine.command.Write); None for any.
+            expect: the versions it may have now (see `statemachine.command.Write`); None for any.
             key: the idempotency key, if any.
-            name: the name to keep with the entity; without one it keeps the name that it has.
-            is_new: whether the uuid was made up for this write; a primary key then decides what it is.
+            name: the name to store with the entity; if empty, it keeps the one it has.
+            is_new: the uuid was generated for this write, so a primary key overrides it.
 
         Raises:
-            NotWritten: the shard has refused it.
-            ThemisServerError: what the catalog, the router or the shard says.
+            NotWritten: the shard processed the write and did not apply it.
+            ThemisServerError: the collection cannot be resolved, or the shard cannot be reached.
         """
         if name:
             self._router.require(Feature.NAMES)
-        again, turns = True, TURNS_MAX
-        while True:
-            table_epoch = self._router.table_epoch
-            if op is WriteOp.PUT:
-                collection = await self._router.collection_for_write(prefix)
-            else:
-                collection = await self._router.collection(prefix)
-            if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
-                uuid = own.uuid
-            shard_id = self._router.shard_of(uuid)
-            events = collection.record.options.change_feed
-            said = write = Write(op, collection.id, uuid_to_bytes(uuid), document, expect, events, name)
-            checked, violation = UNCHECKED, None
-            if collection.schema is not None and op is not WriteOp.DELETE:
-                try:
-                    write, checked = await self._checked(collection, prefix, uuid, said)
-                except ThemisServerError as error:
-                    if error.code != ErrorCode.SCHEMA_VIOLATION or key is None:
-                        raise
-                    checked, violation = violated(said), error
-            remembered_by = key_in_collection(key, collection.id)
-            try:
-                result, node_id = await self._writer.mutate(
-                    shard_id, (write,), remembered_by, table_epoch=table_epoch, checked=checked
-                )
-            except ThemisServerError as refusal:
-                if refusal.code == ErrorCode.STALE_EPOCH and await self._router.newer_table(table_epoch):
-                    continue
-                if refusal.code == ErrorCode.SCHEMA_CHANGED:
-                    if violation is not None:
-                        raise violation from None
-                    turns -= 1
-                    if turns:
-                        await self._router.newer_schema(refusal)
-                        continue
-                raise
-            outcome = result.outcomes[0]
-            if outcome.status == Status.COLLECTION_DROPPED and again:
-                again = False
-                if await self._router.renewed(collection):  # this node had not heard of the drop
-                    continue
-            served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
-            failure = outcome_error(outcome, collection, prefix + uuid, self._writer.limits, write)
-            if failure is not None:
-                raise NotWritten(failure, served, replayed=result.replayed)
-            return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid)
 
-    async def _checked(self, collection: Collection, prefix: str, uuid: str, said: Write) -> tuple[Write, Checked]:
-        """Return a write that conforms to the schema of its collection, and how that was checked."""
-        bytes_max = self._writer.limits.document_bytes_max
-        if said.op == WriteOp.PUT:
-            write = conforming(collection, said, self._writer.now_ms(), bytes_max)
-            return write, Checked(revision_of(collection), said=(said,))
-        found = await self.read(prefix, uuid, STRONG)
-        return check_patched(collection, said, found.stored, bytes_max)
+        async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
+            collection, target = handle.collection, uuid
+            if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
+                target = own.uuid
+            change_feed = collection.record.options.change_feed
+            write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
+            return await self._attempt(handle, target, write, key, table_epoch)
+
+        action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
+        result, _ = await self._writes.retry(await self._resolver.resolve(context, prefix, action), attempt)
+        if isinstance(result, ThemisServerError):
+            raise result
+        return result
+
+    async def _attempt(
+        self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
+    ) -> _Result:
+        collection, commands = handle.collection, self._writes.commands
+        shard_id, checked, violation = self._router.shard_of(uuid), UNCHECKED, None
+        if collection.schema is not None and write.op != WriteOp.DELETE:
+            try:
+                write, checked = await self._validate(handle, uuid, write)
+            except ThemisServerError as error:
+                if error.code != ErrorCode.SCHEMA_VIOLATION or key is None:
+                    raise
+                # An earlier request with this key may have been applied under an earlier schema.
+                checked, violation = violated(write), error
+        scoped_key = key_in_collection(key, collection.id)
+        command = commands.command((write,), scoped_key, table_epoch=table_epoch, checked=checked)
+        proposed = await self._writes.propose_one(shard_id, command)
+        if isinstance(proposed, ThemisServerError):
+            if violation is not None and proposed.code == ErrorCode.SCHEMA_CHANGED:
+                return violation, None
+            return proposed, proposed if is_rejection(proposed) else None
+        result, node_id = proposed
+        outcome = result.outcomes[0]
+        served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
+        failure = outcome_error(outcome, collection, collection.prefix.text + uuid, commands.limits, write)
+        if failure is None:
+            return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None
+        return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
+
+    async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Checked]:
+        """Return the write with the schema's defaults, and what it was validated against."""
+        collection, commands = handle.collection, self._writes.commands
+        bytes_max = commands.limits.document_bytes_max
+        if requested.op == WriteOp.PUT:
+            write = conforming(collection, requested, commands.now_ms(), bytes_max)
+            return write, Checked(revision_of(collection), said=(requested,))
+        found = await self._read(handle, uuid, STRONG)
+        return check_patched(collection, requested, found.stored, bytes_max)
+
+
+_Result = tuple[Written | ThemisServerError, ThemisServerError | None]

@@ -7,22 +7,27 @@ what the proof was about, so any replica that has come as far may answer it.
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Sequence
-from functools import lru_cache, partial
+from functools import lru_cache
 from typing import Final, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import ErrorCode
+from themis_server.errors import ErrorCode, collection_not_found
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.listing import Listing
 from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards, is_strong, need_of
-from themis_server.gateway.snapshot import Here
+from themis_server.gateway.shards import PageWanted, Shards
+from themis_server.gateway.snapshot import Here, LocalView, intact_shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.metadata import catalog
+from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import Collection
-from themis_server.shard.read_guard import STRONG, Before, Consistency, Level, Need
+from themis_server.shard.read_guard import STRONG, Before, Consistency, Level, Need, is_strong, need_of
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
+from themis_server.shard.wire import FoundPart
 
 T = TypeVar("T")
 
@@ -39,7 +44,14 @@ class NotProven(Exception):
 class Reads:
     """Reads entities for one query, and remembers what it has seen of each shard."""
 
-    def __init__(self, router: Router, shards: Shards, asked: Consistency) -> None:
+    def __init__(
+        self, context: RequestContext, resolver: Resolver, router: Router, shards: Shards, listing: Listing
+    ) -> None:
+        asked = context.consistency
+        self.context = context
+        self._resolver = resolver
+        self._listing = listing
+        self._snapshot: tuple[Replica, ...] = ()
         self._router = router
         self._shards = shards
         self._asked = asked
@@ -73,25 +85,13 @@ class Reads:
     def fetch_now(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes] | None:
         """Return entities that are there and that this node may answer without waiting; None if not all are."""
         found: list[bytes] = []
-        me = self.sources.local_node_id
         for uuid in uuids:
-            replica = self._router.replica_of(uuid_from_bytes(uuid))
-            if replica is None:
+            shard_id = self._router.shard_of(uuid_from_bytes(uuid))
+            hit = self._shards.get_local(shard_id, collection.id, uuid, need_of(shard_id, self.consistency(shard_id)))
+            if hit is None:
                 return None
-            if self._is_strong and (stored := replica.get_by_lease(collection.id, uuid)) is not None:
-                found.append(stored)
-                self.saw(ServedBy(me, replica.shard_id, "leader", 0, replica.view.version_ahead))
-                continue
-            need = need_of(replica.shard_id, self.consistency(replica.shard_id))
-            try:
-                done = replica.read_now(partial(replica.get, collection.id, uuid), need)
-            except Refused:
-                return None
-            stored, served = done or (None, None)
-            if stored is None or served is None:
-                return None
-            found.append(stored)
-            self.saw(ServedBy(me, replica.shard_id, served.role, served.lag_ms, served.version))
+            found.append(hit[0])
+            self.saw(hit[1])
         return found
 
     def found_now(self, collection: Collection, index: int, spans: Sequence[Span], count_max: int) -> Pairs | None:
@@ -103,13 +103,13 @@ class Reads:
             NotProven: it can, after a wait.
         """
 
-        def read(replicas: Sequence[Replica]) -> Pairs | None:
-            shards = [replica.group for replica in replicas]
-            return lookup_documents(replicas[0].engine, shards, collection.id, index, spans, count_max)
+        def read(view: LocalView) -> Pairs | None:
+            groups = [group for group, _ in view.shards]
+            return lookup_documents(view.engine, groups, collection.id, index, spans, count_max)
 
         return self.all_now(collection, read)
 
-    def all_now(self, collection: Collection, read_all: Callable[[Sequence[Replica]], T | None]) -> T | None:
+    def all_now(self, collection: Collection, read_all: Callable[[LocalView], T | None]) -> T | None:
         """Return what is read of a collection from replicas of all shards at once; None if that cannot be done here.
 
         Raises:
@@ -126,7 +126,8 @@ class Reads:
             if before is None:
                 raise NotProven
             begun.append((replica, need, before))
-        found, seen = read_all(replicas), list[ServedBy]()
+        view = LocalView(replicas[0].engine, tuple([(one.group, before.installs) for one, _, before in begun]))
+        found, seen = read_all(view), list[ServedBy]()
         try:
             for replica, need, before in begun:
                 read = replica.end_read(need, before)
@@ -137,17 +138,15 @@ class Reads:
                 )
         except Refused:
             return None
-        if len(self._shards.routing.topology.current.nodes) > 1 and any(
-            [one.is_dropped(collection.id) for one in replicas]
-        ):
+        if self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in replicas]):
             return None  # this node has yet to hear of it, and of what has the name now
         if found is not None:
             for served in seen:
                 self.saw(served)
         return found
 
-    async def prove_here(self, here: Here, shards: Container[int], timeout_s: float) -> tuple[Replica, ...]:
-        """Return the replicas of this node, of some shards, that are proven as current as they need to be."""
+    async def prove_here(self, here: Here, shards: Container[int], timeout_s: float) -> int:
+        """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
         wanted = [
             (replica, need_of(shard_id, self.consistency(shard_id)))
             for shard_id, replica in self._shards.routing.replicas.by_shard.items()
@@ -156,7 +155,84 @@ class Reads:
         found = await here.readable(wanted, timeout_s)
         for served in found.values():
             self.saw(served)
-        return tuple(found)
+        self._snapshot = tuple(found)
+        return len(found)
+
+    def snapshot_shards(self) -> dict[int, int]:
+        """Return those replicas of the last `prove_here` whose state is complete, as `intact_shards` does."""
+        return intact_shards(self._snapshot)
+
+    def find_cached(self, namespace: str, name: str) -> Collection | None:
+        """Resolve a collection without waiting; None if this node's catalog does not have it."""
+        handle = self._resolver.resolve_cached(self.context, QualifiedName(namespace, name), Action.READ)
+        return None if handle is None else as_known(handle.collection)
+
+    async def scan_page(
+        self, collection: int, group: int, after: bytes | None, count_max: int, bytes_max: int
+    ) -> tuple[list[tuple[bytes, bytes]], bool]:
+        """Return the next entities of one shard in uuid order, and whether there may be more."""
+        place = self._shards.routing.place(shard_name(group))
+        wanted = PageWanted(place, collection, after, count_max, bytes_max)
+        ((page, served),) = await self._shards.pages([wanted], self.consistency(place.shard_id))
+        self.saw(served)
+        return page.pairs, page.more
+
+    async def end_scan(self, collection: Collection, groups: Sequence[int], *, found_any: bool) -> Collection | None:
+        """Check that a scan did not end early because its collection was dropped; return the one to scan instead.
+
+        Raises:
+            ThemisServerError: collection_not_found, if there is none, or the scan has already produced rows.
+        """
+        shard_ids = [shard_name(group) for group in groups]
+        if not await self._listing.is_dropped(collection.id, self.consistency(*shard_ids), shard_ids):
+            return None
+        if found_any:
+            raise collection_not_found(collection.namespace, collection.name)
+        return await self.replaced(collection)
+
+    async def index_lookup(
+        self, collection: int, groups: Sequence[int], index: int, spans: Sequence[Span], count_max: int
+    ) -> bytes | None:
+        """Return the uuids in some ranges of an index; None if a shard lacks it, or has more than `count_max`."""
+        places = [self._shards.routing.place(shard_name(group)) for group in groups]
+        consistency = self.consistency(*[place.shard_id for place in places])
+        seen = consistency.session
+        wanted = [
+            (place, FoundPart(place.group, seen.get(place.shard_id, 0), collection, index, list(spans), count_max))
+            for place in places
+        ]
+        uuids = []
+        for found, served in await self._shards.found(wanted, consistency):
+            if found.uuids is None:
+                return None
+            self.saw(served)
+            uuids.append(found.uuids)
+        return b"".join(uuids)
+
+    async def count(self, collection: Collection, groups: Sequence[int]) -> int:
+        """Return how many entities a collection has."""
+        total = 0
+        for job, counted in self._shards.answered(await self._shards.count([collection.id], self.of_all_shards())):
+            total += counted.counts[0]
+            self.saw(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+        if not total and (replacement := await self.end_scan(collection, groups, found_any=False)):
+            return await self.count(replacement, groups)
+        return total
+
+    def of_all_shards(self) -> Consistency:
+        """Return the consistency that the next read of every shard needs."""
+        return self.consistency(*[place.shard_id for place in self._shards.routing.places()])
+
+    def advance(self, provenance: Provenance) -> None:
+        """Make later reads include the versions that another read or a write has seen."""
+        for shard_id, version in provenance.session.items():
+            self.session[shard_id] = max(version, self.session.get(shard_id, 0))
+
+    async def include_latest(self) -> None:
+        """Advance the client's session to the current version of every reachable shard."""
+        for job in await self._shards.count((), STRONG):
+            if job.answer is not None:
+                self.sources.add_write(job.node_id, job.place.shard_id, job.answer.version)
 
     async def fetch(self, collection: Collection, uuids: bytes) -> list[bytes | None]:
         """Return entities in the order asked, fewer if they are too large; raises `ThemisServerError`."""
@@ -199,12 +275,11 @@ class Reads:
         Raises:
             ThemisServerError: there is none.
         """
-        router = self._router
-        old = await router.named(collection.namespace, collection.name)
-        if old.id == collection.id:
-            await router.renewed(old)
-        new = await router.named(collection.namespace, collection.name)
-        return None if new.id == collection.id else as_known(new)
+        handle = await self._resolver.resolve(
+            self.context, QualifiedName(collection.namespace, collection.name), Action.READ
+        )
+        current = await self._resolver.replacement(handle) if handle.collection.id == collection.id else handle
+        return None if current is None else as_known(current.collection)
 
 
 def _key(found: catalog.Collection) -> tuple[str, ...]:

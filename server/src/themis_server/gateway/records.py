@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.gateway.commands import Writer, digest, key_reused, rules_lacking
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.commands import digest, rules_lacking
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards
-from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Status, Write, WriteOp
+from themis_server.gateway.write import WritePath
+from themis_server.statemachine.command import CompareAndSwap, Mutate, Status, Write, WriteOp
 from themis_server.statemachine.idempotency import checksum
 
 
 class Records:
     """Each record is kept like an idempotency key, in the shard that owns the hash of its name."""
 
-    def __init__(self, router: Router, shards: Shards, writer: Writer) -> None:
+    def __init__(self, router: Router, writes: WritePath) -> None:
         self._router = router
-        self._shards = shards
-        self._writer = writer
+        self._writes = writes
 
     async def swap(self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
         """Set a record if it has the expected value (None: only read it); return its value afterwards.
@@ -30,20 +30,21 @@ class Records:
         if expected is None and not self._router.has(Feature.RECORDS):
             return b""  # there are none yet, and a query that only reads needs none
         self._router.require(Feature.RECORDS)
-        place, limits = digest(f"record\n{name}"), self._writer.limits
+        place, limits = digest(f"record\n{name}"), self._writes.commands.limits
         command = Mutate(
             (Write(WriteOp.CHECK, 0, place, b""),),  # by this the shard checks that it owns the hash
             limits.document_bytes_max,
             place,
             fingerprint,
-            self._writer.now_ms() + limits.idempotency_retention_ms,
+            self._writes.commands.now_ms() + limits.idempotency_retention_ms,
             limits.idempotency_records_max,
             table_epoch=self._router.table_epoch,
             swap=CompareAndSwap(b"" if expected is None else checksum(expected), wanted),
         )
-        result, _ = await self._shards.mutate(self._router.shard_of(uuid_from_bytes(place)), command)
-        if isinstance(result, KeyReused):
-            raise key_reused()
+        proposed = await self._writes.propose_one(self._router.shard_of(uuid_from_bytes(place)), command)
+        if isinstance(proposed, ThemisServerError):
+            raise proposed
+        result, _ = proposed
         (outcome,) = result.outcomes
         if outcome.status == Status.RULES_TOO_OLD:
             raise rules_lacking()

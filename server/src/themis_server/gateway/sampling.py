@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.gateway.listing import Listing
-from themis_server.metadata.catalog import Collection
+from themis_server.gateway.resolve import CollectionHandle
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.storage import values
 
@@ -19,7 +19,7 @@ _PLACES: Final = 4
 _DEPTH_MAX: Final = 4
 _MEMBERS_MAX: Final = 20
 """So many members of an array are looked at."""
-_ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
+ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
 _UUID_BYTES: Final = 16
 _KINDS: Final = {
     type(None): "null", bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object",
@@ -39,14 +39,18 @@ class Field(NamedTuple):
     """The members that lead to it; None if it is inside an array."""
 
 
-async def sampled(listing: Listing, collection: Collection, count: int) -> tuple[int, list[Field]]:
+async def sampled(listing: Listing, handle: CollectionHandle, count: int) -> tuple[int, list[Field]]:
     """Return how many documents were looked into, and their fields, the most frequent first."""
+    return await listing.follow_drop(handle, lambda current: _sample(listing, current, count), lambda r: not r[0])
+
+
+async def _sample(listing: Listing, handle: CollectionHandle, count: int) -> tuple[int, list[Field]]:
     found: dict[bytes, bytes] = {}
     for place in range(_PLACES):
         after = bytes([256 * place // _PLACES]).ljust(_UUID_BYTES, b"\0") if place else None
         wanted = (count - len(found)) // (_PLACES - place)
         if wanted:
-            found |= (await listing.page(collection, after, wanted, _ANY_REPLICA)).entities
+            found |= (await listing.page(handle, after, wanted)).entities
     return len(found), fields_of([_document(values.document_of(stored)) for stored in found.values()])
 
 

@@ -32,49 +32,53 @@ class Standing(NamedTuple):
     """URNs of the first of them."""
 
 
-async def standing_of(shards: Shards, collection: Collection) -> Standing:
-    """Ask all shards.
+class SchemaMonitor:
+    """Collects the status of a schema from all shards."""
 
-    Raises:
-        ThemisServerError: some cannot be asked; it names them.
-    """
-    revision = revision_of(collection)
-    in_force, is_checked, violations = True, True, 0
-    first: list[bytes] = []
-    for _, counted in shards.answered(await shards.count([collection.id], STRONG, with_schemas=True)):
-        ((told, found),) = counted.schemas or ((0, None),)
-        in_force = in_force and told >= revision
-        if found is None or found.revision != revision:
-            is_checked = False
-        else:
-            violations += found.violations
-            first += found.first
-    urns = [collection.prefix.text + uuid_from_bytes(uuid) for uuid in sorted(first)[:FIRST_MAX]]
-    return Standing(in_force, is_checked, violations, urns)
+    def __init__(self, shards: Shards) -> None:
+        self._shards = shards
 
+    async def status(self, collection: Collection) -> Standing:
+        """Ask all shards.
 
-async def learn(shards: Shards, collection: Collection, now_s: float) -> None:
-    """Find out whether every row is under its primary key, unless that is known or was asked a moment ago."""
-    schema = collection.schema
-    if (
-        schema is None
-        or not schema.primary_key
-        or schema.all_conform
-        or now_s < schema.conformance_checked_s + _LEARN_EVERY_S
-    ):
-        return
-    schema.conformance_checked_s = now_s
-    with suppress(ThemisServerError):  # whoever reads the collection will be told
-        standing = await standing_of(shards, collection)
-        schema.all_conform = standing.in_force and standing.is_checked and not standing.violations
+        Raises:
+            ThemisServerError: some cannot be asked; it names them.
+        """
+        revision = revision_of(collection)
+        in_force, is_checked, violations = True, True, 0
+        first: list[bytes] = []
+        for _, counted in self._shards.answered(await self._shards.count([collection.id], STRONG, with_schemas=True)):
+            ((told, found),) = counted.schemas or ((0, None),)
+            in_force = in_force and told >= revision
+            if found is None or found.revision != revision:
+                is_checked = False
+            else:
+                violations += found.violations
+                first += found.first
+        urns = [collection.prefix.text + uuid_from_bytes(uuid) for uuid in sorted(first)[:FIRST_MAX]]
+        return Standing(in_force, is_checked, violations, urns)
 
+    async def check_primary_key(self, collection: Collection, now_s: float) -> None:
+        """Find out whether every row is under its primary key, unless that is known or was asked a moment ago."""
+        schema = collection.schema
+        if (
+            schema is None
+            or not schema.primary_key
+            or schema.all_conform
+            or now_s < schema.conformance_checked_s + _LEARN_EVERY_S
+        ):
+            return
+        schema.conformance_checked_s = now_s
+        with suppress(ThemisServerError):  # whoever reads the collection will be told
+            standing = await self.status(collection)
+            schema.all_conform = standing.in_force and standing.is_checked and not standing.violations
 
-async def in_force(shards: Shards, collection: Collection) -> Standing:
-    """Wait until every shard goes by the schema, but not for ever; return how it stands."""
-    standing = await standing_of(shards, collection)
-    waited_s = 0.0
-    while not standing.in_force and waited_s < _TOLD_S:
-        await asyncio.sleep(_LOOK_EVERY_S)
-        waited_s += _LOOK_EVERY_S
-        standing = await standing_of(shards, collection)
-    return standing
+    async def wait_until_active(self, collection: Collection) -> Standing:
+        """Wait until every shard goes by the schema, but not for ever; return how it stands."""
+        standing = await self.status(collection)
+        waited_s = 0.0
+        while not standing.in_force and waited_s < _TOLD_S:
+            await asyncio.sleep(_LOOK_EVERY_S)
+            waited_s += _LOOK_EVERY_S
+            standing = await self.status(collection)
+        return standing

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
@@ -18,7 +19,7 @@ from themis_server.gateway.dispatcher import Errand, Job, Reach
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Place, Routing
 from themis_server.shard.host import ShardHost
-from themis_server.shard.read_guard import ROLES, Consistency, Level, Need, Serve
+from themis_server.shard.read_guard import ROLES, Consistency, Level, Need, Serve, need_of
 from themis_server.shard.refusal import Refused
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import (
@@ -89,7 +90,26 @@ class Shards:
         self._now_s = clock.monotonic_s
         self._replicas = routing.replicas
 
+    def leads(self, shard_id: str) -> bool:
+        """Whether this node believes that it leads a shard."""
+        replica = self._replicas.by_shard.get(shard_id)
+        return replica is not None and replica.view.is_leader
+
     # Reading entities
+
+    def get_local(self, shard_id: str, collection: int, uuid: bytes, need: Need) -> tuple[bytes, ServedBy] | None:
+        """Return an entity if it exists and this node's replica may serve it without waiting."""
+        replica = self._replicas.by_shard.get(shard_id)
+        if replica is None or (before := replica.begin_read(need)) is None:
+            return None
+        stored = replica.get(collection, uuid)
+        try:
+            served = None if stored is None else replica.end_read(need, before)
+        except Refused:
+            return None
+        if stored is None or served is None:
+            return None
+        return stored, ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
     async def read_one(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
         """Read one entity, given by 4 bytes of collection and 16 of uuid.
@@ -100,14 +120,15 @@ class Shards:
         need = need_of(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
+            get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
             try:
                 if need.level == Level.STRONG:
-                    (stored,), served = await replica.read(lambda: replica.multi_get(place), need)
+                    stored, served = await replica.read(get, need)
                 else:
-                    done = replica.read_now(lambda: replica.multi_get(place), need)
+                    done = replica.read_now(get, need)
                     if done is None:
                         return await self.read_far(shard_id, place, consistency)
-                    (stored,), served = done
+                    stored, served = done
             except Refused:
                 return await self.read_far(shard_id, place, consistency)
             dropped = stored is None and replica.is_dropped(int.from_bytes(place[:4]))
@@ -368,18 +389,6 @@ async def _mutate(host: ShardHost, ask: Ask[MutatePart]) -> list[Wrote | Failure
 
 async def _drop(host: ShardHost, ask: Ask[DropPart]) -> list[Dropped | Failure]:
     return await host.drop(ask)
-
-
-def is_strong(consistency: Consistency) -> bool:
-    """Whether a read is a strong one: not to be behind at all is what that means."""
-    level, max_lag_ms, _ = consistency
-    return level == Level.STRONG or (level == Level.BOUNDED and max_lag_ms == 0)
-
-
-def need_of(shard_id: str, consistency: Consistency) -> Need:
-    """Return what a read needs of one shard."""
-    level = Level.STRONG if is_strong(consistency) else consistency.level
-    return Need(level, consistency.max_lag_ms, consistency.session.get(shard_id, 0))
 
 
 def _page_here(

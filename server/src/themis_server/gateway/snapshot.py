@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Iterable
-from typing import Final, Protocol
+from typing import Final, NamedTuple, Protocol
 
 from themis_server.derived.registry import WatchableEngine
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import ServedBy
 from themis_server.observability.log import get_logger
 from themis_server.shard.proof import settled
-from themis_server.shard.read_guard import Need, Serve
+from themis_server.shard.read_guard import Need, Serve, is_state_intact
 from themis_server.shard.replica import PROOF_WAIT_S, Replica, wait_for_proof_s
-from themis_server.storage.engine import EngineError, Reader
+from themis_server.storage.engine import BatchReader, EngineError, Reader
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0
@@ -35,6 +35,19 @@ class State(WatchableEngine, Reader, Protocol):
     def flush(self) -> None:
         """Write it to a table file. Takes its time; releases the GIL."""
         ...
+
+
+class LocalView(NamedTuple):
+    """This node's state, for a read of all shards that the read guard checks afterwards."""
+
+    engine: BatchReader
+    shards: tuple[tuple[int, int], ...]
+    """The Raft group of each shard, and how many snapshot installations it has begun or finished."""
+
+
+def intact_shards(replicas: Iterable[Replica]) -> dict[int, int]:
+    """Return the installation count by Raft group, for those replicas whose state is complete."""
+    return {one.group: count for one in replicas if is_state_intact(one.view, count := one.view.installs)}
 
 
 class Here:

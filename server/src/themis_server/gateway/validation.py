@@ -15,8 +15,6 @@ from themis_server.schema.validator import Violation
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
 
-TURNS_MAX: Final = 20
-"""So often is a document checked again that others change all the time, or whose schema is changed."""
 _NAMED: Final = 3
 
 

@@ -52,22 +52,18 @@ from themis_server.files.exports import Exports
 from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports
 from themis_server.files.spool import Spool
-from themis_server.gateway.batch import Batches
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import Freshness
 from themis_server.gateway.cluster_health import Standing
-from themis_server.gateway.commands import WriteLimits, Writer
-from themis_server.gateway.entities import Entities
-from themis_server.gateway.listing import Listing
+from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.records import Records
-from themis_server.gateway.router import Router
 from themis_server.gateway.series.appending import Appending
 from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.downsampling import Downsampling
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.snapshot import Here, State
+from themis_server.gateway.snapshot import Here, State, intact_shards
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
@@ -137,23 +133,23 @@ def serve(parts: Parts) -> Serving:
     config, clock = parts.config, parts.clock
     limits = config.limits
     me = config.node.id
-    router = Router(parts.freshness, parts.topology, parts.shards.routing.replicas, clock)
-    writer = Writer(
+    write_limits = WriteLimits(
+        limits.body_bytes_max,
+        config.idempotency.retention_s * 1000,
+        config.idempotency.records_max,
+        command_bytes_max=config.raft.entry_bytes_max // 2,
+        atomic_bytes_max=limits.batch_bytes_max,
+    )
+    gateway = Gateway(
+        parts.freshness,
         parts.shards,
         clock,
-        WriteLimits(limits.body_bytes_max, config.idempotency.retention_s * 1000, config.idempotency.records_max),
+        write_limits,
+        response_bytes_max=limits.batch_response_bytes_max,
+        request_timeout_s=limits.request_timeout_s,
     )
     changes = CatalogChanges(
         parts.freshness, parts.store, parts.shards, clock, retention_ms=config.idempotency.retention_s * 1000
-    )
-    listing = Listing(parts.shards, page_bytes_max=limits.batch_response_bytes_max)
-    batches = Batches(
-        router,
-        parts.shards,
-        writer,
-        clock,
-        part_bytes_max=config.raft.entry_bytes_max // 2,
-        response_bytes_max=limits.batch_response_bytes_max,
     )
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
     operations = ClusterOperations(
@@ -165,9 +161,9 @@ def serve(parts: Parts) -> Serving:
         coordinator=parts.coordinator,
         metadata=parts.metadata,
     )
-    reading = Reading(router, parts.shards, listing)
+    reading = Reading(gateway, parts.shards)
     asking = Asking(reading)
-    data = _data_of_queries(parts, router, writer, rules, asking)
+    data = _data_of_queries(parts, gateway, rules, asking)
     workers = WorkerPool(
         config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_KEPT_WORKER_BYTES_MAX
     )
@@ -182,7 +178,7 @@ def serve(parts: Parts) -> Serving:
         me,
         parts.topology,
         parts.catalog,
-        listing,
+        gateway.listing,
         parts.groups,
         parts.standing,
         parts.node_calls,
@@ -191,45 +187,47 @@ def serve(parts: Parts) -> Serving:
         clock,
     )
     dropped = parts.instruments.points_dropped
-    appending = Appending(
-        router, parts.shards, clock, dropped.labels("retention"), part_bytes_max=config.raft.entry_bytes_max // 2
-    )
+    appending = Appending(gateway, clock, dropped.labels("retention"))
 
     def admit(sock: socket.socket) -> None:
         edge.admit(sock)  # it is made last, of all handlers
 
     exports, imports = _files(parts, queries, admit)
     families = (
-        EntityHandlers(Entities(router, parts.shards, writer), router, rules),
-        BatchHandlers(batches, rules, limits),
+        EntityHandlers(gateway, rules),
+        BatchHandlers(gateway, rules, limits),
         CatalogHandlers(
-            parts.freshness,
+            gateway,
             changes,
-            listing,
             clock,
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(parts.freshness, router, changes, parts.shards, verifying, clock, strict_json=limits.strict_json),
-        SchemaHandlers(parts.freshness, router, changes, parts.shards, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifying, clock, strict_json=limits.strict_json),
+        SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SystemHandlers(parts.topology, parts.standing, parts.why_not_ready, parts.instruments),
         admin,
         QueryHandlers(queries, everywhere, config.query, strict_json=limits.strict_json),
         GraphHandlers(
             parts.freshness,
             changes,
-            GraphSearch(parts.freshness, questions),
+            GraphSearch(gateway, questions),
             clock,
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
-        ExportHandlers(exports, router, lambda: _endpoint(parts), clock, config),
+        ExportHandlers(exports, gateway, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
-        VectorHandlers(VectorSearch(parts.freshness, queries, questions), strict_json=limits.strict_json),
+        VectorHandlers(VectorSearch(gateway, queries, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(
-            appending, asking, Downsampling(router, asking, appending, clock), clock, strict_json=limits.strict_json
+            gateway,
+            appending,
+            asking,
+            Downsampling(gateway.resolver, asking, appending, clock),
+            clock,
+            strict_json=limits.strict_json,
         ),
-        AgentHandlers(appending, reading, clock, dropped),
+        AgentHandlers(gateway, appending, reading, clock, dropped),
         InfluxqlHandlers(parts.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
         ClusterHandlers(me, config.node.cluster, operations, parts.tokens, strict_json=limits.strict_json),
     )
@@ -264,23 +262,13 @@ def _endpoint(parts: Parts) -> str:
     return parts.config.http.endpoint() if node is None else node.endpoint
 
 
-def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: DocumentRules, asking: Asking) -> DataOf:
+def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, asking: Asking) -> DataOf:
     """Make what queries read and write."""
     config, limits, query = parts.config, parts.config.limits, parts.config.query
-    changes = Changes(
-        router,
-        parts.shards,
-        writer,
-        lambda document: check_document(document, rules),
-        part_bytes_max=config.raft.entry_bytes_max // 2,
-        atomic_bytes_max=limits.batch_bytes_max,
-    )
-    kept, records = config.node.data_path, Records(router, parts.shards, writer)
+    kept = config.node.data_path
     return DataOf(
-        router,
-        parts.freshness,
-        parts.shards,
-        changes,
+        gateway,
+        Changes(gateway, lambda document: check_document(document, rules)),
         Here(config.node.id, parts.state),
         parts.cache,
         DerivedFileRegistry(parts.state, kept / "columns", query.columns_bytes_max),
@@ -290,8 +278,7 @@ def _data_of_queries(parts: Parts, router: Router, writer: Writer, rules: Docume
         },
         asking,
         limits.request_timeout_s,
-        records,
-        LockManager(records.swap),
+        LockManager(gateway.records.swap),
     )
 
 
@@ -299,8 +286,7 @@ def _lasting(parts: Parts, data: DataOf) -> list[DerivedFileRecovery]:
     """Take up the files that queries of an earlier run have made."""
 
     def installs() -> dict[int, int]:
-        here = parts.shards.routing.replicas.by_shard.values()
-        return {one.group: count for one in here if not (count := one.view.installs) & 1 and not one.view.removed}
+        return intact_shards(parts.shards.routing.replicas.by_shard.values())
 
     return [
         DerivedFileRecovery(data.columns, parts.state, installs),

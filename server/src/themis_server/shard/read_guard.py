@@ -22,6 +22,8 @@ from collections.abc import Mapping
 from enum import Enum, IntEnum
 from typing import Final, Literal, NamedTuple, Protocol
 
+import msgspec
+
 from themis_server.replication.membership import Members
 
 Role = Literal["leader", "follower", "learner"]
@@ -59,6 +61,18 @@ class Need(NamedTuple):
     level: Level = Level.STRONG
     max_lag_ms: int = 0
     version: int = 0
+
+
+def is_strong(consistency: Consistency) -> bool:
+    """Whether a read is a strong one: not to be behind at all is what that means."""
+    level, max_lag_ms, _ = consistency
+    return level == Level.STRONG or (level == Level.BOUNDED and max_lag_ms == 0)
+
+
+def need_of(shard_id: str, consistency: Consistency) -> Need:
+    """Return what a read needs of one shard."""
+    level = Level.STRONG if is_strong(consistency) else consistency.level
+    return Need(level, consistency.max_lag_ms, consistency.session.get(shard_id, 0))
 
 
 class View(Protocol):
@@ -115,7 +129,7 @@ class View(Protocol):
         ...
 
 
-class Before(NamedTuple):
+class Before(msgspec.Struct, frozen=True, gc=False):
     """What was known before storage was read.
 
     `proven`: a read barrier that began after the request arrived has ended.
@@ -127,7 +141,7 @@ class Before(NamedTuple):
     proven: bool = False
 
 
-class Serve(NamedTuple):
+class Serve(msgspec.Struct, frozen=True, gc=False):
     """The replica may answer: as what, how far behind at most (None: not known), and having seen which version."""
 
     role: Role
@@ -158,8 +172,8 @@ def judge(raft_id: int, view: View, need: Need, before: Before, now_s: float) ->
         before: what was known before storage was read.
         now_s: the monotonic clock, read after storage was read, in seconds.
     """
-    # Who knows of no voters is new: a snapshot will tell it, with the state.
-    if view.installs != before.installs or before.installs & 1 or view.removed or not view.members.voters:
+    # A replica that knows no voters is new, and waits for its first snapshot.
+    if not is_state_intact(view, before.installs) or not view.members.voters:
         return Verdict.NO_STATE
     leased = view.lease_until_s > now_s
     if need.level == Level.STRONG:
@@ -176,6 +190,11 @@ def judge(raft_id: int, view: View, need: Need, before: Before, now_s: float) ->
     if need.level == Level.BOUNDED and (lag_ms is None or lag_ms > need.max_lag_ms):
         return Verdict.TOO_OLD if before.proven else Verdict.PROVE
     return Serve(role_of(raft_id, view), lag_ms, view.version_ahead)
+
+
+def is_state_intact(view: View, installs: int) -> bool:
+    """Whether the replica's state is complete, maintained, and not replaced since `view.installs` was `installs`."""
+    return view.installs == installs and not installs & 1 and not view.removed
 
 
 def role_of(raft_id: int, view: View) -> Role:

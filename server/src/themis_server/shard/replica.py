@@ -265,20 +265,6 @@ class Replica:
         """Return the stored form of an entity (see storage.values), or None."""
         return self.engine.get(self.key_prefix(collection) + uuid)
 
-    def get_by_lease(self, collection: int, uuid: bytes) -> bytes | None:
-        """Return the stored form of an entity for a strong read, if a lease proves at once that it is current.
-
-        The short form, for a leader, of the rule of `shard.read_guard`. None: there is no such proof, or no such
-        entity.
-        """
-        view = self.view
-        if not view.lease_until_s:
-            return None
-        installs = view.installs
-        stored = self.get(collection, uuid)
-        # After the read: a lease that still holds held while storage was read.
-        return stored if view.lease_until_s > self._now_s() and view.installs == installs else None
-
     def multi_get(self, places: bytes) -> list[bytes | None]:
         """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid."""
         before = self._before_collection

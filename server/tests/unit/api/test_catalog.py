@@ -18,6 +18,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
 
 
@@ -31,9 +32,7 @@ async def ask(
         content.feed_data(json.dumps(body).encode())
         content.feed_eof()
     headers = {"Content-Type": "application/json", **({} if key is None else {"Idempotency-Key": key})}
-    served = CatalogHandlers(
-        node.freshness, node.changes, node.listing, SystemClock(), auto_create_collections=True, strict_json=False
-    )
+    served = CatalogHandlers(node.gateway, node.changes, SystemClock(), auto_create_collections=True, strict_json=False)
     return await served.handlers()[operation](call(operation, *parameters, headers=headers, content=content))
 
 
@@ -56,12 +55,12 @@ async def test_a_repeated_creation_is_answered_as_the_first_whatever_became_of_t
 async def test_a_strong_count_and_listing_are_of_the_collection_that_has_the_name_now() -> None:
     async with InProcessCluster() as cluster:
         asker, maker, _ = cluster.nodes.values()
-        await asker.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await asker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         hold_back(asker)
         await ask(maker, "dropCollection", "app", "users")
         await ask(maker, "createCollection", "app", body=USERS)
         for number in (2, 3):
-            await maker.entities.write(WriteOp.PUT, *split_urn(urn(number)), b"{}", None, None)
+            await maker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(number)), b"{}", None, None)
 
         assert json.loads((await ask(asker, "countCollection", "app", "users")).body)["count"] == 2
 

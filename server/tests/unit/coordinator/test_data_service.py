@@ -18,9 +18,6 @@ from themis_server.coordinator.query_writer import Changes
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.listing import Listing
-from themis_server.gateway.read_session import Reads
-from themis_server.gateway.records import Records
 from themis_server.gateway.series.asking import Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.gateway.snapshot import Here
@@ -81,28 +78,24 @@ class _Worker:
     """Asks as a worker does."""
 
     def __init__(self, node: InProcess) -> None:
-        changes = Changes(node.router, node.shards, node.writer, _check, part_bytes_max=300, atomic_bytes_max=100_000)
-        state, records = _State(), Records(node.router, node.shards, node.writer)
+        gateway, state = node.new_gateway(300), _State()
         nothing = DerivedFileRegistry(state, Path("never made"), 0)
         here = Here("node-1", state)
         of = DataOf(
-            node.router,
-            node.freshness,
-            node.shards,
-            changes,
+            gateway,
+            Changes(gateway, _check),
             here,
             EntityCache(node.state, 0),
             nothing,
             {"vectors": nothing, "words": nothing},
-            Asking(Reading(node.router, node.shards, Listing(node.shards, page_bytes_max=1000))),
+            Asking(Reading(gateway, node.shards)),
             1.0,
-            records,
-            LockManager(records.swap),
+            LockManager(gateway.records.swap),
         )
         asked = QueryRequest(
             text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
         )
-        self.data = QueryData(of, asked, Reads(node.router, node.shards, asked.consistency), None)
+        self.data = QueryData(of, asked, gateway.read_session(asked.consistency), None)
 
     async def ask(self, request: Request, kind: Any) -> Any:
         told = await self.data.serve(request)

@@ -16,7 +16,7 @@ from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.lookups import Lookups
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway import session
-from themis_server.gateway.read_session import Reads
+from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
 from themis_server.shard.indexing import Indexing
@@ -36,13 +36,13 @@ class _Asker:
 
     def __init__(self, node: InProcess) -> None:
         self.node = node
-        self.lookups = Lookups(node.router, node.shards, EntityCache(node.state, 0), node.clock)
-        self.brief = InlineExecutor(node.catalog, node.clock, self.lookups, cast(InlineVectorSearch, None))
+        self.lookups = Lookups(node.gateway, EntityCache(node.state, 0), node.clock)
+        self.brief = InlineExecutor(node.clock, self.lookups, cast(InlineVectorSearch, None))
 
     async def put(self, key: str, document: bytes, collection: str = "users", namespace: str = "app") -> None:
         is_name = len(key) != 36
         to = prefix(collection, namespace).text, uuid_of_name(key) if is_name else key
-        await self.node.entities.write(WriteOp.PUT, *to, document, None, None, key if is_name else "")
+        await self.node.entities.write(BACKGROUND, WriteOp.PUT, *to, document, None, None, key if is_name else "")
 
     def shortly(self, text: str, params: dict[str, Any], **more: Any) -> Any:
         """Return the answer of the short way; None if it does not know one."""
@@ -53,7 +53,7 @@ class _Asker:
         """Return the answer that running the plan gives; None if a worker has to be asked."""
         asked = _asked(text, params, **more)
         self.brief.keep(asked, Rows(b"", 0, False, b"", can_run_inline=True))
-        reads = Reads(self.node.router, self.node.shards, asked.consistency)
+        reads = self.node.gateway.read_session(asked.consistency)
         rows = self.brief.answer_now(asked, reads)
         return None if rows is None else (*_told(rows), session.render(reads.sources.session))
 

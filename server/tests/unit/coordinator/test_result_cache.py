@@ -39,7 +39,7 @@ async def _users(node: InProcess) -> int:
 
 
 async def test_a_result_goes_with_the_name_although_the_shards_keep_the_documents(node: InProcess) -> None:
-    cache, old = ResultCache(node.shards, node.catalog, 1 << 20), await _users(node)
+    cache, old = ResultCache(node.gateway, 1 << 20), await _users(node)
     assert [await _is_hit(cache, old) for _ in range(3)] == [False, False, True]
 
     await node.catalog.begin_drop_collection("app", "users")
@@ -49,7 +49,7 @@ async def test_a_result_goes_with_the_name_although_the_shards_keep_the_document
 
 
 async def test_nothing_is_cached_of_a_collection_that_only_the_shards_know_to_be_dropped(node: InProcess) -> None:
-    cache, users = ResultCache(node.shards, node.catalog, 1 << 20), await _users(node)
+    cache, users = ResultCache(node.gateway, 1 << 20), await _users(node)
     assert [await _is_hit(cache, users) for _ in range(3)] == [False, False, True]
 
     await node.shards.drop_collections([users])

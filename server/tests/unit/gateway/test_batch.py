@@ -9,6 +9,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
 from themis_server.gateway.batch import ItemResult, ReadResult, WriteItem
 from themis_server.gateway.commands import ABSENT
+from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
@@ -24,12 +25,12 @@ async def node() -> AsyncIterator[InProcess]:
 
 
 async def put(node: InProcess, *items: WriteItem, key: str | None = None) -> tuple[list[ItemResult], bool]:
-    results, replayed, _ = await node.batches.write(WriteOp.PUT, items, key)
+    results, replayed, _ = await node.batches.write(BACKGROUND, WriteOp.PUT, items, key)
     return results, replayed
 
 
 async def get(node: InProcess, *urns: str) -> list[ReadResult]:
-    return (await node.batches.read(urns, STRONG))[0]
+    return (await node.batches.read(BACKGROUND, urns))[0]
 
 
 def group_of(node: InProcess, number: int) -> int:
@@ -112,7 +113,7 @@ async def test_a_batch_of_nothing_is_answered_with_nothing(node: InProcess) -> N
 
 
 async def test_deletes_create_no_collection(node: InProcess) -> None:
-    results, _, _ = await node.batches.write(WriteOp.DELETE, [WriteItem(urn(1))], None)
+    results, _, _ = await node.batches.write(BACKGROUND, WriteOp.DELETE, [WriteItem(urn(1))], None)
 
     assert codes(results) == [ErrorCode.NAMESPACE_NOT_FOUND]
     assert node.catalog.namespaces == {}
@@ -137,7 +138,7 @@ async def test_a_large_batch_is_split_into_parts_and_loses_nothing() -> None:
         results, _ = await put(node, *items(b'{"a":"%b"}' % (b"x" * 50)))
 
         assert set(codes(results)) == {None}
-        counts, _ = await node.listing.count(node.catalog.by_prefix[prefix().text], STRONG)
+        counts, _ = await node.listing.count(node.handle(node.catalog.by_prefix[prefix().text], STRONG))
         assert sum(counts.values()) == len(NUMBERS)
 
 

@@ -9,6 +9,7 @@ from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.catalog import Done, Remembered
+from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions, NamespaceOptions
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
@@ -41,7 +42,9 @@ def entities(node: InProcess) -> int:
 
 async def filled(node: InProcess, *collections: str) -> None:
     for name in collections:
-        await node.batches.write(WriteOp.PUT, [WriteItem(urn(number, name), b"{}") for number in range(1, 21)], None)
+        await node.batches.write(
+            BACKGROUND, WriteOp.PUT, [WriteItem(urn(number, name), b"{}") for number in range(1, 21)], None
+        )
 
 
 # Idempotency
@@ -186,6 +189,6 @@ async def test_a_new_collection_of_the_name_never_sees_what_the_old_one_has_left
     collection = await node.catalog.ensure(prefix("users"), 5)
 
     assert entities(node) == 20
-    counts, _ = await node.listing.count(collection, STRONG)
+    counts, _ = await node.listing.count(node.handle(collection, STRONG))
     assert sum(counts.values()) == 0
     assert node.document(urn(1)) is None

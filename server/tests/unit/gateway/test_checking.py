@@ -12,6 +12,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from themis_server.coordinator.query_writer import Changes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.read_session import as_known
 from themis_server.metadata.catalog import NO_EXTRAS, schema_key
@@ -26,42 +27,35 @@ Write = Callable[[InProcess, bytes], Coroutine[object, object, None]]
 @pytest.fixture
 async def node() -> AsyncIterator[InProcess]:
     async with InProcess() as started:
-        await started.entities.write(WriteOp.PUT, prefix().text, uuid(1), b'{"n":1}', None, None)
+        await started.entities.write(BACKGROUND, WriteOp.PUT, prefix().text, uuid(1), b'{"n":1}', None, None)
         yield started
 
 
 async def _put(node: InProcess, document: bytes) -> None:
-    await node.entities.write(WriteOp.PUT, prefix().text, uuid(2), document, None, None)
+    await node.entities.write(BACKGROUND, WriteOp.PUT, prefix().text, uuid(2), document, None, None)
 
 
 async def _put_with_key(node: InProcess, document: bytes) -> None:
-    await node.entities.write(WriteOp.PUT, prefix().text, uuid(2), document, None, f"key of {document!r}")
+    await node.entities.write(BACKGROUND, WriteOp.PUT, prefix().text, uuid(2), document, None, f"key of {document!r}")
 
 
 async def _patch(node: InProcess, document: bytes) -> None:
-    await node.entities.write(WriteOp.PATCH, prefix().text, uuid(1), document, None, None)
+    await node.entities.write(BACKGROUND, WriteOp.PATCH, prefix().text, uuid(1), document, None, None)
 
 
 async def _batch(node: InProcess, document: bytes) -> None:
     items = [WriteItem(urn(3), b'{"n":3}'), WriteItem(urn(1), document)]
-    results, _, _ = await node.batches.write(WriteOp.PUT, items, None)
+    results, _, _ = await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
     assert results[0].error is None
     if results[1].error is not None:
         raise results[1].error
 
 
 async def _query(node: InProcess, document: bytes) -> None:
-    changes = Changes(
-        node.router,
-        node.shards,
-        node.writer,
-        lambda document: None,
-        part_bytes_max=1 << 20,
-        atomic_bytes_max=1 << 20,
-    )
+    changes = Changes(node.gateway, lambda document: None)
     collection = as_known(node.catalog.by_prefix[prefix().text])
     change = Mutation(bytes.fromhex(uuid(4).replace("-", "")), "", document)
-    made = await changes.make(collection, [change], Provenance(node.me.node_id), atomic=True)
+    made = await changes.make(BACKGROUND, collection, [change], Provenance(node.me.node_id), atomic=True)
     if made.error is not None:
         raise made.error
 

@@ -12,6 +12,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.commands import PRESENT
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.entities import NotWritten
 from themis_server.replication.views import GroupView
 from themis_server.shard.read_guard import Consistency, Level
@@ -43,13 +44,13 @@ async def test_a_new_replica_that_was_sent_no_state_yet_leaves_reads_to_others(c
     group = cluster.group_of(1)
     await cluster.until(lambda: all(n.driver.views[group].version >= written.version for n in cluster.nodes.values()))
     newcomer = cluster.others(cluster.leader(group))[0]
-    collection = await newcomer.router.collection(prefix().text)
+    collection = await newcomer.collection(prefix().text)
     replica = newcomer.replicas.by_group[group]
     replica.engine, replica.view = MemoryEngine(), GroupView(group)
 
     found = await get(newcomer, 1, EVENTUAL)
-    batch, _ = await newcomer.batches.read([urn(1)], EVENTUAL)
-    counts, _ = await newcomer.listing.count(collection, EVENTUAL)
+    batch, _ = await newcomer.batches.read(RequestContext(EVENTUAL), [urn(1)])
+    counts, _ = await newcomer.listing.count(newcomer.handle(collection, EVENTUAL))
 
     assert document(found) == b'{"n":1}'
     assert batch == [(urn(1), found.stored, None)]
@@ -178,14 +179,14 @@ async def test_a_session_that_was_told_by_writes_that_there_is_nothing_finds_not
     laggard, other = cluster.others(leader)
     await get(laggard, 1, bounded(5000))
     laggard.held = True
-    await leader.entities.write(WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
+    await leader.entities.write(BACKGROUND, WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
     sessions: list[dict[str, int]] = []
     for node in (leader, other):
         for op, expect in ((WriteOp.PATCH, None), (WriteOp.PUT, PRESENT)):
             with pytest.raises(NotWritten) as raised:
-                await node.entities.write(op, *split_urn(urn(1)), b"{}", expect, None)
+                await node.entities.write(BACKGROUND, op, *split_urn(urn(1)), b"{}", expect, None)
             sessions.append({raised.value.served.shard_id: raised.value.served.version})
-        _, _, sources = await node.batches.write(WriteOp.DELETE, [WriteItem(urn(1))], None)
+        _, _, sources = await node.batches.write(BACKGROUND, WriteOp.DELETE, [WriteItem(urn(1))], None)
         sessions.append(sources.session)
 
     without = await get(laggard, 1, EVENTUAL)
@@ -206,7 +207,7 @@ async def test_a_session_never_goes_back_through_what_it_has_read(cluster: InPro
             turn += 1
             await put(nodes[0], 1, b'{"n":%d}' % turn)
             if turn % 5 == 0:
-                await nodes[1].entities.write(WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
+                await nodes[1].entities.write(BACKGROUND, WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
 
     writing = asyncio.create_task(write())
     session: dict[str, int] = {}

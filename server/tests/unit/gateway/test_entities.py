@@ -9,6 +9,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode
 from themis_server.gateway.commands import ABSENT, PRESENT
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.entities import NotWritten, Written
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.statemachine.command import WriteOp
@@ -30,7 +31,7 @@ async def write(
     expect: tuple[int, ...] | None = None,
     key: str | None = None,
 ) -> Written:
-    return await node.entities.write(op, *split_urn(name), document, expect, key)
+    return await node.entities.write(BACKGROUND, op, *split_urn(name), document, expect, key)
 
 
 async def put(

@@ -40,7 +40,9 @@ async def test_a_new_cluster_takes_names_and_atomic_writes_at_once() -> None:
         write = Write(WriteOp.PUT, collection.id, bytes.fromhex(uuid(1).replace("-", "")), b"{}", name="alice")
         absent = msgspec.structs.replace(write, op=WriteOp.CHECK, uuid=b"x" * 16, document=b"", expect=(0,))
 
-        result, _ = await one.writer.mutate(one.router.shard_of(uuid(1)), (write, absent), "key", atomic=True)
+        result, _ = await one.shards.mutate(
+            one.router.shard_of(uuid(1)), one.gateway.writes.commands.command((write, absent), "key", atomic=True)
+        )
 
         assert [outcome.status for outcome in result.outcomes] == [Status.CREATED, Status.CHECKED]
         stored = one.document(f"{prefix().text}{uuid(1)}")
@@ -59,7 +61,9 @@ async def test_names_and_atomic_writes_go_through_whichever_node_is_asked() -> N
                 ]
             )
 
-            result, _ = await asked.writer.mutate("shard_001", writes, None, atomic=True, table_epoch=1)
+            result, _ = await asked.shards.mutate(
+                "shard_001", asked.gateway.writes.commands.command(writes, None, atomic=True, table_epoch=1)
+            )
 
             assert {outcome.status for outcome in result.outcomes} <= {Status.CREATED, Status.REPLACED}
             led = cluster.leader(1).replicas.by_group[1]

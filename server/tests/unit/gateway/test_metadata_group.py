@@ -8,6 +8,7 @@ from server.tests.unit.inprocess import InProcess, refused, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
+from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.topology import KEY
 from themis_server.statemachine.command import WriteOp
 
@@ -35,7 +36,9 @@ async def test_what_must_be_current_waits_for_a_leader_of_the_metadata() -> None
 async def test_a_new_collection_waits_for_a_leader_of_the_metadata() -> None:
     async with InProcessCluster() as cluster:
         node = await alone(cluster)
-        writing = asyncio.create_task(node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None))
+        writing = asyncio.create_task(
+            node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        )
         await asyncio.sleep(0.1)
 
         cluster.cut = set()

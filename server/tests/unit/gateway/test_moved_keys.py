@@ -12,6 +12,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
 from themis_server.gateway import router
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.topology import Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Ownership, SetOwnership, WriteOp, encode_command
@@ -32,12 +33,14 @@ async def moved_away(node: InProcess, number: int) -> tuple[Topology, Replica]:
 
 async def test_a_write_to_the_old_owner_goes_to_the_new_one_once_the_table_says_who_that_is() -> None:
     async with InProcess() as node:
-        await node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         old = node.replicas.by_shard[node.router.shard_of(uuid(1))]
         following, heir = await moved_away(node, 1)
         applied = node.driver.views[old.group].applied
 
-        write = asyncio.create_task(node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key"))
+        write = asyncio.create_task(
+            node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
+        )
         while node.driver.views[old.group].applied == applied:
             await asyncio.sleep(0)
         node.topology.update(following)
@@ -52,25 +55,26 @@ async def test_a_key_that_nobody_takes_for_long_is_an_error_that_may_be_retried(
 ) -> None:
     monkeypatch.setattr(router, "_MOVES_S", 0.01)
     async with InProcess() as node:
-        await node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         await moved_away(node, 1)
 
         error = await refused(
-            node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None), ErrorCode.STALE_EPOCH
+            node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None), ErrorCode.STALE_EPOCH
         )
 
         assert error.fields["epoch"] == _FLIP
         assert error.retryable(with_key=False)
 
 
-async def test_items_of_a_batch_whose_keys_have_moved_say_so_one_by_one() -> None:
+async def test_items_of_a_batch_whose_keys_have_moved_say_so_one_by_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(router, "_MOVES_S", 0.01)
     async with InProcess() as node:
         items = [WriteItem(urn(number), b"{}") for number in range(1, 20)]
         owner = node.router.shard_of(uuid(1))
-        await node.batches.write(WriteOp.PUT, items, None)
+        await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
         await moved_away(node, 1)
 
-        results, _, _ = await node.batches.write(WriteOp.PUT, items, None)
+        results, _, _ = await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
 
         gone = [node.router.shard_of(uuid(number)) == owner for number in range(1, 20)]
         assert [result.error is not None for result in results] == gone

@@ -9,7 +9,8 @@ import pytest
 from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from themis_server._generated.urn import split_urn
-from themis_server.shard.read_guard import STRONG, Need
+from themis_server.gateway.context import BACKGROUND
+from themis_server.shard.read_guard import Need
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
@@ -35,7 +36,7 @@ async def test_a_leader_answers_after_one_proof_what_is_there_and_what_is_not(
 ) -> None:
     leader, proven = await led_here(cluster, monkeypatch)
     found = await get(leader, 1)
-    await leader.entities.write(WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
+    await leader.entities.write(BACKGROUND, WriteOp.DELETE, *split_urn(urn(1)), b"", None, None)
     missing = await get(leader, 1)
 
     assert (document(found), document(missing)) == (b'{"n":1}', None)
@@ -45,9 +46,9 @@ async def test_a_leader_answers_after_one_proof_what_is_there_and_what_is_not(
     assert len(proven) == 2
 
 
-@pytest.mark.parametrize(("what", "role"), [("installs", "leader"), ("is_leader", "follower")])
+@pytest.mark.parametrize(("what", "role", "barriers"), [("installs", "leader", 2), ("is_leader", "follower", 1)])
 async def test_what_changes_under_a_read_is_noticed_after_it(
-    cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch, what: str, role: str
+    cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch, what: str, role: str, barriers: int
 ) -> None:
     leader, proven = await led_here(cluster, monkeypatch)
     view = leader.driver.views[cluster.group_of(1)]
@@ -58,13 +59,13 @@ async def test_what_changes_under_a_read_is_noticed_after_it(
         shown.append(read(replica, collection, raw))
         if len(shown) == 1:
             monkeypatch.setattr(view, what, {"installs": view.installs + 2, "is_leader": False}[what])
-        return shown[-1]
+        return b"half of a snapshot" if what == "installs" else shown[-1]
 
     monkeypatch.setattr(Replica, "get", get_while_it_changes)
     found = await get(leader, 1)
 
     assert document(found) == b'{"n":1}'
-    assert (len(shown), len(proven)) == (2, 1), "it was read anew, under the same proof"
+    assert (len(shown), len(proven)) == (1, barriers)
     assert found.served.role == role
     assert (found.served.lag_ms == 0) == (role == "leader")
 
@@ -84,7 +85,7 @@ async def test_a_batch_asks_again_for_the_shard_whose_proof_failed_and_for_no_ot
         return proof
 
     monkeypatch.setattr(Replica, "begin_proof", begin_proof)
-    read, _ = await origin.batches.read([urn(number) for number in NUMBERS], STRONG)
+    read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
     assert all(error is None for _, _, error in read)
     assert sorted(begun) == sorted([*origin.topology.groups, begun[0]])

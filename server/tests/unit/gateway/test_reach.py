@@ -12,6 +12,7 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError, disk_full, shutting_down
 from themis_server.gateway import dispatcher, leader_watch
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.hedge import Hedge
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
@@ -29,7 +30,7 @@ def outsider() -> InProcessCluster:
 async def start(cluster: InProcessCluster) -> None:
     for group in range(1, 5):
         await cluster.move(group, cluster.nodes["node-2"])
-    await cluster.nodes["node-1"].entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+    await cluster.nodes["node-1"].entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
 
 
 @pytest.mark.parametrize("slow", ["node-2", "node-3"])
@@ -41,7 +42,7 @@ async def test_an_eventual_read_of_a_slow_node_is_answered_by_another(slow: str)
         cluster.silent = lambda node_id, method: node_id == slow
 
         for _ in range(6):
-            found = await origin.entities.read(*split_urn(urn(1)), EVENTUAL)
+            found = await origin.entities.read(RequestContext(EVENTUAL), *split_urn(urn(1)))
             assert found.served.node_id != slow
             assert found.stored is not None
 
@@ -54,7 +55,7 @@ async def test_a_strong_read_is_never_asked_twice_at_once() -> None:
         origin = cluster.nodes["node-1"]
         cluster.wires["node-1"].calls.clear()
         cluster.silent = lambda node_id, method: node_id == "node-2"
-        reading = asyncio.create_task(origin.entities.read(*split_urn(urn(1)), STRONG))
+        reading = asyncio.create_task(origin.entities.read(BACKGROUND, *split_urn(urn(1))))
         await asyncio.sleep(0.1)
 
         assert cluster.wires["node-1"].calls == [("node-2", "shard.read")]
@@ -70,7 +71,7 @@ async def test_a_read_whose_answer_is_lost_is_asked_again() -> None:
         lost = iter([True])
         cluster.loses_answers = lambda node_id, method: next(lost, False)
 
-        assert (await origin.entities.read(*split_urn(urn(1)), STRONG)).stored is not None
+        assert (await origin.entities.read(BACKGROUND, *split_urn(urn(1)))).stored is not None
 
 
 async def test_an_error_is_the_answer_and_not_asked_for_again() -> None:
@@ -80,7 +81,8 @@ async def test_an_error_is_the_answer_and_not_asked_for_again() -> None:
         cluster.wires["node-1"].calls.clear()
 
         await refused(
-            origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", (0,), None), ErrorCode.PRECONDITION_FAILED
+            origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", (0,), None),
+            ErrorCode.PRECONDITION_FAILED,
         )
 
         assert cluster.wires["node-1"].calls == [("node-2", "shard.mutate")]
@@ -91,7 +93,9 @@ async def test_a_write_that_could_not_be_delivered_is_tried_until_it_can_be() ->
         await start(cluster)
         origin = cluster.nodes["node-1"]
         cluster.cut.add("node-1")
-        writing = asyncio.create_task(origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None))
+        writing = asyncio.create_task(
+            origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        )
         await cluster.until(lambda: origin.reach.repeated > 2)
 
         cluster.cut.clear()
@@ -105,9 +109,11 @@ async def test_a_write_is_not_failed_by_a_leader_that_gives_up_but_waits_for_the
         group = cluster.group_of(1)
         leaving = cluster.leader(group)
         origin, other = cluster.others(leaving)
-        await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         leaving.pending.why_refused = lambda: why
-        writing = asyncio.create_task(origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, None))
+        writing = asyncio.create_task(
+            origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, None)
+        )
         await cluster.until(lambda: writing.done() or origin.reach.repeated > 2)
 
         await cluster.move(group, other)
@@ -120,14 +126,14 @@ async def test_a_leader_that_takes_its_time_is_given_more_of_it(monkeypatch: pyt
     async with InProcessCluster() as cluster:
         leader = cluster.leader(cluster.group_of(1))
         origin = cluster.others(leader)[0]
-        await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         loop, propose, barrier = asyncio.get_running_loop(), leader.propose, leader.barrier
         leader.propose = lambda *given: loop.call_later(0.1, propose, *given)  # type: ignore[method-assign,assignment]
         leader.barrier = lambda *given: loop.call_later(0.1, barrier, *given)  # type: ignore[method-assign,assignment]
         cluster.wires[origin.me.node_id].calls.clear()
 
-        written = await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
-        found = await origin.entities.read(*split_urn(urn(1)), STRONG)
+        written = await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
+        found = await origin.entities.read(BACKGROUND, *split_urn(urn(1)))
 
         assert written.served.node_id == found.served.node_id == leader.me.node_id
         assert found.stored is not None
@@ -139,13 +145,13 @@ async def test_a_request_with_many_parts_is_sent_in_several() -> None:
         leader, origin, _ = cluster.nodes.values()
         for group in range(1, 5):
             await cluster.move(group, leader)
-        await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
-        collection = await origin.router.collection(prefix().text)
+        await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        collection = await origin.collection(prefix().text)
         origin.reach._limits = replace(origin.reach._limits, parts_max=3)
         calls = cluster.wires[origin.me.node_id].calls
         calls.clear()
 
-        counts, _ = await origin.listing.count(collection, STRONG)
+        counts, _ = await origin.listing.count(origin.handle(collection, STRONG))
 
         assert sum(counts.values()) == 1
         assert calls == [(leader.me.node_id, "shard.count")] * 2
@@ -163,7 +169,7 @@ async def test_a_keyed_write_whose_answer_was_lost_is_never_said_not_to_have_hap
             return True
 
         cluster.loses_answers = breaks
-        writing = origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
+        writing = origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
 
         await refused(writing, ErrorCode.OUTCOME_UNKNOWN)
 
@@ -172,9 +178,11 @@ async def test_a_keyed_write_of_a_leader_that_cannot_tell_what_became_of_it_is_r
     async with InProcessCluster() as cluster:
         group = cluster.group_of(1)
         leader = cluster.leader(group)
-        await leader.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await leader.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         cluster.cut = {leader.me.node_id}
-        writing = asyncio.create_task(leader.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key"))
+        writing = asyncio.create_task(
+            leader.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, "key")
+        )
         await cluster.until(lambda: not leader.driver.views[group].is_leader)
         leader.pending.settle(
             [completion for one in leader.driver.groups.values() for completion in one.abandon(Exception())]
@@ -194,10 +202,10 @@ async def test_a_write_to_a_leader_that_stands_still_waits_no_longer_than_for_an
         group = cluster.group_of(1)
         paused = cluster.leader(group)
         origin = cluster.others(paused)[0]
-        await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         cluster.silent = lambda node_id, method: node_id == paused.me.node_id
         paused.held = True
-        writing = origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, key)
+        writing = origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, key)
 
         async with asyncio.timeout(5):  # half of what a request may take
             if key is None:
@@ -211,9 +219,11 @@ async def test_a_deposed_leader_that_is_heard_may_answer() -> None:
         group = cluster.group_of(1)
         leader = cluster.leader(group)
         origin, other = cluster.others(leader)
-        await origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         cluster.silent = lambda node_id, method: node_id == leader.me.node_id
-        writing = asyncio.create_task(origin.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None))
+        writing = asyncio.create_task(
+            origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+        )
         await asyncio.sleep(0)
         await cluster.move(group, other)
         await asyncio.sleep(0.4)

@@ -11,6 +11,7 @@ import pytest
 from server.tests.unit.inprocess import refused
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.errors import ErrorCode
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series import surrounding
 from themis_server.gateway.series.appending import BeyondRetention, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked
@@ -30,7 +31,7 @@ async def node() -> AsyncIterator[SeriesNode]:
 
 async def downsample(node: SeriesNode, every: str, *aggregates: str, **more: Any) -> int:
     asked = Asked(namespace="app", collection="raw", tags={}, every=every, aggregates=aggregates, **more)
-    return await Downsampling(node.router, node.asking(), node.appending(), node.clock).run(asked, "kept")
+    return await Downsampling(node.resolver, node.asking(), node.appending(), node.clock).run(BACKGROUND, asked, "kept")
 
 
 async def values(node: SeriesNode, collection: str, **options: Any) -> list[dict[str, list[Any]]]:
@@ -57,7 +58,9 @@ async def test_retention_is_checked_where_each_series_has_one_point(node: Series
     alike = parse_samples(json.dumps(sent).encode(), "ms", 9)
     assert alike is not None
 
-    await refused(node.appending().append_given("app", "raw", GivenSamples(*alike)), ErrorCode.UNREADABLE_POINTS)
+    await refused(
+        node.appending().append_given(BACKGROUND, "app", "raw", GivenSamples(*alike)), ErrorCode.UNREADABLE_POINTS
+    )
 
     assert [series["tags"]["host"] for series in await node.find("raw")] == ["a", "c"]
 
@@ -92,7 +95,7 @@ async def test_a_longer_retention_does_not_make_a_cut_window_whole(node: SeriesN
 async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> None:
     written = {f"h{n}": {"all": [n, n], f"own{n // 2}": [None, str(n) if n % 2 else n]} for n in range(400)}
     series = [GivenSeries({"host": host}, parse_points([2, 1], "ms", columns)) for host, columns in written.items()]
-    await node.appending().append_given("app", "raw", series)
+    await node.appending().append_given(BACKGROUND, "app", "raw", series)
     await node.write("raw", {"host": "h0"}, [1], own0=["again"])
     written["h0"]["own0"] = [None, "again"]
     expected = {host: {name: column[::-1] for name, column in columns.items()} for host, columns in written.items()}
@@ -104,7 +107,7 @@ async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> No
 
 async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(node: SeriesNode) -> None:
     series = [GivenSeries({"host": str(n)}, parse_points([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
-    await node.appending().append_given("app", "raw", series)
+    await node.appending().append_given(BACKGROUND, "app", "raw", series)
 
     error = await refused(node.find("raw", aggregates=("sum",)), ErrorCode.INVALID_BODY)
 
@@ -114,7 +117,9 @@ async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(nod
 
 async def test_the_last_value_in_a_request_counts_whatever_fields_come_with_it(node: SeriesNode) -> None:
     sent: list[dict[str, list[Any]]] = [{"n": [1], "m": [1]}, {"n": [2]}, {"n": [3], "m": [3]}]
-    await node.appending().append_given("app", "raw", [GivenSeries(HOST, parse_points([1], "ms", one)) for one in sent])
+    await node.appending().append_given(
+        BACKGROUND, "app", "raw", [GivenSeries(HOST, parse_points([1], "ms", one)) for one in sent]
+    )
     assert await values(node, "raw") == [{"n": [3], "m": [3]}]
 
 

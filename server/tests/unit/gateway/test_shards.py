@@ -11,6 +11,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, docum
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
 from themis_server.shard.read_guard import STRONG, Consistency, Level, Need
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.replica import Replica
@@ -184,9 +185,9 @@ async def test_a_batch_is_split_over_nodes_with_one_request_to_each(cluster: InP
     wire.calls.clear()
 
     written, replayed, sources = await origin.batches.write(
-        WriteOp.PUT, [WriteItem(urn(number), b'{"n":%d}' % number) for number in NUMBERS], None
+        BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b'{"n":%d}' % number) for number in NUMBERS], None
     )
-    read, seen = await origin.batches.read([urn(number) for number in NUMBERS], STRONG)
+    read, seen = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
     assert (replayed, {result.error for result in written}) == (False, {None})
     assert sorted(wire.calls) == [
@@ -214,7 +215,7 @@ async def test_a_batch_asks_others_for_what_was_led_here_when_it_began(
         return prove(replica, need)
 
     monkeypatch.setattr(Replica, "begin_proof", begin_proof)
-    read, _ = await origin.batches.read([urn(number) for number in NUMBERS], STRONG)
+    read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
     assert deposed
     assert all(error is None for _, _, error in read)
@@ -233,9 +234,9 @@ async def test_a_batch_says_of_each_item_what_became_of_it() -> None:
         cluster.cut.add("node-3")
 
         written, _, _ = await origin.batches.write(
-            WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None
+            BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None
         )
-        read, _ = await origin.batches.read([urn(number) for number in NUMBERS], STRONG)
+        read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
         for number, result, (_, stored, error) in zip(NUMBERS, written, read, strict=True):
             there = cluster.group_of(number) == 4
@@ -250,19 +251,19 @@ async def test_a_listing_is_put_together_from_all_nodes_in_key_order(cluster: In
     for group in range(1, 5):
         await cluster.move(group, nodes[group % 3])
     await put(nodes[0], 1)
-    await nodes[0].batches.write(WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
+    await nodes[0].batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
 
     for node in nodes:
-        collection = await node.router.collection(prefix().text)
+        collection = await node.collection(prefix().text)
         found: list[str] = []
         after = None
         while True:
-            page = await node.listing.page(collection, after, 7, STRONG)
+            page = await node.listing.page(node.handle(collection, STRONG), after, 7)
             found += [uuid_from_bytes(raw) for raw, _ in page.entities]
             after = page.next_after
             if after is None:
                 break
-        counts, _ = await node.listing.count(collection, STRONG)
+        counts, _ = await node.listing.count(node.handle(collection, STRONG))
 
         assert found == [uuid(number) for number in NUMBERS]
         assert sum(counts.values()) == len(NUMBERS)
@@ -284,11 +285,14 @@ async def test_a_listing_that_cannot_be_complete_names_the_shards_that_are_missi
         await cluster.move(4, cluster.nodes["node-3"])
         await put(cluster.nodes["node-1"], 1)
         origin = cluster.nodes["node-1"]
-        collection = await origin.router.collection(prefix().text)
+        collection = await origin.collection(prefix().text)
         cluster.cut.add("node-3")
         await cluster.settled("node-3")
 
-        for reading in (origin.listing.page(collection, None, 10, STRONG), origin.listing.count(collection, STRONG)):
+        for reading in (
+            origin.listing.page(origin.handle(collection, STRONG), None, 10),
+            origin.listing.count(origin.handle(collection, STRONG)),
+        ):
             with pytest.raises(Exception, match="shard_004") as raised:
                 await reading
             assert "shard_001" not in str(raised.value)

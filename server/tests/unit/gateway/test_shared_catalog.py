@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from functools import partial
 from unittest import mock
 
 import pytest
@@ -12,8 +13,9 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, docum
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.resolve import Action
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
-from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -25,7 +27,7 @@ async def test_a_collection_that_another_node_made_exists_here_at_once(cluster: 
         maker, asker = nodes[turn % 3], nodes[(turn + 1) % 3]
         made = await maker.catalog.create_collection(prefix(name), CollectionOptions(), 5)
 
-        assert (await asker.router.collection(prefix(name).text)).id == made.id
+        assert (await asker.collection(prefix(name).text)).id == made.id
 
 
 async def test_names_that_do_not_exist_cost_a_few_rounds_however_many_ask(cluster: InProcessCluster) -> None:
@@ -34,7 +36,7 @@ async def test_names_that_do_not_exist_cost_a_few_rounds_however_many_ask(cluste
     before = node.freshness.rounds
 
     answers = await asyncio.gather(
-        *[node.router.collection(prefix(f"none{number}").text) for number in range(200)], return_exceptions=True
+        *[node.collection(prefix(f"none{number}").text) for number in range(200)], return_exceptions=True
     )
 
     assert {getattr(answer, "code", None) for answer in answers} == {ErrorCode.COLLECTION_NOT_FOUND}
@@ -71,7 +73,7 @@ async def remade(cluster: InProcessCluster) -> tuple[InProcess, InProcess]:
     """Return a node that does not know that a collection was dropped and made anew, and one that does."""
     asker, maker, _ = cluster.nodes.values()
     await put(asker, 1, b'{"old":true}')
-    await asker.entities.write(WriteOp.PUT, *split_urn(urn(2, "orders")), b"{}", None, None)
+    await asker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(2, "orders")), b"{}", None, None)
     hold_back(asker)
     await maker.changes.drop_collection("app", "users", NO_EXTRAS)
     await maker.catalog.create_collection(prefix(), CollectionOptions(), 5)
@@ -88,7 +90,7 @@ async def test_a_collection_that_was_made_anew_elsewhere_has_its_new_model(
     await maker.changes.drop_collection("app", "users", NO_EXTRAS)
     made = await maker.catalog.create_collection(prefix(model="graph"), CollectionOptions(), 5)
 
-    look_up = asker.router.collection_for_write if to_write else asker.router.collection
+    look_up = partial(asker.collection, action=Action.CREATE_OR_WRITE if to_write else Action.READ)
 
     assert (await look_up(prefix(model="graph").text)).id == made.id
 
@@ -124,13 +126,13 @@ async def test_a_batch_goes_to_the_collection_that_has_the_name_now(cluster: InP
     asker, maker = await remade(cluster)
     items = [WriteItem(urn(number, name), b"{}") for number in NUMBERS for name in ("users", "orders")]
 
-    results, _, _ = await asker.batches.write(WriteOp.PUT, items, key)
+    results, _, _ = await asker.batches.write(BACKGROUND, WriteOp.PUT, items, key)
 
     assert [result.error for result in results] == [None] * len(items)
     assert {document(await get(maker, number)) for number in NUMBERS} == {b"{}"}
     if key is not None:
         for node in (asker, maker):
-            assert (await node.batches.write(WriteOp.PUT, items, key))[:2] == (results, True)
+            assert (await node.batches.write(BACKGROUND, WriteOp.PUT, items, key))[:2] == (results, True)
 
 
 async def test_a_batch_finds_what_is_in_the_new_collection_although_this_node_hears_of_it_only_meanwhile(
@@ -142,7 +144,7 @@ async def test_a_batch_finds_what_is_in_the_new_collection_although_this_node_he
     calls = cluster.wires[asker.me.node_id].calls
     calls.clear()
     cluster.silent = lambda node_id, method: method == "shard.read"
-    reading = asyncio.create_task(asker.batches.read([urn(1)], STRONG))
+    reading = asyncio.create_task(asker.batches.read(BACKGROUND, [urn(1)]))
     await cluster.until(lambda: (maker.me.node_id, "shard.read") in calls)
 
     await asker.catalog.confirm("app", "users")
@@ -160,7 +162,7 @@ async def test_a_batch_read_says_that_its_collection_was_dropped(cluster: InProc
     hold_back(asker)
     await maker.changes.drop_collection("app", "users", NO_EXTRAS)
 
-    ((_, _, error),), _ = await asker.batches.read([urn(1)], STRONG)
+    ((_, _, error),), _ = await asker.batches.read(BACKGROUND, [urn(1)])
 
     assert error is not None
     assert error.code == ErrorCode.COLLECTION_NOT_FOUND
@@ -176,8 +178,10 @@ async def test_what_a_batch_has_written_is_said_although_the_catalog_cannot_be_a
         side_effect=ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, "no leader")
     )
 
-    wrote, _, _ = await asker.batches.write(WriteOp.PUT, [WriteItem(urn(1), b"{}"), WriteItem(other, b"{}")], None)
-    read, _ = await asker.batches.read([urn(1), other], STRONG)
+    wrote, _, _ = await asker.batches.write(
+        BACKGROUND, WriteOp.PUT, [WriteItem(urn(1), b"{}"), WriteItem(other, b"{}")], None
+    )
+    read, _ = await asker.batches.read(BACKGROUND, [urn(1), other])
 
     assert [result.error and result.error.code for result in wrote] == [ErrorCode.METADATA_UNAVAILABLE, None]
     assert [error and error.code for _, _, error in read] == [ErrorCode.METADATA_UNAVAILABLE, None]
@@ -187,8 +191,8 @@ async def test_a_drop_reaches_every_shard_wherever_it_is_led(cluster: InProcessC
     nodes = list(cluster.nodes.values())
     for group in range(1, 5):
         await cluster.move(group, nodes[group % 3])
-    await nodes[0].batches.write(WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
-    collection = await nodes[1].router.collection(prefix().text)
+    await nodes[0].batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
+    collection = await nodes[1].collection(prefix().text)
 
     await nodes[1].changes.drop_collection("app", "users", NO_EXTRAS)
 

@@ -12,6 +12,7 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, get, leads_all, put
 from themis_server._generated.urn import split_urn
+from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.provenance import Provenance
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Consistency, Level
@@ -26,17 +27,17 @@ Reading = Callable[[InProcess, Consistency], Coroutine[None, None, tuple[int, Pr
 
 
 async def count(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
-    counts, sources = await node.listing.count(await node.router.collection(prefix().text), consistency)
+    counts, sources = await node.listing.count(node.handle(await node.collection(prefix().text), consistency))
     return sum(counts.values()), sources
 
 
 async def page(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
-    found = await node.listing.page(await node.router.collection(prefix().text), None, 100, consistency)
+    found = await node.listing.page(node.handle(await node.collection(prefix().text), consistency), None, 100)
     return len(found.entities), found.sources
 
 
 async def batch(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
-    results, sources = await node.batches.read([urn(number) for number in NUMBERS], consistency)
+    results, sources = await node.batches.read(RequestContext(consistency), [urn(number) for number in NUMBERS])
     return sum(stored is not None for _, stored, _ in results), sources
 
 
@@ -65,7 +66,7 @@ async def test_what_got_too_old_while_a_shard_was_slow_is_read_again(
     cluster.silent = lambda node_id, method: node_id == "node-2"
     reading = asyncio.create_task(read(node, Consistency(Level.BOUNDED, 100)))
     await asyncio.sleep(0.05)
-    await cluster.nodes["node-3"].entities.write(WriteOp.DELETE, *split_urn(urn(number)), b"", None, None)
+    await cluster.nodes["node-3"].entities.write(BACKGROUND, WriteOp.DELETE, *split_urn(urn(number)), b"", None, None)
     await asyncio.sleep(WAITS_S)
     cluster.silent = lambda node_id, method: False
 

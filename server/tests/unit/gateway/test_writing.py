@@ -10,7 +10,7 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.commands import WriteLimits, digest, fingerprint, outcome_error
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 
-LIMITS = WriteLimits(1000, 1, 1)
+LIMITS = WriteLimits(1000, 1, 1, command_bytes_max=1, atomic_bytes_max=1)
 WRITE = Write(WriteOp.PUT, 1, b"u" * 16, b'{"a":1}', (5,))
 
 keys = st.text(st.characters(min_codepoint=0x21, max_codepoint=0x7E), min_size=1, max_size=20)
@@ -97,7 +97,7 @@ async def test_every_outcome_that_is_no_write_has_its_error(outcome: Outcome, co
 async def test_a_name_that_no_replica_could_store_is_not_proposed() -> None:
     async with InProcess() as node:
         with pytest.raises(ValueError, match="at most 254 bytes"):
-            node.writer.command((msgspec.structs.replace(WRITE, name="ö" * 128),), None)
+            node.gateway.writes.commands.command((msgspec.structs.replace(WRITE, name="ö" * 128),), None)
 
 
 async def test_a_failed_precondition_names_the_version_or_that_there_is_none() -> None:

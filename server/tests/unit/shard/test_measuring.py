@@ -8,6 +8,7 @@ import pytest
 
 from server.tests.unit.inprocess import SHARDS, InProcess, urn
 from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
 from themis_server.shard import measuring, rules
 from themis_server.shard.measuring import Measuring
 from themis_server.statemachine.command import WriteOp
@@ -26,7 +27,9 @@ class Old(InProcess):
         await rules.begin(self.replicas.by_group.values(), self.topology)
 
     async def write(self, document: bytes) -> None:
-        results, _, _ = await self.batches.write(WriteOp.PUT, [WriteItem(urn(n), document) for n in NUMBERS], None)
+        results, _, _ = await self.batches.write(
+            BACKGROUND, WriteOp.PUT, [WriteItem(urn(n), document) for n in NUMBERS], None
+        )
         assert not [result.error for result in results if result.error]
 
     def sizes(self) -> list[int | None]:

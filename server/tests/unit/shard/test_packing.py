@@ -7,6 +7,7 @@ import pytest
 
 from server.tests.unit.inprocess import SHARDS
 from server.tests.unit.series_node import DAY_MS, SeriesNode
+from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.appending import GivenSeries
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import CollectionOptions
@@ -28,11 +29,11 @@ class Measured(SeriesNode):
             GivenSeries({"host": host}, parse_points(times, "ms", {"n": list(range(number, number + len(times)))}))
             for number, host in enumerate(HOSTS)
         ]
-        appended, _ = await self.appending(part_bytes_max).append_given("app", "cpu", series)
+        appended, _ = await self.appending(part_bytes_max).append_given(BACKGROUND, "app", "cpu", series)
         assert appended == len(HOSTS) * len(times)
 
     async def read(self) -> dict[str, tuple[list[int], list[int]]]:
-        found, _ = await Reading(self.router, self.shards, self.listing).read("app", "cpu", {})
+        found, _ = await Reading(self.gateway, self.shards).read(BACKGROUND, "app", "cpu", {})
         return {
             str(one.tags["host"]): (one.points.times.tolist(), one.points.fields["n"].values.tolist()) for one in found
         }

@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 from server.tests.unit.inprocess import RETENTION_MS, SHARDS, InProcess, prefix, urn
 from themis_server._generated.urn import split_urn, uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import BACKGROUND
 from themis_server.peer.identity import Identity
 from themis_server.shard.refusal import Reason, Refused
 from themis_server.shard.wire import (
@@ -235,7 +236,7 @@ def test_noise_is_refused_and_harms_nobody(method: str, noise: bytes) -> None:
             with pytest.raises(ThemisServerError) as raised:
                 await node.handlers[method](PEER, noise)
             assert raised.value.code == ErrorCode.INVALID_BODY
-            await node.entities.write(WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
+            await node.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
 
     asyncio.run(check())
 

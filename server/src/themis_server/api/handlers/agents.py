@@ -15,6 +15,7 @@ from themis_server.api.encodings import gunzipped
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.appending import MODEL, Appending, BeyondRetention, GivenSeries
 from themis_server.gateway.series.reading import Reading
 from themis_server.observability.metrics import Counter, Family
@@ -50,9 +51,12 @@ _OF_A_COLLECTION: Final = {
 class AgentHandlers:
     """Serves agents."""
 
-    def __init__(self, appending: Appending, reading: Reading, clock: Clock, dropped: Family[Counter]) -> None:
+    def __init__(
+        self, gateway: Gateway, appending: Appending, reading: Reading, clock: Clock, dropped: Family[Counter]
+    ) -> None:
         self._histograms = dropped.labels("histogram")
         self._exemplars = dropped.labels("exemplar")
+        self._context = gateway.context
         self._appending = appending
         self._reading = reading
         self._clock = clock
@@ -142,7 +146,9 @@ class AgentHandlers:
         return lacking
 
     async def _append(self, namespace: str, collection: str, series: Sequence[IncomingSeries]) -> None:
-        await self._appending.append_given(namespace, collection, [GivenSeries(*one) for one in series])
+        await self._appending.append_given(
+            self._context(), namespace, collection, [GivenSeries(*one) for one in series]
+        )
 
     async def prometheus_write(self, call: Call) -> Answer:
         """Append samples. Whatever of them is not stored makes the answer an error, which is not sent again."""
@@ -193,7 +199,9 @@ class AgentHandlers:
         tags = {one.tag: one.value for one in question.matchers if one.operator == "=" and one.value}
         try:
             fits = compile_matchers(question.matchers)
-            found, _ = await self._reading.read(namespace, collection, tags, question.start, question.end + 1)
+            found, _ = await self._reading.read(
+                self._context(), namespace, collection, tags, question.start, question.end + 1
+            )
             return await asyncio.to_thread(_fitting, found, fits)
         except InvalidMatcher as error:
             raise _unreadable(str(error)) from None

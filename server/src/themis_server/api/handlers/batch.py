@@ -17,7 +17,8 @@ from themis_server.api.problems import item_error
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
-from themis_server.gateway.batch import SLICE, Batches, ItemResult, WriteItem
+from themis_server.gateway.batch import SLICE, ItemResult, WriteItem
+from themis_server.gateway.facade import Gateway
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -30,8 +31,9 @@ _delete_decoder = msgspec.json.Decoder(BatchDeleteRequest)
 class BatchHandlers:
     """Serves batches."""
 
-    def __init__(self, batches: Batches, rules: DocumentRules, limits: Limits) -> None:
-        self._batches = batches
+    def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
+        self._batches = gateway.batches
+        self._context = gateway.context
         self._rules = rules
         self._items_max = limits.batch_items_max
         self._document_bytes_max = limits.body_bytes_max
@@ -46,7 +48,7 @@ class BatchHandlers:
         consistency = consistency_of(call, call.query())
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
-        results, sources = await self._batches.read(request.urns, consistency)
+        results, sources = await self._batches.read(self._context(consistency), request.urns)
         parts: list[bytes] = []
         size = 0
         for urn, stored, error in results:
@@ -117,7 +119,7 @@ class BatchHandlers:
         return WriteItem(item.urn, document, _expected(item.if_match), name=name)
 
     async def _write(self, op: WriteOp, items: list[WriteItem], key: str | None) -> Answer:
-        results, replayed, sources = await self._batches.write(op, items, key)
+        results, replayed, sources = await self._batches.write(self._context(), op, items, key)
         with_key = key is not None
         body = b",".join([self._written(result, with_key) for result in results])
         head = head_of_many(sources, read=False)

@@ -19,9 +19,10 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.catalog_sync import Freshness
-from themis_server.gateway.listing import Listing
-from themis_server.gateway.sampling import sampled
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.listing import Page
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.sampling import ANY_REPLICA, sampled
 from themis_server.metadata.catalog import (
     Catalog,
     Collection,
@@ -30,7 +31,7 @@ from themis_server.metadata.catalog import (
     Namespace,
     NamespaceOptions,
 )
-from themis_server.shard.read_guard import Consistency
+from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.storage import values
 
 _encode = msgspec.json.Encoder().encode
@@ -45,18 +46,18 @@ class CatalogHandlers:
 
     def __init__(
         self,
-        freshness: Freshness,
+        gateway: Gateway,
         changes: CatalogChanges,
-        listing: Listing,
         clock: Clock,
         *,
         auto_create_collections: bool,
         strict_json: bool,
     ) -> None:
-        self._catalog: Catalog = freshness.catalog
-        self._freshness = freshness
+        self._catalog: Catalog = gateway.freshness.catalog
+        self._freshness = gateway.freshness
+        self._gateway = gateway
         self._changes = changes
-        self._listing = listing
+        self._listing = gateway.listing
         self._clock = clock
         self._strict_json = strict_json
         self._namespace_defaults = NamespaceOptions(auto_create_collections)
@@ -171,7 +172,7 @@ class CatalogHandlers:
     async def get_collection(self, call: Call) -> Answer:
         """Describe a collection."""
         call.query()
-        return Answer(200, _encode(_collection(await self._named(call))))
+        return Answer(200, _encode(_collection((await self._named(call)).collection)))
 
     async def alter_collection(self, call: Call) -> Answer:
         """Change options of a collection."""
@@ -181,7 +182,7 @@ class CatalogHandlers:
         body = decode_body(_alter_collection, raw, strict=self._strict_json)
 
         async def alter(remembered: Remembered) -> tuple[int, bytes]:
-            old = self._catalog.collection(namespace, name)
+            old = (await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)).collection
             options = _changed(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             answer = (200, _encode(_collection(changed)))
@@ -205,10 +206,7 @@ class CatalogHandlers:
     async def count_collection(self, call: Call) -> Answer:
         """Count a collection, shard by shard."""
         consistency = consistency_of(call, call.query())
-        collection = await self._named(call)
-        counts, sources = await self._listing.count(collection, consistency)
-        if not any(counts.values()) and await self._is_replaced(collection, consistency):
-            return await self.count_collection(call)
+        counts, sources = await self._listing.count(await self._named(call, consistency))
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
         return Answer(200, _encode(body), head_of_many(sources))
@@ -216,16 +214,16 @@ class CatalogHandlers:
     async def list_entities(self, call: Call) -> Answer:
         """Page through a collection in key order."""
         query = call.query()
-        consistency = consistency_of(call, query)
-        collection = await self._named(call)
-        scope = f"entities/{collection.id}"
-        cursor = query.get("cursor")
-        after = None if cursor is None else _uuid_position(decode_cursor(str(cursor), scope))
-        limit = query["limit"]
+        cursor, limit = query.get("cursor"), query["limit"]
         assert isinstance(limit, int)
-        page = await self._listing.page(collection, after, limit, consistency)
-        if not page.entities and await self._is_replaced(collection, consistency):
-            return await self.list_entities(call)
+
+        async def read(handle: CollectionHandle) -> tuple[Collection, str, Page]:
+            scope = f"entities/{handle.collection.id}"
+            after = None if cursor is None else _uuid_position(decode_cursor(str(cursor), scope))
+            return handle.collection, scope, await self._listing.page(handle, after, limit)
+
+        handle = await self._named(call, consistency_of(call, query))
+        collection, scope, page = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
         prefix = collection.prefix.text
         include = str(query["include"])
         items = [_listed(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]
@@ -236,7 +234,7 @@ class CatalogHandlers:
         """Look into some documents for their fields."""
         count = call.query()["sample"]
         assert isinstance(count, int)
-        documents, fields = await sampled(self._listing, await self._named(call), count)
+        documents, fields = await sampled(self._listing, await self._named(call, ANY_REPLICA), count)
         found = [
             models.SampledField(path=one.path, documents=one.documents, types=_map(one.types), names=one.names)
             for one in fields
@@ -245,15 +243,8 @@ class CatalogHandlers:
 
     # Shared
 
-    async def _is_replaced(self, collection: Collection, consistency: Consistency) -> bool:
-        """Whether a collection is empty because it was dropped, which this node had not heard of; now it has."""
-        if self._freshness.is_current or not await self._listing.is_dropped(collection, consistency):
-            return False
-        return await self._freshness.renewed(collection)
-
-    async def _named(self, call: Call) -> Collection:
-        namespace, name = call.path_values()
-        return await self._freshness.found(lambda: self._catalog.collection(namespace, name), namespace, name)
+    async def _named(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
+        return await self._gateway.resolve(QualifiedName(*call.path_values()), Action.READ, consistency)
 
 
 def _listed(urn: str, stored: bytes, include: str) -> models.ListedEntity:

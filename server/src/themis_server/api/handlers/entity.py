@@ -16,8 +16,9 @@ from themis_server.api.names import checked_name, head_of_name
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.commands import ABSENT, PRESENT
-from themis_server.gateway.entities import Entities, Written
-from themis_server.gateway.router import Router
+from themis_server.gateway.entities import Written
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -34,9 +35,10 @@ class _Address(NamedTuple):
 class EntityHandlers:
     """Serves single entities."""
 
-    def __init__(self, entities: Entities, router: Router, rules: DocumentRules) -> None:
-        self._entities = entities
-        self._router = router
+    def __init__(self, gateway: Gateway, rules: DocumentRules) -> None:
+        self._entities = gateway.entities
+        self._resolver = gateway.resolver
+        self._context = gateway.context
         self._rules = rules
 
     def handlers(self) -> Mapping[str, Handler]:
@@ -69,9 +71,10 @@ class EntityHandlers:
 
     async def _get(self, call: Call, prefix: str, uuid: str) -> Answer:
         consistency = consistency_of(call, call.query())
-        found = self._entities.read_here(prefix, uuid) if consistency is STRONG else None
+        context = self._context(consistency)
+        found = self._entities.read_here(context, prefix, uuid) if consistency is STRONG else None
         if found is None:
-            found = await self._entities.read(prefix, uuid, consistency)
+            found = await self._entities.read(context, prefix, uuid)
         stored = found.stored
         if stored is None:
             raise AnsweredError(entity_not_found(prefix + uuid), head_of(found.served))
@@ -109,7 +112,9 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules)
         key = call.idempotency_key()
-        written = await self._entities.write(WriteOp.PUT, prefix, uuid, document, _expectation(call), key, name)
+        written = await self._entities.write(
+            self._context(), WriteOp.PUT, prefix, uuid, document, _expectation(call), key, name
+        )
         return _written(written, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n')
 
     async def patch(self, call: Call) -> Answer:
@@ -126,7 +131,9 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules, patch=True)
         key = call.idempotency_key()
-        written = await self._entities.write(WriteOp.PATCH, prefix, uuid, document, _expectation(call), key)
+        written = await self._entities.write(
+            self._context(), WriteOp.PATCH, prefix, uuid, document, _expectation(call), key
+        )
         return _written(written, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
 
     async def delete(self, call: Call) -> Answer:
@@ -141,7 +148,9 @@ class EntityHandlers:
 
     async def _delete(self, call: Call, prefix: str, uuid: str) -> Answer:
         key = call.idempotency_key()
-        written = await self._entities.write(WriteOp.DELETE, prefix, uuid, b"", _expectation(call), key)
+        written = await self._entities.write(
+            self._context(), WriteOp.DELETE, prefix, uuid, b"", _expectation(call), key
+        )
         return _written(written, prefix + uuid, 200)
 
     async def insert(self, call: Call) -> Answer:
@@ -153,7 +162,9 @@ class EntityHandlers:
         key = call.idempotency_key()
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
         prefix = await self._prefix(namespace, collection, str(query["model"]))
-        written = await self._entities.write(WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True)
+        written = await self._entities.write(
+            self._context(), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
+        )
         return _written(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
 
     async def _address(self, call: Call, *, creates: bool = False) -> _Address:
@@ -170,12 +181,12 @@ class EntityHandlers:
     async def _prefix(self, namespace: str, collection: str, model: str | None) -> str:
         """Return what the URNs of a collection begin with; one that is not there gets the `model`, if there is one."""
         try:
-            found = await self._router.named(namespace, collection)
+            found = await self._resolver.resolve(self._context(), QualifiedName(namespace, collection), Action.READ)
         except ThemisServerError as error:
             if model is None or error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise
             return UrnPrefix(model, namespace, collection).text
-        return found.prefix.text
+        return found.collection.prefix.text
 
 
 def uuid_of_idempotency_key(key: str) -> str:

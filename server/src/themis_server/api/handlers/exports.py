@@ -23,7 +23,8 @@ from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
 from themis_server.files.messages import WriteCsv, or_default
-from themis_server.gateway.router import Router
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.resolve import Action, QualifiedName
 
 _NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
 _NOT_PLAIN: Final = re.compile(r"[^A-Za-z0-9 ._-]")
@@ -35,10 +36,10 @@ class ExportHandlers:
     """Serves exports. `endpoint` tells under which URL clients reach this node."""
 
     def __init__(
-        self, exports: Exports, router: Router, endpoint: Callable[[], str], clock: Clock, config: Config
+        self, exports: Exports, gateway: Gateway, endpoint: Callable[[], str], clock: Clock, config: Config
     ) -> None:
         self._exports = exports
-        self._router = router
+        self._gateway = gateway
         self._endpoint = endpoint
         self._clock = clock
         self._wait_s = config.files.export_wait_s
@@ -68,7 +69,7 @@ class ExportHandlers:
         call.query()
         namespace, name = call.path_values()
         wanted = _wanted(decode_body(_of_collection, await call.body(), strict=self._strict_json), name)
-        collection = await self._router.named(namespace, name)
+        collection = (await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)).collection
         export = self._exports.create_for_collection(collection, wanted)
         where = models.CollectionExport(notes=losses_of(collection, wanted), **self._address(export))
         return Answer(201, msgspec.json.encode(where))

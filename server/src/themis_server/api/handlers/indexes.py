@@ -21,14 +21,12 @@ from themis_server.clock import Clock
 from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.indexes import parts_built
-from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field
 from themis_server.metadata import indexes
-from themis_server.metadata.catalog import GEO, Collection, IndexRecord
+from themis_server.metadata.catalog import GEO, IndexRecord
 from themis_server.shard.expiring import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
@@ -44,20 +42,16 @@ class IndexHandlers:
 
     def __init__(
         self,
-        freshness: Freshness,
-        router: Router,
+        gateway: Gateway,
         changes: CatalogChanges,
-        shards: Shards,
         verifying: IndexVerifier,
         clock: Clock,
         *,
         strict_json: bool,
     ) -> None:
-        self._freshness = freshness
-        self._catalog = freshness.catalog
-        self._router = router
+        self._gateway = gateway
+        self._catalog = gateway.freshness.catalog
         self._changes = changes
-        self._shards = shards
         self._verifying = verifying
         self._clock = clock
         self._strict_json = strict_json
@@ -75,9 +69,9 @@ class IndexHandlers:
     async def list_indexes(self, call: Call) -> Answer:
         """List the indexes of a collection."""
         call.query()
-        await self._freshness.confirm_all()
-        collection = self._catalog.collection(*call.path_values())
-        built = await parts_built(self._shards, collection)
+        handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
+        collection = handle.collection
+        built = await self._gateway.listing.index_progress(handle)
         found = indexes.indexes_of(self._catalog, collection)
         return Answer(200, _encode(models.IndexList(items=[_described(index, built) for index in found])))
 
@@ -102,10 +96,11 @@ class IndexHandlers:
                 pointer="/fields",
             )
         stored = () if body.stored is msgspec.UNSET else _checked_stored(body.stored, kind)
-        self._router.require(Feature.INDEXES)
+        self._gateway.require(Feature.INDEXES)
 
         async def create(remembered: Remembered) -> tuple[int, bytes]:
-            collection = self._catalog.collection(namespace, name)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            collection = handle.collection
             wanted = IndexRecord(
                 number=0,
                 name=_name_of(fields) if body.name is msgspec.UNSET else body.name,
@@ -118,7 +113,7 @@ class IndexHandlers:
             )
             there = indexes.find_identical(self._catalog, collection, wanted)
             if there is not None:
-                return 202, _encode(_described(there, await parts_built(self._shards, collection)))
+                return 202, _encode(_described(there, await self._gateway.listing.index_progress(handle)))
             made = await indexes.create(
                 self._catalog, collection, wanted, lambda index: remembered((202, _encode(_described(index, {}))))
             )
@@ -130,10 +125,10 @@ class IndexHandlers:
         """Describe an index."""
         call.query()
         namespace, name, index = call.path_values()
-        await self._freshness.confirm_all()
-        collection = self._catalog.collection(namespace, name)
+        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
+        collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
-        return Answer(200, _encode(_described(found, await parts_built(self._shards, collection))))
+        return Answer(200, _encode(_described(found, await self._gateway.listing.index_progress(handle))))
 
     async def drop_index(self, call: Call) -> Answer:
         """Drop an index."""
@@ -142,7 +137,8 @@ class IndexHandlers:
 
         async def drop(remembered: Remembered) -> tuple[int, bytes]:
             answer = (200, _encode(models.Dropped(dropped=index)))
-            collection: Collection = self._catalog.collection(namespace, name)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            collection = handle.collection
             await indexes.drop(self._catalog, collection, index, remembered(answer))
             return answer
 
@@ -152,8 +148,8 @@ class IndexHandlers:
         """Compare an index with the documents on all nodes."""
         call.query()
         namespace, name, text = call.path_values()
-        await self._freshness.confirm_all()
-        collection = self._catalog.collection(namespace, name)
+        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
+        collection = handle.collection
         index = indexes.get_index(self._catalog, collection, text)
         answers = await call.while_wanted(self._verifying.verify(collection.id, index.number))
         nodes = [

@@ -17,14 +17,12 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
-from themis_server.gateway.router import Router
-from themis_server.gateway.schemas import Standing, in_force, standing_of
+from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.schemas import Standing
 from themis_server.gateway.series.appending import MODEL as SERIES_MODEL
-from themis_server.gateway.shards import Shards
 from themis_server.metadata import schemas
-from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
 from themis_server.schema.subschemas import InvalidSchema
@@ -44,19 +42,15 @@ class SchemaHandlers:
 
     def __init__(
         self,
-        freshness: Freshness,
-        router: Router,
+        gateway: Gateway,
         changes: CatalogChanges,
-        shards: Shards,
         clock: Clock,
         *,
         strict_json: bool,
     ) -> None:
-        self._freshness = freshness
-        self._catalog = freshness.catalog
-        self._router = router
+        self._gateway = gateway
+        self._catalog = gateway.freshness.catalog
         self._changes = changes
-        self._shards = shards
         self._clock = clock
         self._strict_json = strict_json
 
@@ -67,10 +61,10 @@ class SchemaHandlers:
     async def get(self, call: Call) -> Answer:
         """Describe the schema of a collection."""
         call.query()
-        await self._freshness.confirm_all()
-        collection = self._catalog.collection(*call.path_values())
+        handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
+        collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
-        return Answer(200, _encode(_described(schema, await standing_of(self._shards, collection))))
+        return Answer(200, _encode(_described(schema, await self._gateway.schemas.status(collection))))
 
     async def set(self, call: Call) -> Answer:
         """Set the schema of a collection, and answer when every shard goes by it."""
@@ -78,12 +72,13 @@ class SchemaHandlers:
         namespace, name = call.path_values()
         raw = await call.body()
         record = self._record(raw)
-        self._router.require(Feature.SCHEMAS)
+        self._gateway.require(Feature.SCHEMAS)
         if not is_usable_by_0_3(record.schema or {}):
-            self._router.require(Feature.SCHEMA_SYNTAX)
+            self._gateway.require(Feature.SCHEMA_SYNTAX)
 
         async def change(remembered: Remembered) -> tuple[int, bytes]:
-            collection = self._catalog.collection(namespace, name)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            collection = handle.collection
             if collection.record.model == SERIES_MODEL:
                 raise ThemisServerError(
                     ErrorCode.COLLECTION_MODEL_MISMATCH, "a collection of time series makes its documents itself"
@@ -94,7 +89,8 @@ class SchemaHandlers:
 
         answer = await once(self._changes, call, raw, change)
         # Outside of what is done once: a retry has to wait for the shards as well.
-        await in_force(self._shards, self._catalog.collection(namespace, name))
+        altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+        await self._gateway.schemas.wait_until_active(altered.collection)
         return answer
 
     async def drop(self, call: Call) -> Answer:
@@ -104,7 +100,8 @@ class SchemaHandlers:
 
         async def change(remembered: Remembered) -> tuple[int, bytes]:
             answer = 200, _encode(models.Dropped(dropped=name))
-            collection: Collection = self._catalog.collection(namespace, name)
+            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
+            collection = handle.collection
             schemas.require_schema(name, collection.schema)
             await self._catalog.set_schema(collection, SchemaRecord(), remembered(answer))
             return answer

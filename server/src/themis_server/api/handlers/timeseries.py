@@ -16,6 +16,7 @@ from themis_server.api.points import GivenPoints, ToAppend, ToDownsample, ToFind
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.downsampling import Downsampling
@@ -43,8 +44,16 @@ class TimeSeriesHandlers:
     """Serves points."""
 
     def __init__(
-        self, appending: Appending, asking: Asking, downsampling: Downsampling, clock: Clock, *, strict_json: bool
+        self,
+        gateway: Gateway,
+        appending: Appending,
+        asking: Asking,
+        downsampling: Downsampling,
+        clock: Clock,
+        *,
+        strict_json: bool,
     ) -> None:
+        self._context = gateway.context
         self._appending = appending
         self._asking = asking
         self._downsampling = downsampling
@@ -63,7 +72,9 @@ class TimeSeriesHandlers:
         alike = parse_samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
             found = await self._read_all(raw) if alike is None else GivenSamples(*alike)
-            appended, sources = await self._appending.append_given(body.namespace, body.collection, found)
+            appended, sources = await self._appending.append_given(
+                self._context(), body.namespace, body.collection, found
+            )
         except msgspec.DecodeError:
             decode_body(_append_typed, raw, strict=False)  # it says where the tags are that are none
             raise
@@ -101,7 +112,7 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else tuple(body.by),
             zone=body.zone,
         )
-        found, sources = await call.while_wanted(self._asking.ask(asked))
+        found, sources = await call.while_wanted(self._asking.ask(self._context(), asked))
         return Answer(200, await asyncio.to_thread(as_json, found, body.unit), head_of_many(sources))
 
     async def downsample(self, call: Call) -> Answer:
@@ -119,7 +130,7 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else body.by,
             zone=body.zone,
         )
-        return Answer(200, b'{"points":%d}' % await self._downsampling.run(asked, body.into))
+        return Answer(200, b'{"points":%d}' % await self._downsampling.run(self._context(), asked, body.into))
 
     def _time(self, value: Any, name: str, unit: Unit, otherwise: int) -> int:
         if value is msgspec.UNSET:

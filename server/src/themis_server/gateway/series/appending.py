@@ -15,13 +15,14 @@ from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
 from themis_server.gateway.commands import ABSENT, rules_lacking
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.metrics import Counter
-from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, PointRow, Status, Write, WriteOp
+from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.retention import drop_expired, retained_from
@@ -37,10 +38,7 @@ _SHARE_BYTES: Final = 200
 _SLICE: Final = 500
 """After so many series others get their turn."""
 _NUMBER_BYTES: Final = 8
-_TRIES: Final = 5
 _tags: Final = msgspec.json.Decoder(dict[str, str]).decode
-_MOVED: Final = -1
-"""Beside the statuses of the state machine: the series are in another shard by now."""
 
 
 class GivenSeries(NamedTuple):
@@ -113,12 +111,14 @@ class _Share(NamedTuple):
 class Appending:
     """Appends points. Belongs to the event loop."""
 
-    def __init__(self, router: Router, shards: Shards, clock: Clock, expired: Counter, *, part_bytes_max: int) -> None:
+    def __init__(self, gateway: Gateway, clock: Clock, expired: Counter) -> None:
         self._clock = clock
         self._expired = expired
-        self._router = router
-        self._shards = shards
-        self._part_bytes_max = part_bytes_max
+        self._me = gateway.routing.me
+        self._resolver = gateway.resolver
+        self._router = gateway.router
+        self._writes = gateway.writes
+        self._part_bytes_max = gateway.writes.commands.limits.command_bytes_max
         self._known: dict[tuple[int, tuple[tuple[str, Any], ...]], _Known] = {}
         self._known_texts: dict[tuple[int, bytes], _Known] = {}
         """The same series by the texts of their tags: agents send the same ones again and again."""
@@ -126,12 +126,12 @@ class Appending:
         """And in the same order: how whole requests are shared out, by collection, epoch and all their tags."""
         self._shares_bytes = 0
 
-    async def append(self, namespace: str, collection: str, series: Iterable[Series]) -> int:
+    async def append(self, context: RequestContext, namespace: str, collection: str, series: Iterable[Series]) -> int:
         """Append points that were parsed; return how many they were, and raise as `append_given`."""
-        return (await self.append_given(namespace, collection, [_given(one) for one in series]))[0]
+        return (await self.append_given(context, namespace, collection, [_given(one) for one in series]))[0]
 
     async def append_given(
-        self, namespace: str, collection: str, series: Sequence[GivenSeries] | GivenSamples
+        self, context: RequestContext, namespace: str, collection: str, series: Sequence[GivenSeries] | GivenSamples
     ) -> tuple[int, Provenance]:
         """Append points to a collection of model timeseries, which is made if it may be; return how many they were.
 
@@ -143,14 +143,15 @@ class Appending:
             msgspec.DecodeError: these are no tags, and nothing was written.
         """
         self._router.require(Feature.POINTS)
-        found = await self._router.collection_for_write(UrnPrefix(MODEL, namespace, collection).text)
-        days = found.record.options.points_retention_days
+        prefix = UrnPrefix(MODEL, namespace, collection).text
+        handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        days = handle.collection.record.options.points_retention_days
         earliest = retained_from(days, self._clock.unix_ms())
         oldest = _oldest(series) if days else earliest
         if oldest >= earliest:
-            return _count(series), await self._append(found, series)
+            return _count(series), await self._append(handle, series)
         kept = [GivenSeries(tags, drop_expired(points, earliest)) for tags, points in _one_by_one(series)]
-        await self._append(found, kept)
+        await self._append(handle, kept)
         written, dropped = _count(kept), _count(series) - _count(kept)
         self._expired.inc(dropped)
         # Telegraf recognises the first words, and does not send such points again.
@@ -162,27 +163,22 @@ class Appending:
             written=written,
         )
 
-    async def _append(self, found: Collection, series: Sequence[GivenSeries] | GivenSamples) -> Provenance:
-        sources = Provenance(self._shards.routing.me)
-        for _ in range(_TRIES):
-            table_epoch = self._router.table_epoch
+    async def _append(self, handle: CollectionHandle, series: Sequence[GivenSeries] | GivenSamples) -> Provenance:
+        sources = Provenance(self._me)
+
+        async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
+            collection = handle.collection
             if isinstance(series, GivenSamples):
-                waves = [self._placed_samples(found, series)]
+                waves = [self._placed_samples(collection, series)]
             else:
-                waves = await self._placed(found, series)
-            ended = [await self._write(found, wave, table_epoch, sources) for wave in waves]
-            worst = {status for statuses in ended for status in statuses}
-            if worst <= {Status.APPENDED}:
-                return sources
-            if Status.RULES_TOO_OLD in worst:
-                raise rules_lacking()
-            if Status.COLLECTION_DROPPED in worst:
-                if not await self._router.renewed(found):
-                    raise collection_not_found(found.prefix.namespace, found.prefix.collection)
-                found = await self._router.collection_for_write(found.prefix.text)
-            elif _MOVED in worst and not await self._router.newer_table(table_epoch):
-                break
-        raise outcome_unknown("some of the points were not written, as their series come and go; send them again")
+                waves = await self._placed(collection, series)
+            rejections = [await self._write(collection, wave, table_epoch, sources) for wave in waves]
+            return None, next(filter(None, rejections), None)
+
+        _, rejection = await self._writes.retry(handle, attempt)
+        if rejection is None:
+            return sources
+        raise _incomplete() if rejection.code == ErrorCode.STALE_EPOCH else rejection
 
     async def _placed(self, collection: Collection, series: Sequence[GivenSeries]) -> list[dict[str, _Going]]:
         """Return what goes to each shard, in waves: what is too much for one command goes in several, in order."""
@@ -263,43 +259,36 @@ class Appending:
 
     async def _write(
         self, collection: Collection, wave: Mapping[str, _Going], table_epoch: int, sources: Provenance
-    ) -> set[int]:
-        """Write to shards side by side; return how it ended."""
-        replicas = self._shards.routing.replicas.by_shard
-        here, elsewhere = list[tuple[str, Mutate]](), list[tuple[str, Mutate]]()
-        for shard_id, part in wave.items():
-            replica = replicas.get(shard_id)
-            is_here = replica is not None and replica.view.is_leader
-            (here if is_here else elsewhere).append((shard_id, _command(collection, part, table_epoch)))
-        near, far = await asyncio.gather(
-            asyncio.gather(*[self._try(shard_id, command) for shard_id, command in here]),
-            self._shards.mutate_many(elsewhere),
-        )
-        ended: set[int] = set()
+    ) -> ThemisServerError | None:
+        """Write to shards concurrently; return why to retry, if at all. Appending is idempotent."""
+        commands = [(shard_id, _command(collection, part, table_epoch)) for shard_id, part in wave.items()]
+        rejection: ThemisServerError | None = None
         failure: ThemisServerError | None = None
-        for (shard_id, _), result in zip([*here, *elsewhere], [*near, *far], strict=True):
+        for shard_id, result in zip(wave, await self._writes.propose(commands), strict=True):
             if isinstance(result, ThemisServerError):
                 if result.code == ErrorCode.STALE_EPOCH:
-                    ended.add(_MOVED)
+                    rejection = rejection or result
                 else:
                     failure = failure or result
                 continue
             mutated, node_id = result
-            assert isinstance(mutated, MutateResult)
             status, version = mutated.outcomes[-1]
-            ended.add(status)
             for known in wave[shard_id].series.values():
                 known.is_there = status == Status.APPENDED
             sources.add_write(node_id, shard_id, version or mutated.version)
+            if status == Status.RULES_TOO_OLD:
+                failure = failure or rules_lacking()
+            elif status == Status.COLLECTION_DROPPED:
+                rejection = collection_not_found(collection.namespace, collection.name)
+            elif status != Status.APPENDED:  # the series was deleted; the next attempt creates it again
+                rejection = rejection or _incomplete()
         if failure is not None:
             raise failure
-        return ended
+        return rejection
 
-    async def _try(self, shard_id: str, command: Mutate) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
-        try:
-            return await self._shards.mutate(shard_id, command)
-        except ThemisServerError as error:
-            return error
+
+def _incomplete() -> ThemisServerError:
+    return outcome_unknown("some points were not written because their series were deleted or moved; send them again")
 
 
 def _count(series: Sequence[GivenSeries] | GivenSamples) -> int:

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.context import RequestContext
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.series.reading import Reading
-from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.columns import numeric
 from themis_server.timeseries.fills import Fill
@@ -46,7 +46,7 @@ class Asking:
     def __init__(self, reading: Reading) -> None:
         self._reading = reading
 
-    async def ask(self, asked: Asked, consistency: Consistency = STRONG) -> tuple[list[Series], Provenance]:
+    async def ask(self, context: RequestContext, asked: Asked) -> tuple[list[Series], Provenance]:
         """Return the series that have points; raises `ThemisServerError`."""
         _check(asked)
         try:
@@ -56,7 +56,7 @@ class Asking:
             every = None if asked.every is None else parse_window_size(asked.every, asked.zone)
             needed = range_extensions(asked.fields, asked.aggregates, every, asked.fill)
             found, sources = await self._reading.read(
-                asked.namespace, asked.collection, asked.tags, asked.start, asked.end, consistency, needed
+                context, asked.namespace, asked.collection, asked.tags, asked.start, asked.end, needed
             )
             return await asyncio.to_thread(_answered, found, asked, every), sources
         except InvalidWindow as error:

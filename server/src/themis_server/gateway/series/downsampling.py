@@ -17,7 +17,8 @@ from numpy.typing import NDArray
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.router import Router
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.series.appending import Appending, BeyondRetention
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
@@ -36,13 +37,13 @@ _NS_PER_MS: Final = 1_000_000
 class Downsampling:
     """Appends the result of a query to another collection."""
 
-    def __init__(self, router: Router, asking: Asking, appending: Appending, clock: Clock) -> None:
-        self._router = router
+    def __init__(self, resolver: Resolver, asking: Asking, appending: Appending, clock: Clock) -> None:
+        self._resolver = resolver
         self._asking = asking
         self._appending = appending
         self._clock = clock
 
-    async def run(self, asked: Asked, into: str) -> int:
+    async def run(self, context: RequestContext, asked: Asked, into: str) -> int:
         """Return how many points were written; raises `ThemisServerError`."""
         if into == asked.collection:
             raise _invalid("windows are kept in another collection", "/into")
@@ -58,15 +59,18 @@ class Downsampling:
             last_window = window_start(every, max(start, min(end - 1, self._clock.unix_ms() * _NS_PER_MS)))
         except InvalidWindow as error:
             raise _invalid(str(error), "/every") from None
-        found, _ = await self._asking.ask(replace(asked, start=start, end=end))
+        found, _ = await self._asking.ask(context, replace(asked, start=start, end=end))
         windows = await asyncio.to_thread(_with_text_tags, found, asked.by)
         # Looked at after the reading: whatever retention has removed meanwhile is before this time.
-        source = (await self._router.named(asked.namespace, asked.collection)).record
+        name = QualifiedName(asked.namespace, asked.collection)
+        source = (await self._resolver.resolve(context, name, Action.READ)).collection.record
         earliest = complete_from(source.options.points_retention_days, source.points_expired_ms, self._clock.unix_ms())
         first = min([int(series.points.times[0]) for series in windows.values()], default=earliest)
         if first >= earliest:
-            return await self._append(asked.namespace, into, windows.values())
-        kept = await self._kept(Asked(namespace=asked.namespace, collection=into, tags={}, start=first, end=earliest))
+            return await self._append(context, asked.namespace, into, windows.values())
+        kept = await self._kept(
+            context, Asked(namespace=asked.namespace, collection=into, tags={}, start=first, end=earliest)
+        )
         new, is_any_kept = await asyncio.to_thread(_without_kept, windows, kept)
         if is_any_kept and last_window < earliest:
             raise _invalid(
@@ -75,21 +79,21 @@ class Downsampling:
                 "are shorter than what it keeps, and make the longer ones of those",
                 "/every",
             )
-        return await self._append(asked.namespace, into, new)
+        return await self._append(context, asked.namespace, into, new)
 
-    async def _kept(self, asked: Asked) -> list[Series]:
+    async def _kept(self, context: RequestContext, asked: Asked) -> list[Series]:
         try:
-            return (await self._asking.ask(asked))[0]
+            return (await self._asking.ask(context, asked))[0]
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND:
                 raise
             return []
 
-    async def _append(self, namespace: str, into: str, windows: Iterable[Series]) -> int:
+    async def _append(self, context: RequestContext, namespace: str, into: str, windows: Iterable[Series]) -> int:
         written, expired = 0, None
         for portion in _portions(windows):
             try:
-                written += await self._appending.append(namespace, into, portion)
+                written += await self._appending.append(context, namespace, into, portion)
             except BeyondRetention as error:  # the other portions are written all the same
                 expired = error
         if expired is not None:

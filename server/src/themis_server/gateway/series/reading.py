@@ -12,14 +12,15 @@ import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.listing import Listing
+from themis_server.gateway.context import RequestContext
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.router import Router
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.series.appending import MODEL
 from themis_server.gateway.series.surrounding import extended, surrounding
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.read_guard import Consistency
 from themis_server.shard.wire import Pointed, PointsPart
 from themis_server.storage import values
 from themis_server.timeseries.lookback import RangeExtension
@@ -38,44 +39,47 @@ SERIES_MAX: Final = 100_000
 class Reading:
     """Reads points. Belongs to the event loop."""
 
-    def __init__(self, router: Router, shards: Shards, listing: Listing) -> None:
-        self._router = router
+    def __init__(self, gateway: Gateway, shards: Shards) -> None:
+        self._resolver = gateway.resolver
+        self._router = gateway.router
+        self._listing = gateway.listing
         self._shards = shards
-        self._listing = listing
 
     async def read(
         self,
+        request: RequestContext,
         namespace: str,
         collection: str,
         tags: Mapping[str, str | Sequence[str]],
         start: int = TIME_MIN,
         end: int = TIME_MAX,
-        consistency: Consistency = STRONG,
         contexts: Sequence[RangeExtension] = (),
     ) -> tuple[list[Series], Provenance]:
         """Return the points with start <= time < end (nanoseconds) of all series that have some tags, in their order.
 
         Args:
+            request: the request context.
             namespace: where the collection is.
             collection: one of model timeseries.
             tags: what the series must have: a text, or one of several.
             start: the first time.
             end: the time behind the last.
-            consistency: how fresh.
             contexts: which points before and after that time are returned too.
 
         Raises:
             ThemisServerError: there is no such collection, it is too much for one answer, or shards cannot be read.
         """
-        found = await self._collection(namespace, collection)
         sources = Provenance(self._shards.routing.me)
-        series = await self._series(found, tags, consistency, sources)
-        if not series and await self._is_replaced(found, consistency):
-            found = await self._collection(namespace, collection)
-            series = await self._series(found, tags, consistency, sources)
+
+        async def select(handle: CollectionHandle) -> tuple[Collection, dict[bytes, Mapping[str, Any]]]:
+            _require_model(handle.collection)
+            return handle.collection, await self._series(handle, tags, sources)
+
+        handle = await self._resolver.resolve(request, QualifiedName(namespace, collection), Action.READ)
+        found, series = await self._listing.follow_drop(handle, select, lambda selected: not selected[1])
         if not series or start >= end:
             return [], sources
-        fetch = partial(self._points, found, consistency, sources)
+        fetch = partial(self._points, found, request.consistency, sources)
         inside, _ = await fetch(None if not tags else list(series), (start, end), _BYTES_MAX)
         points = inside
         for context in contexts:
@@ -87,35 +91,15 @@ class Reading:
         except TypeError:  # somebody has given a series other attributes than texts
             return sorted(found_series, key=lambda one: [str(tag) for tag in one.tags.items()]), sources
 
-    async def _collection(self, namespace: str, name: str) -> Collection:
-        found = await self._router.named(namespace, name)
-        if found.record.model != MODEL:
-            raise ThemisServerError(
-                ErrorCode.COLLECTION_MODEL_MISMATCH,
-                f"{name!r} is a collection of model {found.record.model}, and only those of model {MODEL} have points",
-                model=found.record.model,
-            )
-        return found
-
-    async def _is_replaced(self, collection: Collection, consistency: Consistency) -> bool:
-        """Whether a collection is empty because it was dropped before this node heard of it; now it has."""
-        if self._router.is_current or not await self._listing.is_dropped(collection, consistency):
-            return False
-        return await self._router.renewed(collection)
-
     async def _series(
-        self,
-        collection: Collection,
-        tags: Mapping[str, str | Sequence[str]],
-        consistency: Consistency,
-        sources: Provenance,
+        self, handle: CollectionHandle, tags: Mapping[str, str | Sequence[str]], sources: Provenance
     ) -> dict[bytes, Mapping[str, Any]]:
         """Return the documents of the series that have some tags, by their uuids."""
         wanted = {name: {value} if isinstance(value, str) else set(value) for name, value in tags.items()}
         series: dict[bytes, Mapping[str, Any]] = {}
         after: bytes | None = None
         while True:
-            page = await self._listing.page(collection, after, _PAGE, consistency)
+            page = await self._listing.page(handle, after, _PAGE)
             for uuid, stored in page.entities:
                 document = orjson.loads(values.document_of(stored))
                 if all([_has(document.get(name), some) for name, some in wanted.items()]):
@@ -181,6 +165,16 @@ class Reading:
                 )
             left = more
         return await asyncio.to_thread(assemble_series, whole.values(), *times), size
+
+
+def _require_model(collection: Collection) -> None:
+    model = collection.record.model
+    if model != MODEL:
+        raise ThemisServerError(
+            ErrorCode.COLLECTION_MODEL_MISMATCH,
+            f"{collection.name!r} is a collection of model {model}, and only those of model {MODEL} have points",
+            model=model,
+        )
 
 
 def _has(value: Any, wanted: set[str]) -> bool:

@@ -1,0 +1,128 @@
+"""Collection resolution: the one place where a name becomes a collection that may be read or written."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import NamedTuple
+
+import msgspec
+
+from themis_server._generated.urn import parse_prefix
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
+from themis_server.gateway.context import RequestContext
+from themis_server.metadata.catalog import Collection
+
+
+class Action(Enum):
+    """What the caller is going to do with a collection."""
+
+    READ = auto()
+    WRITE = auto()
+    CREATE_OR_WRITE = auto()
+    """A write that creates a missing collection, if the namespace allows it. Needs a URN prefix, for the model."""
+    DESCRIBE = auto()
+    """Reading the definition (schema, indexes), which must include every acknowledged change."""
+    ALTER = auto()
+
+
+class QualifiedName(NamedTuple):
+    """The name of a collection of any model."""
+
+    namespace: str
+    collection: str
+
+
+CollectionName = str | QualifiedName
+"""A qualified name, or a normalized URN up to its uuid, which also fixes the model."""
+
+
+class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
+    """A collection, resolved for one action of one request."""
+
+    context: RequestContext
+    name: CollectionName
+    action: Action
+    collection: Collection
+
+
+class Resolver:
+    """Resolves names in this node's catalog, which may lag, and checks with the metadata store before it fails."""
+
+    def __init__(self, freshness: Freshness, clock: Clock) -> None:
+        self._freshness = freshness
+        self._catalog = freshness.catalog
+        self._clock = clock
+
+    @property
+    def may_be_stale(self) -> bool:
+        """Whether another node can have changed the catalog without this one knowing yet."""
+        return not self._freshness.is_current
+
+    def resolve_cached(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle | None:
+        """Resolve without waiting; None if this node's catalog does not have the name."""
+        if isinstance(name, str):
+            collection = self._catalog.by_prefix.get(name)
+        else:
+            collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
+        return None if collection is None else CollectionHandle(context, name, action, collection)
+
+    async def resolve(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle:
+        """Resolve a name.
+
+        Raises:
+            ThemisServerError: namespace_not_found, collection_not_found, collection_model_mismatch; or the metadata
+                store is unavailable and this node does not know the name.
+        """
+        if action is Action.DESCRIBE:
+            await self._freshness.confirm_all()
+        handle = self.resolve_cached(context, name, action)
+        if handle is not None:
+            return handle
+        try:
+            collection = await self._look_up(name, action)
+        except ThemisServerError as error:
+            if error.code not in MAY_BE_OLD or not self.may_be_stale:
+                raise
+            parsed = parse_prefix(name) if isinstance(name, str) else name
+            await self._freshness.confirm(parsed.namespace, parsed.collection)
+            collection = await self._look_up(name, action)
+        return CollectionHandle(context, name, action, collection)
+
+    async def resolve_all(self, context: RequestContext, namespace: str, action: Action) -> list[CollectionHandle]:
+        """Resolve every collection of a namespace, sorted by name; raises namespace_not_found."""
+        await self._freshness.confirm_all()
+        self._catalog.namespace(namespace)
+        names = [QualifiedName(namespace, name) for name in sorted(self._catalog.collections.get(namespace, {}))]
+        return [await self.resolve(context, name, action) for name in names]
+
+    async def refresh(self, handle: CollectionHandle) -> CollectionHandle:
+        """Resolve the name of a handle again."""
+        return await self.resolve(handle.context, handle.name, handle.action)
+
+    async def replacement(self, handle: CollectionHandle) -> CollectionHandle | None:
+        """Return what has the name of a collection that a shard reports as dropped; None if the catalog still has it.
+
+        Raises:
+            ThemisServerError: no collection has the name now, or the metadata store is unavailable.
+        """
+        dropped = handle.collection
+        if self._has(dropped):
+            await self._freshness.confirm(dropped.namespace, dropped.name)
+        return None if self._has(dropped) else await self.refresh(handle)
+
+    async def await_revision(self, revision: int) -> None:
+        """Wait until this node's catalog includes a revision."""
+        await self._catalog.reached(revision)
+
+    def _has(self, collection: Collection) -> bool:
+        current = self._catalog.by_prefix.get(collection.prefix.text)
+        return current is not None and current.id == collection.id
+
+    async def _look_up(self, name: CollectionName, action: Action) -> Collection:
+        if not isinstance(name, str):
+            return self._catalog.collection(*name)
+        if action is Action.CREATE_OR_WRITE:
+            return await self._catalog.ensure(parse_prefix(name), self._clock.unix_ms())
+        return self._catalog.resolve(parse_prefix(name))

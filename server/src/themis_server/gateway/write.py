@@ -1,0 +1,308 @@
+"""The write path: validate, encode, route, propose, and retry what a shard rejects because this node was stale.
+
+A shard applies nothing of a command that it rejects. There are three such rejections, each with one remedy:
+
+    stale_epoch             the shard does not own a key        wait for a newer token table
+    schema_changed          validated against an old schema     wait for the catalog, validate again
+    collection_not_found    the collection was dropped          resolve its name again
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Final, NamedTuple, TypeVar
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.commands import CommandBuilder, key_in_collection, key_reused, outcome_error
+from themis_server.gateway.features import Feature
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import CollectionHandle, Resolver
+from themis_server.gateway.router import Router
+from themis_server.gateway.shards import Shards
+from themis_server.gateway.validation import Checked, conforming, revision_of
+from themis_server.metadata.catalog import Collection
+from themis_server.query.errors import Number
+from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, Status, Write, WriteOp
+
+T = TypeVar("T")
+
+ATTEMPTS_MAX: Final = 20
+"""A patch of a document with a schema is validated again whenever another write to it comes first."""
+_REJECTIONS: Final = (ErrorCode.STALE_EPOCH, ErrorCode.SCHEMA_CHANGED, ErrorCode.COLLECTION_NOT_FOUND)
+_SHARD_LEVEL: Final = (Status.COLLECTION_DROPPED, Status.RULES_TOO_OLD)
+"""Statuses that describe the shard and not the document."""
+_ENTRY_BYTES: Final = 64
+"""What a write adds to a log entry besides its document."""
+_YIELD_EVERY: Final = 100
+
+Attempt = Callable[[CollectionHandle, int], Awaitable[tuple[T, ThemisServerError | None]]]
+"""Writes once, given the collection and the token table's epoch. Returns its result and why to retry, if at all."""
+Proposed = tuple[MutateResult, str] | ThemisServerError
+"""The outcomes of a command and the node that led the shard, or why there are none."""
+
+
+class EntityWrite(NamedTuple):
+    """A put or a delete of one entity."""
+
+    op: WriteOp
+    uuid: bytes
+    document: bytes = b""
+    expect: tuple[int, ...] | None = None
+    """The precondition (see `statemachine.command.Write`)."""
+    name: str = ""
+    """The name to store with the entity; if empty, it keeps the one it has."""
+
+
+class Applied(NamedTuple):
+    """A mutation that a shard has processed. Its precondition may have failed: see the outcome."""
+
+    outcome: Outcome
+    write: Write
+    """What was proposed, with the defaults of the schema."""
+    collection: Collection
+    replayed: bool
+
+
+class WriteOptions(NamedTuple):
+    """How the mutations of one call relate to each other."""
+
+    idempotency_key: str | None = None
+    independent: bool = False
+    """Each mutation succeeds or fails on its own. Otherwise the first failure stops the rest."""
+    atomic: bool = False
+    """Each shard applies all of its mutations or none."""
+
+
+class _Chunk(NamedTuple):
+    """The mutations of one command."""
+
+    shard_id: str
+    positions: list[int]
+    writes: list[Write]
+    requested: list[Write]
+    """The writes without the defaults of the schema."""
+
+
+class WritePath:
+    """Brings writes to their shards. Runs on the event loop."""
+
+    def __init__(
+        self, resolver: Resolver, router: Router, shards: Shards, commands: CommandBuilder, clock: Clock
+    ) -> None:
+        self._resolver = resolver
+        self._router = router
+        self._shards = shards
+        self.commands = commands
+        self._now_s = clock.monotonic_s
+
+    async def retry(self, handle: CollectionHandle, attempt: Attempt[T]) -> tuple[T, ThemisServerError | None]:
+        """Repeat an attempt until no shard rejects it, or no remedy is left; return what the last one returned.
+
+        Raises:
+            ThemisServerError: what the attempt raises, or the collection cannot be resolved any more.
+        """
+        attempts = 0
+        while True:
+            table_epoch = self._router.table_epoch
+            result, rejection = await attempt(handle, table_epoch)
+            attempts += 1
+            if rejection is None or attempts == ATTEMPTS_MAX or self._now_s() > handle.context.deadline_s:
+                return result, rejection
+            recovered = await self._recover(handle, rejection, table_epoch)
+            if recovered is None:
+                return result, rejection
+            handle = recovered
+
+    async def _recover(
+        self, handle: CollectionHandle, rejection: ThemisServerError, table_epoch: int
+    ) -> CollectionHandle | None:
+        if rejection.code == ErrorCode.COLLECTION_NOT_FOUND:
+            return await self._resolver.replacement(handle)
+        if rejection.code == ErrorCode.STALE_EPOCH and not await self._router.newer_table(table_epoch):
+            return None
+        if isinstance(revision := rejection.fields.get("revision"), int):
+            await self._resolver.await_revision(revision)
+        return await self._resolver.refresh(handle)
+
+    async def propose_one(self, shard_id: str, command: Mutate) -> Proposed:
+        """Propose a command to the leader of a shard."""
+        try:
+            return _proposed(await self._shards.mutate(shard_id, command))
+        except ThemisServerError as error:
+            return error
+
+    async def propose(self, commands: Sequence[tuple[str, Mutate]]) -> list[Proposed]:
+        """Propose commands to distinct shards concurrently, with few requests to each node; results are in order."""
+        is_local = [self._shards.leads(shard_id) for shard_id, _ in commands]
+        pairs = list(zip(commands, is_local, strict=True))
+        local, remote = await asyncio.gather(
+            asyncio.gather(*[self.propose_one(*command) for command, here in pairs if here]),
+            self._shards.mutate_many([command for command, here in pairs if not here]),
+        )
+        from_local, from_remote = iter(local), map(_proposed, remote)
+        return [next(from_local if here else from_remote) for here in is_local]
+
+    async def write(
+        self, handle: CollectionHandle, mutations: Sequence[EntityWrite], options: WriteOptions, provenance: Provenance
+    ) -> list[Applied | ThemisServerError]:
+        """Apply mutations, those of one entity in order; return a result for each.
+
+        Raises:
+            ThemisServerError: not_ready, if some node's release lacks a feature that the mutations need.
+        """
+        if options.atomic:
+            self._router.require(Feature.ATOMIC)
+        if any([mutation.name for mutation in mutations]):
+            self._router.require(Feature.NAMES)
+        results: dict[int, Applied | ThemisServerError] = {}
+        pending = list(range(len(mutations)))
+
+        async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
+            nonlocal pending
+            # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
+            positions = pending if options.idempotency_key is None else range(len(mutations))
+            waves = await self._partition(handle.collection, mutations, positions, options, results)
+            await self._propose_waves(handle.collection, waves, table_epoch, options, results, provenance)
+            rejections = {at: error for at in positions if (error := _rejection(results[at])) is not None}
+            pending = list(rejections)
+            rejection = next(iter(rejections.values()), None)
+            if rejection is None or len(pending) == len(mutations):
+                return None, rejection
+            # Under a new token table the chunks of a key would differ from those that shards have recorded.
+            regroups = options.idempotency_key is not None and rejection.code == ErrorCode.STALE_EPOCH
+            return None, rejection if options.independent and not regroups else None
+
+        try:
+            await self.retry(handle, attempt)
+        except ThemisServerError as error:
+            results.update(dict.fromkeys(pending, error))
+        return [results[position] for position in range(len(mutations))]
+
+    async def _partition(
+        self,
+        collection: Collection,
+        mutations: Sequence[EntityWrite],
+        positions: Sequence[int],
+        options: WriteOptions,
+        results: dict[int, Applied | ThemisServerError],
+    ) -> list[list[_Chunk]]:
+        """Validate mutations and group them into waves of at most one chunk a shard.
+
+        What is too large for one log entry goes in successive waves, because concurrent commands could be reordered.
+        """
+        limits, change_feed = self.commands.limits, collection.record.options.change_feed
+        waves: list[list[_Chunk]] = []
+        last: dict[str, tuple[int, _Chunk, int]] = {}
+        for count, position in enumerate(positions, 1):
+            if count % _YIELD_EVERY == 0:
+                await asyncio.sleep(0)
+            op, uuid, document, expect, name = mutations[position]
+            requested = write = Write(op, collection.id, uuid, document, expect, change_feed, name)
+            if collection.schema is not None:
+                try:
+                    write = conforming(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
+                except ThemisServerError as error:
+                    if not options.independent:
+                        raise
+                    results[position] = error
+                    continue
+            shard_id, size = self._router.shard_of(uuid_from_bytes(uuid)), len(write.document) + _ENTRY_BYTES
+            wave, chunk, total = last.get(shard_id, (-1, None, 0))
+            if options.atomic and total + size > limits.atomic_bytes_max:
+                raise _too_large_for_atomic(shard_id, limits.atomic_bytes_max)
+            if chunk is None or (total + size > limits.command_bytes_max and not options.atomic):
+                wave, chunk, total = wave + 1, _Chunk(shard_id, [], [], []), 0
+                if wave == len(waves):
+                    waves.append([])
+                waves[wave].append(chunk)
+            last[shard_id] = wave, chunk, total + size
+            chunk.positions.append(position)
+            chunk.writes.append(write)
+            chunk.requested.append(requested)
+        return waves
+
+    async def _propose_waves(
+        self,
+        collection: Collection,
+        waves: list[list[_Chunk]],
+        table_epoch: int,
+        options: WriteOptions,
+        results: dict[int, Applied | ThemisServerError],
+        provenance: Provenance,
+    ) -> None:
+        key = key_in_collection(options.idempotency_key, collection.id)
+        # A shard gets nothing more after a rejection: the retry would overwrite later mutations with earlier ones.
+        rejected: dict[str, ThemisServerError] = {}
+        stopped: ThemisServerError | None = None
+        for number, wave in enumerate(waves):
+            chunks, commands = [], []
+            for chunk in wave:
+                if (error := stopped or rejected.get(chunk.shard_id)) is not None:
+                    results.update(dict.fromkeys(chunk.positions, error))
+                    continue
+                checked = Checked(revision_of(collection), said=tuple(chunk.requested))
+                command = self.commands.command(
+                    tuple(chunk.writes), key, number, atomic=options.atomic, table_epoch=table_epoch, checked=checked
+                )
+                chunks.append(chunk)
+                commands.append((chunk.shard_id, command))
+            for chunk, proposed in zip(chunks, await self.propose(commands), strict=True):
+                error = self._record(collection, chunk, proposed, results, provenance)
+                if error is not None and not options.independent:
+                    stopped = stopped or error
+                elif error is not None and error.code in _REJECTIONS:
+                    rejected[chunk.shard_id] = error
+
+    def _record(
+        self,
+        collection: Collection,
+        chunk: _Chunk,
+        proposed: Proposed,
+        results: dict[int, Applied | ThemisServerError],
+        provenance: Provenance,
+    ) -> ThemisServerError | None:
+        """Store the results of a chunk; return the error if its shard did not process all of it."""
+        if isinstance(proposed, ThemisServerError):
+            results.update(dict.fromkeys(chunk.positions, proposed))
+            return proposed
+        (mutated, node_id), failure = proposed, None
+        for position, write, outcome in zip(chunk.positions, chunk.writes, mutated.outcomes, strict=True):
+            if outcome.status in _SHARD_LEVEL and (
+                error := outcome_error(outcome, collection, "", self.commands.limits)
+            ):
+                results[position] = failure = error
+            else:
+                results[position] = Applied(outcome, write, collection, mutated.replayed)
+        provenance.add_write(
+            node_id, chunk.shard_id, max([mutated.version, *[outcome.version for outcome in mutated.outcomes]])
+        )
+        return failure
+
+
+def _proposed(result: tuple[MutateResult | KeyReused, str] | ThemisServerError) -> Proposed:
+    if isinstance(result, ThemisServerError):
+        return result
+    mutated, node_id = result
+    return key_reused() if isinstance(mutated, KeyReused) else (mutated, node_id)
+
+
+def is_rejection(error: ThemisServerError) -> bool:
+    """Whether a shard applied nothing of a command because this node's topology or catalog was stale."""
+    return error.code in _REJECTIONS
+
+
+def _rejection(result: Applied | ThemisServerError) -> ThemisServerError | None:
+    return result if isinstance(result, ThemisServerError) and is_rejection(result) else None
+
+
+def _too_large_for_atomic(shard_id: str, bytes_max: int) -> ThemisServerError:
+    return ThemisServerError(
+        ErrorCode.QUERY_LIMIT,
+        f"the writes that must be atomic in {shard_id} exceed {bytes_max} bytes (limits.batch_bytes_max); "
+        "write fewer documents in one query, or raise the limit",
+        error_num=int(Number.RESOURCE_LIMIT),
+        limit=bytes_max,
+    )
