@@ -219,7 +219,7 @@ def test_metadata_that_is_not_lost_decides_itself_who_is_removed(embedded: bool)
             for seen, name in zip(known, ALL[:3], strict=True)
         ]
 
-    with pytest.raises(RecoveryRefused, match=r"still has n004, n005.*themis-admin remove-node --force"):
+    with pytest.raises(RecoveryRefused, match=r"still lists n004, n005.*themis-admin remove-node --force"):
         make_plan(surveys(before, before, before), {"n004", "n005"})
     with pytest.raises(RecoveryRefused, match=r"n003 has not seen yet that the lost nodes were removed"):
         make_plan(surveys(after, after, before), {"n004", "n005"})

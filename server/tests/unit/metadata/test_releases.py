@@ -83,7 +83,7 @@ def test_running_nodes_are_of_one_release_or_next_to_what_all_have_reached(
     why = releases.skew_error(reached, ours, theirs)
 
     assert (why == "") is (far == "")
-    assert not far or (theirs in why and f"others {far}:" in why)
+    assert not far or (theirs in why and f"others run {far};" in why)
 
 
 def test_shards_go_by_the_newest_rules_that_all_nodes_know() -> None:

@@ -73,8 +73,8 @@ def test_a_store_that_lacks_nothing_is_left_alone() -> None:
 
 
 def test_a_node_that_knows_more_has_to_be_the_one() -> None:
-    assert "n002 has seen more" in comparison((other("n002", epoch=_NEW.epoch + 1),)).rejection_reason()
-    assert "n002 has seen more" in comparison((other("n002", last_change=81, catalog="other"),)).rejection_reason()
+    assert "n002 has newer metadata" in comparison((other("n002", epoch=_NEW.epoch + 1),)).rejection_reason()
+    assert "n002 has newer metadata" in comparison((other("n002", last_change=81, catalog="other"),)).rejection_reason()
 
 
 def test_a_later_change_that_was_not_one_of_the_catalogue_does_no_harm() -> None:
@@ -85,7 +85,7 @@ def test_a_later_change_that_was_not_one_of_the_catalogue_does_no_harm() -> None
 def test_a_node_that_does_not_answer_has_to_be_left_out_by_name() -> None:
     silent = (PeerState("n002"), other("n003"))
 
-    assert "n002 does not answer" in comparison(silent).rejection_reason()
+    assert "n002 is not responding" in comparison(silent).rejection_reason()
     made = comparison(silent, without=frozenset({"n002"}))
     assert made.rejection_reason() == ""
     assert made.topology().epoch == _NEW.epoch + EPOCHS_SKIPPED
