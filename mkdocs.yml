@@ -9,7 +9,7 @@ strict: true
 
 theme:
   name: material
-  # No fonts from elsewhere: a reader's browser asks nobody but the site.
+  # No web fonts: the browser contacts only this site.
   font: false
   palette:
     - media: "(prefers-color-scheme: light)"
@@ -79,56 +79,58 @@ validation:
 
 nav:
   - index.md
-  - Install: install.md
+  - install.md
   - Console:
       - console/index.md
-      - Keys, limits, failures: console/reference.md
+      - console/reference.md
   - Concepts:
-      - Data model and URNs: concepts/data-model.md
-      - The catalogue: concepts/catalog.md
-      - Placement: concepts/placement.md
-      - Versions, conditions, idempotency: concepts/versions.md
-      - Consistency and durability: concepts/consistency.md
-      - Batches: concepts/batches.md
+      - concepts/data-model.md
+      - concepts/catalog.md
+      - concepts/placement.md
+      - concepts/versions.md
+      - concepts/consistency.md
+      - concepts/batches.md
+      - concepts/glossary.md
   - Develop:
-      - Python in ten minutes: develop/python.md
-      - JavaScript in ten minutes: develop/javascript.md
-      - Java in ten minutes: develop/java.md
-      - Datetimes, decimals and arrays: develop/data-types.md
-      - AQL in ten minutes: develop/aql.md
-      - Writing in AQL: develop/aql-writes.md
-      - From SQL to AQL: develop/sql.md
-      - Indexes: develop/secondary-indexes.md
-      - Tables with rules: develop/schemas.md
-      - Searching texts: develop/full-text-search.md
-      - Vectors: develop/vector-search.md
-      - Graphs in ten minutes: develop/graphs.md
-      - Data frames: develop/data-frames.md
-      - Assistants: develop/mcp.md
-      - LangChain and LlamaIndex: develop/langchain.md
-      - Time series in ten minutes: develop/time-series.md
-      - "Agents: Telegraf, Prometheus, Grafana": develop/influxdb-prometheus.md
-      - Errors and retries: develop/errors-and-retries.md
-      - "Your files: import and export": develop/import-export.md
-      - Loading in bulk: develop/bulk-loading.md
-      - HTTP without an SDK: develop/http.md
-      - Write your own SDK: develop/write-your-own-sdk.md
-      - The demo's data: develop/demo-data.md
+      - develop/python.md
+      - develop/javascript.md
+      - develop/java.md
+      - develop/data-types.md
+      - develop/aql.md
+      - develop/aql-writes.md
+      - develop/sql.md
+      - develop/secondary-indexes.md
+      - develop/geospatial-indexes.md
+      - develop/schemas.md
+      - develop/full-text-search.md
+      - develop/vector-search.md
+      - develop/graphs.md
+      - develop/data-frames.md
+      - develop/mcp.md
+      - develop/langchain.md
+      - develop/time-series.md
+      - develop/influxdb-prometheus.md
+      - develop/errors-and-retries.md
+      - develop/import-export.md
+      - develop/bulk-loading.md
+      - develop/http.md
+      - develop/write-your-own-sdk.md
+      - develop/demo-data.md
   - Operate:
-      - Install and run: operate/install.md
-      - Configure: operate/configure.md
-      - A cluster of several nodes: operate/cluster.md
-      - Sizing: operate/sizing.md
-      - TLS: operate/tls.md
-      - Data directory and backup: operate/data-directory.md
-      - Starting, stopping, crashing: operate/recovery.md
-      - When the disk is full: operate/disk-full.md
-      - Lost majority: operate/quorum-loss.md
-      - Metadata in etcd: operate/etcd.md
-      - Queries: operate/queries.md
-      - Metrics and alerts: operate/monitoring.md
-      - Logs: operate/logs.md
-      - Upgrades and formats: operate/upgrade.md
+      - operate/install.md
+      - operate/configure.md
+      - operate/cluster.md
+      - operate/sizing.md
+      - operate/tls.md
+      - operate/data-directory.md
+      - operate/recovery.md
+      - operate/disk-full.md
+      - operate/quorum-loss.md
+      - operate/etcd.md
+      - operate/queries.md
+      - operate/monitoring.md
+      - operate/logs.md
+      - operate/upgrade.md
   - Reference:
       - AQL, operations and functions: reference/aql.md
       - HTTP API: reference/http-api.md
