@@ -14,13 +14,13 @@ from collections.abc import Callable
 from pathlib import Path
 
 from themis_server import config
-from themis_server.observability import catalogue
+from themis_server.observability import definitions
 from themis_server.query import reference
 from tools import dashboards, limits, readmes, tree
 
 PAGES: dict[str, Callable[[], str]] = {
     "docs/reference/configuration.md": config.render_reference,
-    "docs/reference/metrics.md": catalogue.render_reference,
+    "docs/reference/metrics.md": definitions.render_reference,
     "docs/reference/aql.md": reference.render_reference,
     "docs/reference/limits.md": limits.render,
     "deploy/grafana/dashboards/themis.json": dashboards.CLUSTER.render,

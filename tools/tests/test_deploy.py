@@ -16,13 +16,13 @@ from grafana_foundation_sdk.cog.plugins import register_default_plugins
 from grafana_foundation_sdk.models.dashboard import Dashboard
 
 from themis_server.config.settings import SETTINGS
-from themis_server.observability.catalogue import CATALOGUE
+from themis_server.observability.definitions import ALL_METRICS
 from themis_server.observability.metrics import Kind
 from tools import dashboards, tree
 
 DEPLOY = tree.ROOT / "deploy"
 RULES = DEPLOY / "prometheus" / "themis.rules.yml"
-SPECS = {spec.name: spec for spec in CATALOGUE}
+SPECS = {spec.name: spec for spec in ALL_METRICS}
 OF_PROMETHEUS = {"job", "instance"}
 FUNCTIONS = {"rate", "increase", "sum", "min", "max", "histogram_quantile", "predict_linear", "time", "by", "without"}
 FUNCTIONS |= {"label_values"}

@@ -96,7 +96,7 @@ def test_a_client_without_a_certificate_is_told_so_and_the_log_too(
     assert alert in str(refused.value)
     logged = wait_for(lambda: [event for event in node.events() if event["event"] == "http.tls_failed"], "a word of it")
     assert [event["reason"] for event in logged] == [
-        "the client showed no certificate, and http.tls_client_ca asks for one"
+        "the client presented no certificate, but http.tls_client_ca requires one"
     ]
 
 

@@ -14,7 +14,7 @@ from themis_server.gateway.series.appending import Appending, GivenSeries
 from themis_server.gateway.series.asking import Asked, Asking
 from themis_server.gateway.series.reading import Reading
 from themis_server.metadata.catalog import CollectionOptions
-from themis_server.observability import catalogue
+from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.shard.packing import Packing
 from themis_server.timeseries.json_input import parse_points
@@ -28,7 +28,7 @@ class SeriesNode(InProcess):
 
     def __init__(self) -> None:
         super().__init__()
-        self.expired = Counter(catalogue.POINTS_DROPPED)
+        self.expired = Counter(definitions.POINTS_DROPPED)
 
     def appending(self, part_bytes_max: int = 1 << 20) -> Appending:
         """Return what appends points."""

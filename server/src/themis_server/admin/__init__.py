@@ -1,4 +1,9 @@
-"""Cluster administration: nodes, shards, leaders, replicas and join tokens, as operators see and change them.
+"""Cluster administration: inspects and changes nodes, shards, leaders, replicas and join tokens for operators.
 
-Must not know: HTTP, queries.
+Knows nothing about HTTP or queries.
+
+    cluster      status reports and operations across all nodes
+    node_status  the peer methods that each node serves for them
+    shard_state  merges the nodes' responses into the state of one shard
+    join_tokens  creates, lists, revokes and checks join tokens
 """

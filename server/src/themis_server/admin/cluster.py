@@ -1,8 +1,8 @@
-"""What an operator asks of the cluster and does with it: nodes, shards, leaders, replicas.
+"""The operations behind the admin API: cluster status, draining and removing nodes, moving replicas and leaders.
 
-Questions are put to all nodes at once and put together; what a node that did not answer would have said is missing,
-and that node is named. Changes of the topology go through the metadata (`transitions`), and come true by themselves;
-the leader of a shard is moved by the node that leads it.
+Status requests go to all nodes concurrently and the responses are merged; nodes that do not respond are listed as
+unreachable. Topology changes go through the metadata (`transitions`) and take effect asynchronously. A leadership
+transfer is carried out by the shard's current leader.
 """
 
 from __future__ import annotations
@@ -39,35 +39,35 @@ from themis_server.statemachine.meta import GROUP
 _HOPS_MAX: Final = 3
 _CALL_GRACE_S: Final = 1.0
 _LEADER_WAIT_S: Final = 3.0
-_ASK_AGAIN_S: Final = 0.25
-_SECOND_CHANCE_S: Final = 0.5
-"""So long a node has that was silent once: the status is wanted most while one is stuck."""
+_POLL_S: Final = 0.25
+_RETRY_TIMEOUT_S: Final = 0.5
+"""The timeout of the retry for an unresponsive node; short, since status matters most while a node is stuck."""
 
 
 class TopologyChanges(Protocol):
     """Changes the topology in the metadata (see `metadata.topology_manager`)."""
 
     async def change(self, transition: Callable[[Topology], Topology]) -> Topology:
-        """Apply a transition to the newest topology, and return what it is then."""
+        """Apply a transition to the latest topology and return the result."""
         ...
 
 
 class MetadataState(NamedTuple):
-    """Where the metadata is kept, and whether it can be changed now."""
+    """The kind of metadata store, and whether it is writable."""
 
     store: str
-    why_not: str | None = None
-    """Why it cannot be changed now; None if it can."""
+    unwritable_reason: str | None = None
+    """Why the store is not writable; None if it is."""
 
 
 class NodeState(NamedTuple):
-    """A node, as the topology has it, as its registration says, and as it says itself."""
+    """The state of a node, from the topology, its leased report and its live status."""
 
     node: Node
     health: NodeHealth
     report: NodeReport | None
     status: NodeStatus | None
-    """What it said just now; None if it did not answer."""
+    """Its response to the status request; None if it did not respond."""
     unreachable: Unreachable | None
     voters: int
     learners: int
@@ -76,7 +76,7 @@ class NodeState(NamedTuple):
 
 
 class ClusterState(NamedTuple):
-    """One look at everything."""
+    """A summary of the whole cluster."""
 
     topology: Topology
     coordinator: str | None
@@ -90,7 +90,7 @@ class ClusterState(NamedTuple):
 
 
 class ClusterOperations:
-    """Answers and does what operators want. Belongs to the main loop."""
+    """Serves operators' status requests and commands. Main loop only."""
 
     def __init__(
         self,
@@ -103,16 +103,16 @@ class ClusterOperations:
         coordinator: Callable[[], str | None],
         metadata: Callable[[], MetadataState],
     ) -> None:
-        """Prepare.
+        """Initialize the service.
 
         Args:
-            me: the id of this node.
-            standing: who leads and how the nodes are.
-            status: answers for this node.
-            calls: asks the others.
-            changes: changes the topology.
-            coordinator: returns the node that places replicas, None while there is none.
-            metadata: returns where the metadata is kept, and whether it can be changed.
+            me: The id of this node.
+            standing: Leaders and node health.
+            status: Reports this node's status.
+            calls: Calls other nodes.
+            changes: Changes the topology.
+            coordinator: Returns the node that runs the placement controller, or None.
+            metadata: Returns the state of the metadata store.
         """
         self._me = me
         self._standing = standing
@@ -127,28 +127,29 @@ class ClusterOperations:
         """The epoch of the topology as this node knows it."""
         return self._standing.topology.epoch
 
-    # Questions
+    # Status
 
     async def state(self) -> ClusterState:
-        """Return one look at everything."""
+        """Return a summary of the whole cluster."""
         topology, standing = self._standing.topology, self._standing
-        statuses = await self._ask(topology.nodes, ())
+        statuses = await self._fetch_status(topology.nodes, ())
         nodes = {node.node_id: standing.health(node.node_id) for node in topology.nodes}
         shards = {shard.shard_id: standing.shard_health(shard) for shard in topology.shards}
         unsettled = [shard.shard_id for shard in topology.shards if not standing.settled(shard)]
         if not standing.metadata_settled:
             unsettled.append(METADATA)
-        if topology.is_standalone:  # nothing can move, although its first report does not say so yet
+        if topology.is_standalone:  # no replica can move, even if the first report is not in yet
             unsettled.clear()
         lagging = [shard.shard_id for shard in topology.shards if standing.lags(shard.group)]
         if standing.lags(GROUP):
             lagging.append(METADATA)
-        # Named at once, for their leases end seconds later; and asked twice, for one call may get lost.
-        doubtful = [
+        # Report unresponsive nodes now, since their leases expire only seconds later; retry once, since a call may get
+        # lost.
+        suspects = [
             node for node in topology.nodes if statuses[node.node_id] is None and nodes[node.node_id].health != "down"
         ]
-        statuses |= await self._ask(doubtful, (), _SECOND_CHANCE_S)
-        silent = [node.node_id for node in doubtful if statuses[node.node_id] is None]
+        statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
+        unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
         metadata = self._metadata()
         return ClusterState(
             topology=topology,
@@ -158,27 +159,27 @@ class ClusterOperations:
             nodes=nodes,
             shards=shards,
             unsettled=tuple(unsettled),
-            findings=tuple(_findings(topology, metadata, nodes, silent, shards, unsettled, lagging)),
+            findings=tuple(_findings(topology, metadata, nodes, unresponsive, shards, unsettled, lagging)),
             unreachable=self._unreachable(statuses),
         )
 
     async def nodes(self) -> list[NodeState]:
         """Return every node, in the order of their ids."""
         topology = self._standing.topology
-        statuses = await self._ask(topology.nodes, None)
+        statuses = await self._fetch_status(topology.nodes, None)
         return [self._node_state(topology, node, statuses[node.node_id]) for node in _sorted(topology.nodes)]
 
     async def node(self, node_id: str) -> NodeState:
         """Return a node; raises node_not_found."""
         topology = self._standing.topology
-        node = self.known(node_id)
-        statuses = await self._ask([node], None)
+        node = self.require_node(node_id)
+        statuses = await self._fetch_status([node], None)
         return self._node_state(topology, node, statuses[node_id])
 
     async def shards(self) -> tuple[list[ShardState], tuple[Unreachable, ...]]:
         """Return every shard, in the order of their ids, and the nodes that did not answer."""
         topology = self._standing.topology
-        statuses = await self._ask(topology.nodes, None)
+        statuses = await self._fetch_status(topology.nodes, None)
         shards = sorted(topology.shards, key=lambda shard: shard.shard_id)
         states = [
             self._shard_state(topology, shard.shard_id, shard.group, shard.replicas, statuses) for shard in shards
@@ -188,15 +189,15 @@ class ClusterOperations:
     async def shard(self, shard_id: str) -> ShardState:
         """Return a shard (`metadata`: the group of the metadata); raises shard_not_found."""
         topology = self._standing.topology
-        group, places = _group(topology, shard_id)
+        group, placements = _group(topology, shard_id)
         leader = self._standing.leader(group)
-        holders = {place.node_id for place in places} | ({leader.node_id} if leader else set())
+        holders = {placement.node_id for placement in placements} | ({leader.node_id} if leader else set())
         if shard := topology.shard(shard_id):
-            holders |= {place.node_id for place in shard.before}
-        asked = [node for node in topology.nodes if node.node_id in holders]
-        return self._shard_state(topology, shard_id, group, places, await self._ask(asked, (group,)))
+            holders |= {placement.node_id for placement in shard.before}
+        targets = [node for node in topology.nodes if node.node_id in holders]
+        return self._shard_state(topology, shard_id, group, placements, await self._fetch_status(targets, (group,)))
 
-    def known(self, node_id: str) -> Node:
+    def require_node(self, node_id: str) -> Node:
         """Return a node of the topology; raises node_not_found."""
         node = self._standing.topology.node(node_id)
         if node is None:
@@ -206,18 +207,18 @@ class ClusterOperations:
     # Changes
 
     async def drain(self, node_id: str) -> Topology:
-        """Move everything off a node; it begins at once and goes on by itself."""
+        """Start moving all replicas off a node; the moves continue in the background."""
         return await self._changes.change(lambda topology: transitions.drain(topology, node_id))
 
     async def undrain(self, node_id: str) -> Topology:
-        """Let a node that is leaving stay."""
+        """Stop draining a node."""
         return await self._changes.change(lambda topology: transitions.undrain(topology, node_id))
 
     async def remove(self, node_id: str, *, force: bool) -> Topology:
-        """Take a node out of the cluster for good, with `force` also while it holds replicas.
+        """Remove a node permanently; with `force`, even while it holds replicas.
 
-        The topology says only who shall have what. While others have not taken over yet, the node still has it, and may
-        be the only one: so those who lead are asked, too.
+        The topology holds only the desired placement. Until other nodes have taken over, this node may still hold a
+        replica, possibly the only one, so the leaders are checked as well.
         """
 
         def removed(topology: Topology) -> Topology:
@@ -227,40 +228,40 @@ class ClusterOperations:
             removed(topology)
             return topology
 
-        await self._changes.change(unchanged)  # what the topology forbids is refused before anybody is asked
-        give_up_s = asyncio.get_running_loop().time() + _LEADER_WAIT_S
-        needed, silent = await self._needing(node_id, force=force)
-        while silent and not needed and asyncio.get_running_loop().time() < give_up_s:
-            await asyncio.sleep(_ASK_AGAIN_S)  # leaders move, and come back soon
-            needed, silent = await self._needing(node_id, force=force)
-        needed += silent
+        await self._changes.change(unchanged)  # dry run: reject an invalid removal before calling any node
+        deadline_s = asyncio.get_running_loop().time() + _LEADER_WAIT_S
+        needed, unresponsive = await self._voting_groups(node_id, force=force)
+        while unresponsive and not needed and asyncio.get_running_loop().time() < deadline_s:
+            await asyncio.sleep(_POLL_S)  # a shard is leaderless only briefly during a transfer
+            needed, unresponsive = await self._voting_groups(node_id, force=force)
+        needed += unresponsive
         if needed:
-            why = (
+            reason = (
                 "is the only voter until another node has taken over; removing it would lose data"
                 if force
-                else "still votes there, or nobody leads who could say; wait, or use force=true if it is gone for good"
+                else "still votes there, or no leader responded; wait, or use force=true if it is gone for good"
             )
-            raise ThemisServerError(ErrorCode.NODE_IN_USE, f"{_named(needed, 'group')}: {node_id} {why}")
+            raise ThemisServerError(ErrorCode.NODE_IN_USE, f"{_format_groups(needed, 'group')}: {node_id} {reason}")
         topology = await self._changes.change(removed)
         self._calls.forget(node.node_id for node in topology.nodes)
         return topology
 
     async def set_replicas(self, replicas: int) -> Topology:
-        """Set how many voting replicas each shard shall have."""
+        """Set the replication factor: the number of voters per shard."""
         return await self._changes.change(lambda topology: transitions.set_replicas(topology, replicas))
 
     async def replace_replica(self, shard_id: str, source: str, target: str | None, *, force: bool = False) -> Shard:
-        """Move a replica to another node, to the best one without `target`; return the shard with its new places.
+        """Move a replica to `target`, or to the best node if it is None; return the updated shard.
 
-        Asked again for a move that was made, it does nothing more. Without a leader nothing is copied, and the topology
-        would only forget who has the data: that is done with `force` alone.
+        Repeating a completed move has no effect. A leaderless shard requires `force`: nothing can be copied, so the
+        topology would merely lose track of the data.
         """
 
         def replaced(topology: Topology) -> Topology:
             shard = topology.shard(shard_id)
             if shard is not None and target in shard.node_ids and source not in shard.node_ids:
                 return topology
-            to = self._best_place(topology, shard_id, source) if target is None else target
+            to = self._best_target(topology, shard_id, source) if target is None else target
             moved = transitions.replace_replica(topology, shard_id, source, to)
             if self._standing.health(to).health == "down":
                 raise ThemisServerError(
@@ -269,8 +270,8 @@ class ClusterOperations:
             if shard is not None and not force and not self._standing.is_led(shard.group):
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED,
-                    f"{shard_id} has no leader, which would copy it to {to}: start its nodes again; "
-                    "if they are destroyed, force=true gives up what only they have",
+                    f"{shard_id} has no leader to copy it to {to}: restart its nodes, or, if they are "
+                    "destroyed, use force=true to give up the data that only they hold",
                 )
             return moved
 
@@ -280,79 +281,81 @@ class ClusterOperations:
         return shard
 
     async def transfer_leader(self, shard_id: str, target: str | None) -> Leader:
-        """Move the leader of a shard to a node, without `target` to the voter that is furthest; return who leads then.
+        """Transfer a shard's leadership to `target`, or to the most up-to-date voter; return the new leader.
 
         Raises:
             ThemisServerError: shard_not_found, node_not_found, transfer_refused, no_leader, node_unreachable,
                 outcome_unknown.
         """
         topology = self._standing.topology
-        group, places = _group(topology, shard_id)
+        group, placements = _group(topology, shard_id)
         leader = self._standing.leader(group)
-        candidates = self._candidates(topology, shard_id, places, leader, target)
+        candidates = self._candidates(topology, shard_id, placements, leader, target)
         for _ in range(_HOPS_MAX):
             if leader is None:
                 break
             if leader.node_id == target:
                 return leader
             reply = await self._transfer(topology, leader.node_id, TransferRequest(group, candidates))
-            named = topology.by_raft_id(reply.leader)
+            new_leader = topology.by_raft_id(reply.leader)
             if reply.outcome == "refused":
-                raise ThemisServerError(ErrorCode.TRANSFER_REFUSED, f"{shard_id} stays where it is: {reply.detail}")
-            leader = None if named is None else Leader(named.node_id, reply.term)
+                raise ThemisServerError(
+                    ErrorCode.TRANSFER_REFUSED, f"the leader of {shard_id} was not moved: {reply.detail}"
+                )
+            leader = None if new_leader is None else Leader(new_leader.node_id, reply.term)
             if reply.outcome == "moved" and leader is not None:
                 return leader
         raise no_leader(shard_id)
 
-    # Parts
+    # Helpers
 
-    async def _needing(self, node_id: str, *, force: bool) -> tuple[list[str], list[str]]:
-        """Return the shards (and the metadata) that a node votes in, and those of which nobody who leads could say.
+    async def _voting_groups(self, node_id: str, *, force: bool) -> tuple[list[str], list[str]]:
+        """Return the groups in which a node votes, and those for which no leader responded.
 
-        With `force`, only those that it has alone: by the word of who leads, else of the others that have a replica.
+        With `force`, only groups in which it is the sole voter, according to the leader or else the other replicas.
         """
         topology = self._standing.topology
-        statuses = await self._ask(topology.nodes, None)
+        statuses = await self._fetch_status(topology.nodes, None)
         groups = [(shard.shard_id, shard.group, shard.replicas) for shard in topology.shards]
         if topology.metadata:
             groups.append((METADATA, GROUP, topology.metadata))
-        needing, silent = [], []
-        for shard_id, group, places in groups:
-            state = self._shard_state(topology, shard_id, group, places, statuses)
+        voting_in, unresponsive = [], []
+        for shard_id, group, placements in groups:
+            state = self._shard_state(topology, shard_id, group, placements, statuses)
             voters = {replica.node_id for replica in state.replicas if replica.role == "voter"}
             if state.settled is None:  # no leader has answered
-                if not force or _is_alone(self.known(node_id), group, statuses.values()):
-                    silent.append(shard_id)
+                if not force or _is_sole_voter(self.require_node(node_id), group, statuses.values()):
+                    unresponsive.append(shard_id)
             elif voters == {node_id} if force else node_id in voters:
-                needing.append(shard_id)
-        return needing, silent
+                voting_in.append(shard_id)
+        return voting_in, unresponsive
 
     def _candidates(
         self,
         topology: Topology,
         shard_id: str,
-        places: Iterable[ReplicaPlacement],
+        placements: Iterable[ReplicaPlacement],
         leader: Leader | None,
         target: str | None,
     ) -> tuple[int, ...]:
-        """Return the Raft ids of those that may lead a group from now on."""
-        voters = {place.node_id for place in places if place.role == "voter"}
+        """Return the Raft ids of the eligible new leaders of a group."""
+        voters = {placement.node_id for placement in placements if placement.role == "voter"}
         if target is not None:
-            node = self.known(target)
+            node = self.require_node(target)
             if target not in voters:
                 raise ThemisServerError(
                     ErrorCode.TRANSFER_REFUSED, f"{target} has no voting replica of {shard_id}, so it cannot lead it"
                 )
             return (node.raft_id,)
         others = voters - ({leader.node_id} if leader else set())
-        able = [
+        eligible = [
             node.raft_id
             for node in topology.nodes
             if node.node_id in others and node.state == "up" and self._standing.health(node.node_id).health != "down"
         ]
-        if not able:
+        if not eligible:
             raise ThemisServerError(ErrorCode.TRANSFER_REFUSED, f"no other voter of {shard_id} is up")
-        return tuple(able)
+        return tuple(eligible)
 
     async def _transfer(self, topology: Topology, leader: str, request: TransferRequest) -> TransferReply:
         if leader == self._me:
@@ -360,37 +363,44 @@ class ClusterOperations:
         node = topology.node(leader)
         assert node is not None, "leaders are named by the topology"
         timeout_s = TRANSFER_WAIT_S + _CALL_GRACE_S
-        answer = await self._calls.call(node, TRANSFER, encode_transfer_request(request), timeout_s=timeout_s)
+        response = await self._calls.call(node, TRANSFER, encode_transfer_request(request), timeout_s=timeout_s)
         try:
-            return decode_transfer_reply(answer)
+            return decode_transfer_reply(response)
         except msgspec.MsgspecError as error:
             raise ThemisServerError(
-                ErrorCode.OUTCOME_UNKNOWN, f"{leader} answered what cannot be read: {error}"
+                ErrorCode.OUTCOME_UNKNOWN, f"cannot decode the response of {leader}: {error}"
             ) from None
 
-    async def _ask(
+    async def _fetch_status(
         self, nodes: Iterable[Node], groups: tuple[int, ...] | None, timeout_s: float = ASK_TIMEOUT_S
     ) -> dict[str, NodeStatus | None]:
-        """Ask nodes what they say of themselves and of `groups` (None: of all); this one is asked without a call."""
-        asked = list(nodes)
-        others = [node for node in asked if node.node_id != self._me]
-        answers = await self._calls.ask_each(
+        """Fetch the status of nodes and of `groups` (None for all); this node's is read locally."""
+        targets = list(nodes)
+        others = [node for node in targets if node.node_id != self._me]
+        responses = await self._calls.ask_each(
             others, STATUS, encode_status_request(groups), decode_status, timeout_s=timeout_s
         )
-        if len(others) < len(asked):
-            answers[self._me] = await self._status.status(groups)
-        return answers
+        if len(others) < len(targets):
+            responses[self._me] = await self._status.status(groups)
+        return responses
 
     def _unreachable(self, statuses: Mapping[str, NodeStatus | None]) -> tuple[Unreachable, ...]:
         return tuple(self._calls.unreachable(node_id) for node_id in sorted(statuses) if statuses[node_id] is None)
 
     def _node_state(self, topology: Topology, node: Node, status: NodeStatus | None) -> NodeState:
-        roles = [place.role for shard in topology.shards for place in shard.replicas if place.node_id == node.node_id]
+        roles = [
+            placement.role
+            for shard in topology.shards
+            for placement in shard.replicas
+            if placement.node_id == node.node_id
+        ]
         voters, learners = roles.count("voter"), roles.count("learner")
         report = self._standing.report(node.node_id)
         groups = [shard.group for shard in topology.shards]
-        if status is not None:  # every node has the metadata as well: what is counted is the data
-            voters, learners = _held(node.raft_id, (facts for facts in status.groups if facts.group != GROUP))
+        if status is not None:  # count data shards only: every node has a metadata replica
+            voters, learners = _count_roles(
+                node.raft_id, (group_status for group_status in status.groups if group_status.group != GROUP)
+            )
         leaders = [self._standing.leader(group) for group in groups]
         return NodeState(
             node=node,
@@ -409,14 +419,14 @@ class ClusterOperations:
         topology: Topology,
         shard_id: str,
         group: int,
-        places: tuple[ReplicaPlacement, ...],
+        placements: tuple[ReplicaPlacement, ...],
         statuses: Mapping[str, NodeStatus | None],
     ) -> ShardState:
-        told = {node_id: None if status is None else status.by_group() for node_id, status in statuses.items()}
-        return assemble(topology, shard_id, group, places, self._standing.leader(group), told)
+        reported = {node_id: None if status is None else status.by_group() for node_id, status in statuses.items()}
+        return assemble(topology, shard_id, group, placements, self._standing.leader(group), reported)
 
-    def _best_place(self, topology: Topology, shard_id: str, source: str) -> str:
-        """Return the node that had best take over a replica: one that is well, in a rack of its own, with few."""
+    def _best_target(self, topology: Topology, shard_id: str, source: str) -> str:
+        """Return the best node for a replica, preferring healthy nodes, then an unused rack, then few replicas."""
         shard = topology.shard(shard_id)
         if shard is None:
             raise _shard_not_found(shard_id)
@@ -442,10 +452,12 @@ class ClusterOperations:
         return ranked[0][-1]
 
 
-def _held(raft_id: int, groups: Iterable[GroupStatus]) -> tuple[int, int]:
-    """Return how many of a node's own replicas vote, and how many only follow."""
+def _count_roles(raft_id: int, groups: Iterable[GroupStatus]) -> tuple[int, int]:
+    """Return how many of a node's replicas are voters, and how many are learners."""
     held = list(groups)
-    return sum(raft_id in facts.voters for facts in held), sum(raft_id in facts.learners for facts in held)
+    return sum(raft_id in group_status.voters for group_status in held), sum(
+        raft_id in group_status.learners for group_status in held
+    )
 
 
 def _sorted(nodes: Iterable[Node]) -> list[Node]:
@@ -469,46 +481,49 @@ def _findings(
     topology: Topology,
     metadata: MetadataState,
     nodes: Mapping[str, NodeHealth],
-    silent: Sequence[str],
+    unresponsive: Sequence[str],
     shards: Mapping[str, Health],
     unsettled: Sequence[str],
     lagging: Sequence[str],
 ) -> Iterable[str]:
-    """Yield what an operator should look at, the gravest first."""
+    """Yield the problems that need an operator's attention, most severe first."""
     down = [shard_id for shard_id, health in shards.items() if health == "down"]
     if down:
-        yield f"{_named(down, 'shard')} without a leader: reads of other replicas go on, writes wait"
-    if metadata.why_not is not None:
-        yield f"the metadata cannot be changed: {metadata.why_not}"
-    for wanted in ("down", "degraded"):
+        yield f"{_format_groups(down, 'shard')} without a leader: writes wait, reads from other replicas continue"
+    if metadata.unwritable_reason is not None:
+        yield f"the metadata cannot be changed: {metadata.unwritable_reason}"
+    for severity in ("down", "degraded"):
         for node_id, state in nodes.items():
-            if state.health == wanted:
-                yield f"node {node_id} is {wanted}: {'; '.join(state.reasons) or 'it does not say why'}"
-    for node_id in silent:
+            if state.health == severity:
+                yield f"node {node_id} is {severity}: {'; '.join(state.reasons) or 'no reason reported'}"
+    for node_id in unresponsive:
         yield f"node {node_id} does not answer: it is stopped, stuck or cut off"
-    able = sum(node.kind == "data" and node.state != "leaving" for node in topology.nodes)
-    if able < topology.voters_expected:
-        yield f"{topology.replicas} replicas are wanted, and only {able} nodes can hold one: add nodes"
-    few = [shard.shard_id for shard in topology.shards if len(shard.voters) < min(able, topology.replicas)]
-    alone = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 < topology.voters_expected]
-    if alone:
-        yield f"{_named(alone, 'shard')} with a single copy: who loses that disk loses the data"
-    if few and few != alone:
-        yield f"{_named(few, 'shard')} with fewer replicas than wanted"
+    eligible = sum(node.kind == "data" and node.state != "leaving" for node in topology.nodes)
+    if eligible < topology.voters_expected:
+        yield f"the replication factor is {topology.replicas}, but only {eligible} nodes can hold a replica: add nodes"
+    under_replicated = [
+        shard.shard_id for shard in topology.shards if len(shard.voters) < min(eligible, topology.replicas)
+    ]
+    single_copy = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 < topology.voters_expected]
+    if single_copy:
+        yield f"{_format_groups(single_copy, 'shard')} with a single copy: one disk failure loses the data"
+    if under_replicated and under_replicated != single_copy:
+        yield f"{_format_groups(under_replicated, 'shard')} with fewer replicas than the replication factor"
     if unsettled:
-        yield f"{_named(unsettled, 'group')} whose replicas are on their way to where the topology wants them"
+        yield f"{_format_groups(unsettled, 'group')} with replica moves in progress"
     if lagging:
-        yield f"{_named(lagging, 'group')} with a voter that is far behind: stop no other node before it has caught up"
+        groups = _format_groups(lagging, "group")
+        yield f"{groups} with a voter that is far behind: stop no other node until it has caught up"
 
 
-def _named(shard_ids: Iterable[str], kind: str) -> str:
+def _format_groups(shard_ids: Iterable[str], kind: str) -> str:
     names = list(shard_ids)
     shown = ", ".join(names[:5]) + (", ..." if len(names) > 5 else "")
     return f"{len(names)} {kind}{'' if len(names) == 1 else 's'} ({shown})"
 
 
-def _is_alone(node: Node, group: int, statuses: Iterable[NodeStatus | None]) -> bool:
-    """Tell whether a node is the only voter of a group, as all say that have a replica and know of any voter."""
-    told = [status.by_group().get(group) for status in statuses if status is not None]
-    voters = [set(replica.voters) for replica in told if replica is not None and replica.voters]
+def _is_sole_voter(node: Node, group: int, statuses: Iterable[NodeStatus | None]) -> bool:
+    """Return whether all replicas that know of any voter report this node as the group's only one."""
+    reported = [status.by_group().get(group) for status in statuses if status is not None]
+    voters = [set(replica.voters) for replica in reported if replica is not None and replica.voters]
     return bool(voters) and all(known == {node.raft_id} for known in voters)

@@ -1,10 +1,10 @@
-"""What a node says of itself, to operators and to other nodes, and the moving of a leader that it is.
+"""The admin methods that each node serves for its peers: status, leadership transfer and metrics.
 
-The methods between nodes (MessagePack; fields may be added, with defaults):
+The payloads are MessagePack; fields may be added, with defaults.
 
-    node.status     which groups it has and how they are, its disk and how long it runs
-    node.transfer   give a group that it leads to another replica; answered when that one leads
-    node.metrics    its figures for a dashboard, as JSON
+    node.status     the state of its replicas, its free disk space and its uptime
+    node.transfer   transfer the leadership of a group; responds once the new leader is elected
+    node.metrics    its dashboard metrics, as JSON
 """
 
 from __future__ import annotations
@@ -26,26 +26,26 @@ TRANSFER: Final = "node.transfer"
 METRICS: Final = "node.metrics"
 
 TRANSFER_WAIT_S: Final = 5.0
-"""How long a new leader may take to lead; Raft itself gives the attempt up after an election time-out."""
-_LOOK_AGAIN_S: Final = 0.01
+"""How long to wait for the new leader; Raft itself aborts the transfer after an election timeout."""
+_POLL_S: Final = 0.01
 
 T = TypeVar("T")
 Handler = Callable[[Identity, bytes], Awaitable[bytes]]
 
 
 class StatusRequest(msgspec.Struct, frozen=True):
-    """What is asked of a node; `groups` are those wanted, None all."""
+    """A status request for the given `groups`, or for all if None."""
 
     groups: tuple[int, ...] | None = None
 
 
 class MetadataSeen(msgspec.Struct, frozen=True):
-    """How far a node has seen a metadata store outside of the cluster; as it is, with the embedded one.
+    """The high-water mark of an external metadata store, as seen by a node; the defaults with the embedded store.
 
     Args:
-        revision: The revision of the store.
-        last_change: That of the last change that a node of this cluster made.
-        catalog: Tells whether two nodes know the same catalogue (`local_cache.fingerprint`).
+        revision: The highest store revision seen.
+        last_change: The revision of the last change made by a node of this cluster.
+        catalog: A digest of the cached catalog (`local_cache.fingerprint`).
     """
 
     revision: int = 0
@@ -54,15 +54,15 @@ class MetadataSeen(msgspec.Struct, frozen=True):
 
 
 class NodeStatus(msgspec.Struct, frozen=True):
-    """What a node says of itself.
+    """The status that a node reports about itself.
 
     Args:
-        node_id: Who it is.
-        epoch: The topology that it goes by.
-        uptime_s: How long it has been running, in seconds.
-        disk_free_bytes: Free bytes on the disk of its data.
-        groups: The replicas that it holds, as far as they were asked for.
-        metadata_seen: How far it has seen a metadata store outside of the cluster.
+        node_id: The node.
+        epoch: The epoch of its topology.
+        uptime_s: Its uptime in seconds.
+        disk_free_bytes: Free bytes on its data disk.
+        groups: Its replicas of the requested groups.
+        metadata_seen: Its high-water mark of an external metadata store.
     """
 
     node_id: str
@@ -74,21 +74,21 @@ class NodeStatus(msgspec.Struct, frozen=True):
 
     def by_group(self) -> dict[int, GroupStatus]:
         """Return the replicas by their groups."""
-        return {facts.group: facts for facts in self.groups}
+        return {status.group: status for status in self.groups}
 
 
 class TransferRequest(msgspec.Struct, frozen=True):
-    """Which group is to be led by whom: the voter among `candidates` (Raft ids) that is furthest."""
+    """A request to transfer a group's leadership to the most up-to-date voter among `candidates` (Raft ids)."""
 
     group: int
     candidates: tuple[int, ...]
 
 
 class TransferReply(msgspec.Struct, frozen=True):
-    """What became of a transfer.
+    """The outcome of a leadership transfer.
 
-    moved: `leader` leads, in `term`. not_leader: the node asked does not lead; `leader` does as far as it knows (0: not
-    known). refused: nothing is different; `detail` says why.
+    moved: `leader` now leads, in `term`. not_leader: the called node is not the leader; `leader` is its hint (0 if
+    unknown). refused: nothing changed; `detail` gives the reason.
     """
 
     outcome: Literal["moved", "not_leader", "refused"]
@@ -98,7 +98,7 @@ class TransferReply(msgspec.Struct, frozen=True):
 
 
 class View(Protocol):
-    """What is seen of a group without asking (see `replication.views.GroupView`)."""
+    """The locally cached state of a group (see `replication.views.GroupView`)."""
 
     leader: int
     term: int
@@ -113,27 +113,27 @@ _transfer_reply = msgspec.msgpack.Decoder(TransferReply)
 
 
 def encode_status_request(groups: Sequence[int] | None) -> bytes:
-    """Return the payload that asks a node about some groups, or about all."""
+    """Encode a status request for some groups, or for all."""
     return _encode(StatusRequest(None if groups is None else tuple(groups)))
 
 
 def decode_status(payload: bytes) -> NodeStatus:
-    """Read what a node says of itself; raises `msgspec.MsgspecError`."""
+    """Decode a status response; raises `msgspec.MsgspecError`."""
     return _status.decode(payload)
 
 
 def encode_transfer_request(request: TransferRequest) -> bytes:
-    """Return the payload that asks a node to give up a group."""
+    """Encode a transfer request."""
     return _encode(request)
 
 
 def decode_transfer_reply(payload: bytes) -> TransferReply:
-    """Read what became of a transfer; raises `msgspec.MsgspecError`."""
+    """Decode a transfer response; raises `msgspec.MsgspecError`."""
     return _transfer_reply.decode(payload)
 
 
 class StatusService:
-    """Answers for this node. Belongs to the main loop."""
+    """Serves this node's admin methods. Main loop only."""
 
     def __init__(
         self,
@@ -148,19 +148,18 @@ class StatusService:
         clock: Clock,
         metadata_seen: Callable[[], MetadataSeen] = MetadataSeen,
     ) -> None:
-        """Prepare.
+        """Initialize the service.
 
         Args:
-            node_id: this node.
-            raft_id: its number in replication.
-            epoch: returns the epoch of the topology that it goes by.
-            groups: asks the driver how its groups are.
-            view: returns what is seen of a group without asking; None for one that is not here.
-            transfer: asks the driver to give a group (first) to a replica (second, a Raft id). It returns when that has
-                begun; whatever it raises means that it has not.
-            disk_free_bytes: returns the free bytes on the disk of the data.
-            clock: for the uptime, which begins now.
-            metadata_seen: returns how far it has seen a metadata store outside of the cluster.
+            node_id: This node.
+            raft_id: Its Raft id.
+            epoch: Returns the epoch of its topology.
+            groups: Fetches the status of all groups from the Raft driver.
+            view: Returns the cached state of a group; None if it has no replica here.
+            transfer: Starts a leadership transfer (group, target Raft id). Any exception means that none has started.
+            disk_free_bytes: Returns the free bytes on the data disk.
+            clock: Measures the uptime, from now.
+            metadata_seen: Returns the high-water mark of an external metadata store.
         """
         self._node_id = node_id
         self._raft_id = raft_id
@@ -174,7 +173,7 @@ class StatusService:
         self._started_s = clock.monotonic_s()
 
     def handlers(self, metrics: Callable[[], Awaitable[bytes]]) -> dict[str, Handler]:
-        """Return the methods for other nodes; `metrics` returns the figures for a dashboard as JSON."""
+        """Return the peer methods; `metrics` returns the dashboard metrics as JSON."""
 
         async def status(_: Identity, payload: bytes) -> bytes:
             return _encode(await self.status(_decoded(_status_request, payload).groups))
@@ -182,57 +181,57 @@ class StatusService:
         async def transfer(_: Identity, payload: bytes) -> bytes:
             return _encode(await self.transfer(_decoded(_transfer_request, payload)))
 
-        async def figures(_: Identity, __: bytes) -> bytes:
+        async def dashboard_metrics(_: Identity, __: bytes) -> bytes:
             return await metrics()
 
-        return {STATUS: status, TRANSFER: transfer, METRICS: figures}
+        return {STATUS: status, TRANSFER: transfer, METRICS: dashboard_metrics}
 
     async def status(self, groups: Sequence[int] | None = None) -> NodeStatus:
-        """Return what this node says of itself, and of `groups` (None: all that it has)."""
-        facts: Sequence[GroupStatus] = () if groups is not None and not groups else await self._groups()
+        """Return the status of this node and of `groups` (None for all of its replicas)."""
+        replicas: Sequence[GroupStatus] = () if groups is not None and not groups else await self._groups()
         return NodeStatus(
             node_id=self._node_id,
             epoch=self._epoch(),
             uptime_s=round(self._clock.monotonic_s() - self._started_s, 3),
             disk_free_bytes=self._disk_free_bytes(),
-            groups=tuple(fact for fact in facts if groups is None or fact.group in groups),
+            groups=tuple(replica for replica in replicas if groups is None or replica.group in groups),
             metadata_seen=self._metadata_seen(),
         )
 
     async def transfer(self, request: TransferRequest) -> TransferReply:
-        """Give a group that this node leads to another replica, and wait until that one leads."""
+        """Transfer the leadership of a group that this node leads, and wait for the new leader."""
         view = self._view(request.group)
         if view is None or not view.is_leader:
             return TransferReply("not_leader", leader=0 if view is None else view.leader)
         if request.candidates == (self._raft_id,):
             return TransferReply("moved", leader=self._raft_id, term=view.term)
-        to = await self._furthest(request)
+        to = await self._most_up_to_date(request)
         if to is None:
-            return TransferReply("refused", detail="none of the replicas that may lead it votes")
+            return TransferReply("refused", detail="none of the candidate replicas is a voter")
         deadline_s = self._clock.monotonic_s() + TRANSFER_WAIT_S
         try:
             await self._transfer(request.group, to)
         except NotLeader as error:
             return TransferReply("not_leader", leader=error.leader)
-        except Exception as error:  # whatever it is, nothing has begun; who asked must learn why, not lose the call
-            return TransferReply("refused", detail=f"the leader does not hand over: {error}")
-        return await self._led_by(view, to, deadline_s)
+        except Exception as error:  # no transfer has started; report the reason instead of failing the call
+            return TransferReply("refused", detail=f"the transfer could not be started: {error}")
+        return await self._wait_for_leader(view, to, deadline_s)
 
-    async def _furthest(self, request: TransferRequest) -> int | None:
-        facts = next((known for known in await self._groups() if known.group == request.group), None)
-        if facts is None:
+    async def _most_up_to_date(self, request: TransferRequest) -> int | None:
+        status = next((group for group in await self._groups() if group.group == request.group), None)
+        if status is None:
             return None
-        able = [raft_id for raft_id in request.candidates if raft_id in facts.voters and raft_id != self._raft_id]
-        return max(able, key=lambda raft_id: (facts.match.get(raft_id, 0), raft_id), default=None)
+        eligible = [raft_id for raft_id in request.candidates if raft_id in status.voters and raft_id != self._raft_id]
+        return max(eligible, key=lambda raft_id: (status.match.get(raft_id, 0), raft_id), default=None)
 
-    async def _led_by(self, view: View, to: int, deadline_s: float) -> TransferReply:
-        # The lead passes through "nobody known" on its way; only time tells that it comes to nothing.
+    async def _wait_for_leader(self, view: View, to: int, deadline_s: float) -> TransferReply:
+        # The group is briefly leaderless during a transfer, so only a timeout can detect a failure.
         while view.leader != to:
             if self._clock.monotonic_s() >= deadline_s:
                 return TransferReply(
                     "refused", detail=f"the other replica did not take over within {TRANSFER_WAIT_S:g} s"
                 )
-            await asyncio.sleep(_LOOK_AGAIN_S)
+            await asyncio.sleep(_POLL_S)
         return TransferReply("moved", leader=to, term=view.term)
 
 
@@ -240,4 +239,4 @@ def _decoded(decoder: msgspec.msgpack.Decoder[T], payload: bytes) -> T:
     try:
         return decoder.decode(payload)
     except msgspec.MsgspecError as error:
-        raise ThemisServerError(ErrorCode.INVALID_BODY, f"the call cannot be read: {error}") from None
+        raise ThemisServerError(ErrorCode.INVALID_BODY, f"cannot decode the request: {error}") from None

@@ -1,7 +1,7 @@
-"""A shard as its operator sees it, put together from what the topology wants and what the nodes say. Pure.
+"""Assembles the state of a shard for operators from the topology and the nodes' status responses. Pure.
 
-Three sources: the topology says which replicas there shall be, the leader which there are and how far each is, and each
-node what its own replica does. Any of the latter may be missing; then what only it could have said is missing too.
+The topology gives the desired replicas, the leader gives the actual ones and their progress, and each node gives the
+state of its own replica. Fields that depend on a missing response are None.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ ReplicaRaftState: TypeAlias = Literal["leader", "follower", "candidate", "learne
 
 
 class ReplicaState(NamedTuple):
-    """A replica of a shard; None stands for what is not known."""
+    """The state of one replica; None means unknown."""
 
     node_id: str
     role: Role
@@ -30,7 +30,7 @@ class ReplicaState(NamedTuple):
 
 
 class ShardState(NamedTuple):
-    """A shard with its replicas in the order of node ids; None stands for what is not known."""
+    """The state of a shard, with its replicas ordered by node id; None means unknown."""
 
     shard_id: str
     health: Health
@@ -40,36 +40,41 @@ class ShardState(NamedTuple):
     replicas: tuple[ReplicaState, ...]
 
 
-Told: TypeAlias = Mapping[str, Mapping[int, GroupStatus] | None]
-"""What each node that was asked said of its groups, by group; None: it did not answer."""
+StatusByNode: TypeAlias = Mapping[str, Mapping[int, GroupStatus] | None]
+"""The group statuses returned by each queried node; None for a node that did not respond."""
 
 
 def assemble(
-    topology: Topology, shard_id: str, group: int, wanted: Sequence[ReplicaPlacement], leader: Leader | None, told: Told
+    topology: Topology,
+    shard_id: str,
+    group: int,
+    wanted: Sequence[ReplicaPlacement],
+    leader: Leader | None,
+    statuses: StatusByNode,
 ) -> ShardState:
-    """Put together what is known of a shard.
+    """Assemble the state of a shard.
 
     Args:
-        topology: gives the names of the nodes.
-        shard_id: the name of the shard.
-        group: its Raft group.
-        wanted: its replicas, as the topology wants them.
-        leader: who leads it as far as this node has heard; a node that says to lead in a later term is believed.
-        told: what the nodes said.
+        topology: Provides the node names.
+        shard_id: The name of the shard.
+        group: Its Raft group.
+        wanted: Its desired replicas.
+        leader: The leader known to this node; overridden by a node that claims leadership in a later term.
+        statuses: The nodes' responses.
     """
     names = {node.raft_id: node.node_id for node in topology.nodes}
-    leader, facts = _leading(group, leader, told)
-    members = None if facts is None else _members(facts, names)
-    places: dict[str, Role] = {place.node_id: place.role for place in wanted}
-    known = sorted(places.keys() | (members or places).keys())
-    end = None if facts is None else max((facts.commit, *facts.match.values()))
-    match = {} if facts is None else {names.get(raft_id, ""): index for raft_id, index in facts.match.items()}
+    leader, status = _find_leader(group, leader, statuses)
+    members = None if status is None else _members(status, names)
+    desired: dict[str, Role] = {placement.node_id: placement.role for placement in wanted}
+    known = sorted(desired.keys() | (members or desired).keys())
+    end = None if status is None else max((status.commit, *status.match.values()))
+    match = {} if status is None else {names.get(raft_id, ""): index for raft_id, index in status.match.items()}
     replicas = tuple(
         _replica(
             node_id,
-            (members or places).get(node_id, "none"),
-            places.get(node_id, "none"),
-            told.get(node_id),
+            (members or desired).get(node_id, "none"),
+            desired.get(node_id, "none"),
+            statuses.get(node_id),
             group,
             match.get(node_id),
             end,
@@ -79,32 +84,32 @@ def assemble(
     complete = all(
         replica.role == replica.wanted and replica.state not in ("absent", "unreachable") for replica in replicas
     )
-    enough = sum(place.role == "voter" for place in wanted) >= topology.voters_expected or group == 0
-    settled = None if facts is None else facts.settled and all(replica.role == replica.wanted for replica in replicas)
+    enough = sum(placement.role == "voter" for placement in wanted) >= topology.voters_expected or group == 0
+    settled = None if status is None else status.settled and all(replica.role == replica.wanted for replica in replicas)
     return ShardState(
         shard_id=shard_id,
         health="down" if leader is None else "healthy" if complete and enough else "degraded",
         leader=leader,
-        commit=None if facts is None else facts.commit,
+        commit=None if status is None else status.commit,
         settled=settled,
         replicas=replicas,
     )
 
 
-def _leading(group: int, heard: Leader | None, told: Told) -> tuple[Leader | None, GroupStatus | None]:
-    """Return who leads by the greatest term, and what that node said of the group if it answered as its leader."""
-    leader, facts = heard, None
-    for node_id, groups in told.items():
+def _find_leader(group: int, hint: Leader | None, statuses: StatusByNode) -> tuple[Leader | None, GroupStatus | None]:
+    """Return the leader with the highest term, and its status if it responded as the leader."""
+    leader, status = hint, None
+    for node_id, groups in statuses.items():
         known = None if groups is None else groups.get(group)
         if known is not None and known.role == "leader" and (leader is None or known.term >= leader.term):
-            leader, facts = Leader(node_id, known.term), known
-    return leader, facts
+            leader, status = Leader(node_id, known.term), known
+    return leader, status
 
 
-def _members(facts: GroupStatus, names: Mapping[int, str]) -> dict[str, Role]:
-    # A member that is no node of the topology any more has no name; its number still tells that it is there.
-    members: dict[str, Role] = {names.get(raft_id, f"raft-{raft_id:x}"): "learner" for raft_id in facts.learners}
-    members.update({names.get(raft_id, f"raft-{raft_id:x}"): "voter" for raft_id in facts.voters})
+def _members(status: GroupStatus, names: Mapping[int, str]) -> dict[str, Role]:
+    # A member that has left the topology has no name, so it is shown by its Raft id.
+    members: dict[str, Role] = {names.get(raft_id, f"raft-{raft_id:x}"): "learner" for raft_id in status.learners}
+    members.update({names.get(raft_id, f"raft-{raft_id:x}"): "voter" for raft_id in status.voters})
     return members
 
 
@@ -129,10 +134,10 @@ def _replica(
     )
 
 
-def raft_state(facts: GroupStatus, role: str) -> Literal["leader", "follower", "candidate", "learner"]:
+def raft_state(status: GroupStatus, role: str) -> Literal["leader", "follower", "candidate", "learner"]:
     """Return the state of a replica as operators name it: a learner follows, but is called one."""
-    if facts.role == "leader":
+    if status.role == "leader":
         return "leader"
-    if facts.role in ("candidate", "pre_candidate"):
+    if status.role in ("candidate", "pre_candidate"):
         return "candidate"
     return "learner" if role == "learner" else "follower"

@@ -17,7 +17,7 @@ from themis_server.cli import machine
 from themis_server.cli.output import print_text
 
 if TYPE_CHECKING:
-    from themis_server.security.certificates import Authority, Issued
+    from themis_server.security.certificates import Authority, CertificateFiles
 
 __all__ = ["dev"]
 
@@ -167,6 +167,6 @@ def _ensure_client_files(authority: Authority, directory: Path) -> Path:
     from themis_server.security import certificates
 
     if not (directory / f"{_CLIENT}.p12").exists():
-        issued: Issued = certificates.issue_client(authority, _CLIENT, directory, now=datetime.now(UTC))
+        issued: CertificateFiles = certificates.issue_client(authority, _CLIENT, directory, now=datetime.now(UTC))
         certificates.write_pkcs12(issued, directory / f"{_CLIENT}.p12", _PASSPHRASE)
     return directory

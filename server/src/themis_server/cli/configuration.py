@@ -9,7 +9,7 @@ import sys
 from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_config
 from themis_server.config import Config, ConfigError, load_with_origins, render_toml, warnings
-from themis_server.security.configured import try_tls_files
+from themis_server.security.preflight import check_tls_files
 
 __all__ = ["check_file", "print_config"]
 
@@ -20,7 +20,7 @@ def check_file(arguments: argparse.Namespace) -> int:
     """Validate a configuration file and print the result."""
     try:
         loaded = load_with_origins(arguments.file, os.environ, {})
-        notes = (*loaded.notes, *try_tls_files(loaded.config))
+        notes = (*loaded.notes, *check_tls_files(loaded.config))
     except ConfigError as error:
         print(error, file=sys.stderr)
         return _EXIT_FAILURE

@@ -8,7 +8,7 @@ import sys
 from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError
 from themis_server.errors import StartRefusedError
-from themis_server.security.configured import try_tls_files
+from themis_server.security.preflight import check_tls_files
 
 __all__ = ["run"]
 
@@ -19,7 +19,7 @@ def run(arguments: argparse.Namespace) -> int:
     """Start a node and return its exit code when it has stopped."""
     try:
         loaded = load_config(arguments)
-        notes = (*loaded.notes, *try_tls_files(loaded.config))
+        notes = (*loaded.notes, *check_tls_files(loaded.config))
         # Importing the node is slow, so configuration errors are reported first.
         from themis_server.main import run as run_node
 

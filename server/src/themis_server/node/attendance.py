@@ -11,7 +11,7 @@ from concurrent.futures import Future
 from typing import Final
 
 from themis_server.observability.log import get_logger
-from themis_server.observability.looplag import Periodic
+from themis_server.observability.looplag import PeriodicTask
 from themis_server.replication.thread import DriverThread
 
 _EVERY_S: Final = 0.25
@@ -27,7 +27,7 @@ class Attendance:
         self._thread = thread
         self._every_s = every_s
         self._signs = 0
-        self._signing = Periodic("attendance", every_s, self._sign)
+        self._signing = PeriodicTask("attendance", every_s, self._sign)
         self._looking: Future[None] | None = None
 
     def start(self) -> None:

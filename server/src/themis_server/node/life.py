@@ -69,7 +69,7 @@ from themis_server.node.wayback import keep, let_go
 from themis_server.node.wellness import Wellness
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import LogHandler, get_logger
-from themis_server.observability.looplag import Periodic
+from themis_server.observability.looplag import PeriodicTask
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group
@@ -142,7 +142,7 @@ class Node:
             listener.close()
             await self._give_up()
             raise
-        self._housekeeper = Periodic("housekeeping", _HOUSEKEEPING_S, self._housekeep)
+        self._housekeeper = PeriodicTask("housekeeping", _HOUSEKEEPING_S, self._housekeep)
         self._housekeeper.start()
         self._monitors.start()
         self._attendance.start()

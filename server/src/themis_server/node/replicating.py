@@ -18,7 +18,7 @@ from themis_server.node.hosting import Groups
 from themis_server.node.observing import DriverObserver
 from themis_server.node.peering import PeerPort
 from themis_server.node.stores import Stores
-from themis_server.observability.log import get_logger, last_words
+from themis_server.observability.log import get_logger, write_final_message
 from themis_server.peer import PeerAddress
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group
@@ -41,7 +41,7 @@ class Watched(Protocol):
         """Tell of changes, in order."""
         ...
 
-    def replaced(self) -> None:
+    def on_snapshot_installed(self) -> None:
         """Tell that a snapshot took the place of everything."""
         ...
 
@@ -161,7 +161,7 @@ class Replicating:
         self._observer.take()
         if self._metadata is not None:
             if replaced:
-                self._metadata.replaced()
+                self._metadata.on_snapshot_installed()
             if changes:
                 self._metadata.publish(changes)
         self.pending.settle(completions)
@@ -181,5 +181,5 @@ def _not_done(error: BaseException | None) -> None:
 def fatal(error: BaseException) -> None:
     """End the process at once: after a failed sync, or damage, nothing that this process says could be trusted."""
     _log.error("node.fatal", exc=error)
-    last_words(f"themis-server: stopped at once: {type(error).__name__}: {error}")
+    write_final_message(f"themis-server: stopped at once: {type(error).__name__}: {error}")
     os._exit(_FATAL_EXIT)

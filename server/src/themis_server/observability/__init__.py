@@ -1,14 +1,14 @@
-"""Logs and metrics: what a node says about itself.
+"""The logs and metrics of a node.
 
-Its one job is to make saying cheap: a metric is a plain number in memory that its one writer changes, a log call below
-the level costs a comparison. Invariant: no secret leaves through here, and a failing measurement never fails a request.
-It knows no other part of the server; who has figures hands in a function that reads them.
+Both are designed to be cheap: a metric is a plain number with a single writer, and a log call below the configured
+level costs one comparison. Invariants: no secret is logged or exported, and a failed measurement never fails a request.
+This package imports no other part of the server; components pass in functions that read their statistics.
 
-    metrics      counters, gauges, histograms and the registry that holds them
-    exposition   the registry as Prometheus text
-    catalogue    every metric the node has, with its help; the reference page is rendered from it
-    instruments  the metric objects themselves, under the names the code uses
-    series       the last fifteen minutes of latency and throughput
-    looplag, process, rocksdb   what feeds them
-    log, logformat, redaction   structured logs; logwriter has them written by a thread of its own
+    metrics                           counters, gauges, histograms and their registry
+    exposition                        the Prometheus text format
+    definitions, cluster_definitions  the name and help of every metric; the reference page is generated from them
+    instruments, cluster              the metric objects that the code updates
+    history, sampling                 seven days of key metrics for the console
+    monitors, looplag, process, rocksdb   the collectors
+    log, logformat, logwriter, redaction  structured logging
 """

@@ -1,19 +1,19 @@
-"""The metric objects of a node among others: see `cluster_catalogue`."""
+"""The metric objects for replication, peers and cluster health; `cluster_definitions` defines them."""
 
 from __future__ import annotations
 
 from typing import Final
 
-from themis_server.observability import cluster_catalogue as catalogue
+from themis_server.observability import cluster_definitions as catalogue
 from themis_server.observability.metrics import Registry
 
 __all__ = ["ClusterInstruments"]
 
 
 class ClusterInstruments:
-    """A metric with labels is a family; one without is the object itself.
+    """The cluster metrics. A metric with labels is a family; one without is the metric object itself.
 
-    Families have no children before there is something to show, so a node without a peer port shows none of theirs.
+    Children are created on first use, so a node without a peer port exports none of these families.
     """
 
     def __init__(self, registry: Registry) -> None:
@@ -26,7 +26,7 @@ class ClusterInstruments:
         self.elections: Final = counter(catalogue.ELECTIONS).labels()
         self.replication_lag_entries: Final = gauge(catalogue.REPLICATION_LAG)
         self.reachable_lag_entries: int | None = None
-        """For the history alone: the most that a reachable follower lacks; None if there is none."""
+        """The greatest lag of a reachable follower, or None if there is none; used only by the history."""
         self.proven_age_seconds: Final = gauge(catalogue.PROVEN_AGE)
         self.log_retained_bytes: Final = gauge(catalogue.LOG_RETAINED_BYTES).labels()
         self.log_retained_entries: Final = gauge(catalogue.LOG_RETAINED_ENTRIES).labels()

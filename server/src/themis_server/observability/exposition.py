@@ -1,4 +1,4 @@
-"""The registry as Prometheus text, format 0.0.4.
+"""Renders the metric registry in the Prometheus text format, version 0.0.4.
 
 Source: https://prometheus.io/docs/instrumenting/exposition_formats/
 """
@@ -23,15 +23,15 @@ def render(registry: Registry, on_failure: Callable[[str, Exception], None]) -> 
     """Return the body of GET /metrics.
 
     Args:
-        registry: what to show.
-        on_failure: called with a name and the exception when a hook or a gauge's function fails. That figure is left
-            out and the others are shown: a scrape must work best when a part of the node is ill.
+        registry: The metrics to render.
+        on_failure: Called with a name and the exception when a hook or a gauge callback fails. Only that metric is
+            omitted, since scrapes matter most when part of the node is failing.
     """
     for hook in registry.hooks():
         try:
             hook()
-        except Exception as failed:
-            on_failure(getattr(hook, "__qualname__", repr(hook)), failed)
+        except Exception as error:
+            on_failure(getattr(hook, "__qualname__", repr(hook)), error)
     lines: list[str] = []
     for family in registry.families():
         samples = list(_samples(family, on_failure))
@@ -51,8 +51,8 @@ def _samples(family: AnyFamily, on_failure: Callable[[str, Exception], None]) ->
             continue
         try:
             value = _current(child)
-        except Exception as failed:
-            on_failure(name, failed)
+        except Exception as error:
+            on_failure(name, error)
         else:
             yield f"{name}{{{pairs}}} {_number(value)}" if pairs else f"{name} {_number(value)}"
 
@@ -63,15 +63,15 @@ def _current(child: Counter | Gauge) -> float:
 
 def _histogram_samples(name: str, pairs: str, child: Histogram) -> Iterator[str]:
     prefix = f"{name}_bucket{{{pairs}," if pairs else f"{name}_bucket{{"
-    reached = 0
+    cumulative = 0
     for bound, count in zip(child.bounds, child.counts, strict=False):
-        reached += count
-        yield f'{prefix}le="{_number(bound)}"}} {reached}'
-    reached += child.counts[-1]
-    yield f'{prefix}le="+Inf"}} {reached}'
+        cumulative += count
+        yield f'{prefix}le="{_number(bound)}"}} {cumulative}'
+    cumulative += child.counts[-1]
+    yield f'{prefix}le="+Inf"}} {cumulative}'
     suffix = f"{{{pairs}}}" if pairs else ""
     yield f"{name}_sum{suffix} {_number(child.sum)}"
-    yield f"{name}_count{suffix} {reached}"
+    yield f"{name}_count{suffix} {cumulative}"
 
 
 def _pairs(labels: Sequence[str], values: Sequence[str]) -> str:
@@ -80,7 +80,7 @@ def _pairs(labels: Sequence[str], values: Sequence[str]) -> str:
 
 def _number(value: float) -> str:
     if isinstance(value, int):
-        return str(int(value))  # a flag is a number, too
+        return str(int(value))  # render a bool as 0 or 1
     if math.isinf(value):
         return "+Inf" if value > 0 else "-Inf"
     return "NaN" if math.isnan(value) else repr(value)

@@ -1,10 +1,10 @@
-"""What a node did in the last seven days, for everybody who has no Prometheus: the older, the coarser.
+"""Seven days of a node's key metrics at decreasing resolution, for installations without Prometheus.
 
     15 minutes    a row every 5 s
     6 hours       every minute
     7 days        every 10 minutes
 
-The rows are kept in a file from one run to the next. Each node has its own: to keep them in the cluster would fail when
+The rows are saved to a local file across restarts. They are not stored in the cluster, which may be unavailable when
 they are needed most.
 """
 
@@ -19,10 +19,10 @@ import msgspec
 
 INTERVAL_MS: Final = 5_000
 Row = tuple[int, tuple[float | None, ...]]
-"""When its time ends, in milliseconds since 1970, and the figures in the order of `FIGURES`; None: not known."""
+"""The end of the interval (milliseconds since 1970) and the values in `HISTORY_METRICS` order; None if unknown."""
 
 SPANS: Final[dict[int, int]] = {INTERVAL_MS: 180, 60_000: 360, 600_000: 1008}
-"""How many rows there are of each length of time, in milliseconds."""
+"""The number of rows retained at each resolution (in milliseconds)."""
 _MINUTE_MS: Final = 60_000
 MINUTES_MAX: Final = max([step_ms * count for step_ms, count in SPANS.items()]) // _MINUTE_MS
 
@@ -31,7 +31,7 @@ def _mean(values: Sequence[float]) -> float:
     return sum(values) / len(values)
 
 
-FIGURES: Final[dict[str, Callable[[Sequence[float]], float]]] = {
+HISTORY_METRICS: Final[dict[str, Callable[[Sequence[float]], float]]] = {
     "requests_per_s": _mean,
     "errors_per_s": _mean,
     "p50_ms": _mean,
@@ -47,7 +47,7 @@ FIGURES: Final[dict[str, Callable[[Sequence[float]], float]]] = {
     "event_loop_lag_p99_ms": max,
     "lag_entries": max,
 }
-"""The names, and what stands for several rows in a coarser one. New ones come last."""
+"""The metric names, each with the function that downsamples it. Append new ones at the end."""
 
 
 class _Stored(msgspec.Struct, array_like=True):
@@ -56,54 +56,61 @@ class _Stored(msgspec.Struct, array_like=True):
 
 
 class History:
-    """Belongs to the event loop."""
+    """Ring buffers of rows, one for each resolution. Event loop only."""
 
     def __init__(self) -> None:
         self._rows: dict[int, deque[Row]] = {step_ms: deque(maxlen=count) for step_ms, count in SPANS.items()}
-        self._waiting: dict[int, list[Row]] = {step_ms: [] for step_ms in SPANS}
-        """What goes into the next row of a coarser kind."""
+        self._pending: dict[int, list[Row]] = {step_ms: [] for step_ms in SPANS}
+        """The rows to be downsampled into the next row of each coarser resolution."""
 
     def add(self, row: Row) -> None:
-        """Take the newest row."""
+        """Append the newest row."""
         finest, *coarser = SPANS
         self._rows[finest].append(row)
         for step_ms in coarser:
-            waiting = self._waiting[step_ms]
-            if waiting and (waiting[0][0] - 1) // step_ms != (row[0] - 1) // step_ms:
-                self._rows[step_ms].append(_together(waiting, step_ms))
-                waiting.clear()
-            waiting.append(row)
+            pending = self._pending[step_ms]
+            if pending and (pending[0][0] - 1) // step_ms != (row[0] - 1) // step_ms:
+                self._rows[step_ms].append(_downsample(pending, step_ms))
+                pending.clear()
+            pending.append(row)
 
     def rows(self, minutes: int, now_ms: int) -> tuple[Row, ...]:
-        """Return the finest rows that reach back so far, the oldest first."""
+        """Return the last `minutes` at the finest resolution that covers them, oldest first."""
         begin_ms = now_ms - minutes * _MINUTE_MS
         return tuple([row for row in self._rows[step_of(minutes)] if row[0] > begin_ms])
 
-    def stored(self) -> bytes:
-        """Return all of it as it is stored."""
-        return msgspec.msgpack.encode(_Stored(list(FIGURES), {step: list(rows) for step, rows in self._rows.items()}))
+    def encode(self) -> bytes:
+        """Serialize the history."""
+        return msgspec.msgpack.encode(
+            _Stored(list(HISTORY_METRICS), {step: list(rows) for step, rows in self._rows.items()})
+        )
 
     def load(self, path: Path) -> None:
-        """Go on with what an earlier run has stored; raises `OSError` and `msgspec.MsgspecError`."""
+        """Load the history saved by an earlier run; raises `OSError` and `msgspec.MsgspecError`."""
         stored = msgspec.msgpack.decode(path.read_bytes(), type=_Stored)
         for step_ms, rows in self._rows.items():
-            rows.extend(rearranged(stored.rows.get(step_ms, []), stored.names, list(FIGURES)))
+            rows.extend(remap_columns(stored.rows.get(step_ms, []), stored.names, list(HISTORY_METRICS)))
 
 
-def rearranged(rows: Sequence[Row], names: Sequence[str], wanted: Sequence[str]) -> tuple[Row, ...]:
-    """Return rows of the figures `names` as rows of those `wanted`: another release may have others."""
-    places = [names.index(name) if name in names else None for name in wanted]
-    return tuple([(end_ms, tuple([None if at is None else values[at] for at in places])) for end_ms, values in rows])
+def remap_columns(rows: Sequence[Row], names: Sequence[str], wanted: Sequence[str]) -> tuple[Row, ...]:
+    """Convert rows from the columns `names` to the columns `wanted`; the metrics may differ between releases."""
+    positions = [names.index(name) if name in names else None for name in wanted]
+    return tuple([(end_ms, tuple([None if at is None else values[at] for at in positions])) for end_ms, values in rows])
 
 
 def step_of(minutes: int) -> int:
-    """Return for how long a row stands, in milliseconds, where one looks back so far."""
+    """Return the finest resolution, in milliseconds, that covers the last `minutes`."""
     return next(step_ms for step_ms, count in SPANS.items() if step_ms * count >= minutes * _MINUTE_MS)
 
 
-def _together(rows: Sequence[Row], step_ms: int) -> Row:
-    """Return one row for the time of several."""
+def _downsample(rows: Sequence[Row], step_ms: int) -> Row:
+    """Downsample several rows into one."""
     end_ms = ((rows[0][0] - 1) // step_ms + 1) * step_ms
     columns = zip(*[values for _, values in rows], strict=True)
     known = [[value for value in column if value is not None] for column in columns]
-    return end_ms, tuple([join(some) if some else None for join, some in zip(FIGURES.values(), known, strict=True)])
+    return end_ms, tuple(
+        [
+            aggregate(samples) if samples else None
+            for aggregate, samples in zip(HISTORY_METRICS.values(), known, strict=True)
+        ]
+    )

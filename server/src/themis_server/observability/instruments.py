@@ -1,7 +1,7 @@
-"""The metric objects of a node, under the names the code uses.
+"""The metric objects of a node, as attributes for the code that updates them.
 
-One `Instruments` is made at the start and handed to whoever measures. An operation's handler keeps its
-`OperationMetrics`; a request then costs two calls without a lookup by text.
+One `Instruments` is created at startup and passed to each component. A request handler holds its `OperationMetrics`, so
+a request costs two calls and no lookup by name.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ from bisect import bisect_left
 from typing import Final
 
 from themis_server.errors import ERRORS
-from themis_server.observability import catalogue, exposition
+from themis_server.observability import definitions, exposition
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.metrics import Counter, Distribution, Family, Gauge, Histogram, Registry
 from themis_server.observability.process import watch_process
-from themis_server.observability.rocksdb import RocksdbFigures
+from themis_server.observability.rocksdb import RocksdbMetrics
 
 __all__ = ["Instruments", "OperationMetrics"]
 
@@ -26,7 +26,7 @@ _SERVER_ERRORS: Final = sorted({error.status for error in ERRORS.values() if err
 
 
 class OperationMetrics:
-    """What is counted about the requests of one operation."""
+    """The request metrics of one API operation."""
 
     __slots__ = ("_duration", "_in_flight", "_requests", "_statuses", "operation")
 
@@ -75,41 +75,41 @@ class Instruments:
     def __init__(self, version: str) -> None:
         self.registry: Final = Registry()
         counter, gauge, histogram = self.registry.counter, self.registry.gauge, self.registry.histogram
-        self._http_requests = counter(catalogue.HTTP_REQUESTS)
-        self._http_duration = histogram(catalogue.HTTP_REQUEST_DURATION)
+        self._http_requests = counter(definitions.HTTP_REQUESTS)
+        self._http_duration = histogram(definitions.HTTP_REQUEST_DURATION)
         self._operations: dict[str, OperationMetrics] = {}
-        self.http_in_flight: Final = gauge(catalogue.HTTP_IN_FLIGHT).labels()
-        self.http_connections: Final = gauge(catalogue.HTTP_CONNECTIONS).labels()
-        self.http_connections_refused: Final = counter(catalogue.HTTP_CONNECTIONS_REFUSED).labels()
-        self.log_fsync_seconds: Final = histogram(catalogue.LOG_FSYNC).labels()
-        self.log_batch_entries: Final = histogram(catalogue.LOG_BATCH_ENTRIES).labels()
-        self.log_batch_bytes: Final = histogram(catalogue.LOG_BATCH_BYTES).labels()
-        self.apply_lag_entries: Final = gauge(catalogue.APPLY_LAG)
-        self.apply_seconds: Final = histogram(catalogue.APPLY).labels()
-        self.proposals_in_flight: Final = gauge(catalogue.PROPOSALS_IN_FLIGHT).labels()
-        self.proposal_bytes_in_flight: Final = gauge(catalogue.PROPOSAL_BYTES_IN_FLIGHT).labels()
-        self.entity_cache_hits: Final = counter(catalogue.ENTITY_CACHE_HITS).labels()
-        self.entity_cache_misses: Final = counter(catalogue.ENTITY_CACHE_MISSES).labels()
-        self.entity_cache_bytes: Final = gauge(catalogue.ENTITY_CACHE_BYTES).labels()
-        self.disk_free_bytes: Final = gauge(catalogue.DISK_FREE).labels()
-        self.disk_reserve_bytes: Final = gauge(catalogue.DISK_RESERVE).labels()
-        self.topology_epoch: Final = gauge(catalogue.TOPOLOGY_EPOCH).labels()
-        self.ready: Final = gauge(catalogue.READY).labels()
-        self.event_loop_lag_seconds: Final = histogram(catalogue.EVENT_LOOP_LAG).labels()
-        self.points_dropped: Final = counter(catalogue.POINTS_DROPPED)
-        self.queries: Final = counter(catalogue.QUERIES)
-        self.query_seconds: Final = histogram(catalogue.QUERY_SECONDS).labels()
-        self.queries_now: Final = gauge(catalogue.QUERIES_NOW)
-        self.query_workers: Final = gauge(catalogue.QUERY_WORKERS).labels()
-        self.query_memory_bytes: Final = gauge(catalogue.QUERY_MEMORY).labels()
-        self.log_records_dropped: Final = counter(catalogue.LOG_RECORDS_DROPPED).labels()
-        self.metric_failures: Final = counter(catalogue.METRIC_FAILURES).labels()
-        self.gc_collections: Final = counter(catalogue.GC_COLLECTIONS)
-        self.gc_pause_seconds: Final = histogram(catalogue.GC_PAUSE).labels()
-        self.rocksdb: Final = RocksdbFigures(self.registry)
+        self.http_in_flight: Final = gauge(definitions.HTTP_IN_FLIGHT).labels()
+        self.http_connections: Final = gauge(definitions.HTTP_CONNECTIONS).labels()
+        self.http_connections_refused: Final = counter(definitions.HTTP_CONNECTIONS_REFUSED).labels()
+        self.log_fsync_seconds: Final = histogram(definitions.LOG_FSYNC).labels()
+        self.log_batch_entries: Final = histogram(definitions.LOG_BATCH_ENTRIES).labels()
+        self.log_batch_bytes: Final = histogram(definitions.LOG_BATCH_BYTES).labels()
+        self.apply_lag_entries: Final = gauge(definitions.APPLY_LAG)
+        self.apply_seconds: Final = histogram(definitions.APPLY).labels()
+        self.proposals_in_flight: Final = gauge(definitions.PROPOSALS_IN_FLIGHT).labels()
+        self.proposal_bytes_in_flight: Final = gauge(definitions.PROPOSAL_BYTES_IN_FLIGHT).labels()
+        self.entity_cache_hits: Final = counter(definitions.ENTITY_CACHE_HITS).labels()
+        self.entity_cache_misses: Final = counter(definitions.ENTITY_CACHE_MISSES).labels()
+        self.entity_cache_bytes: Final = gauge(definitions.ENTITY_CACHE_BYTES).labels()
+        self.disk_free_bytes: Final = gauge(definitions.DISK_FREE).labels()
+        self.disk_reserve_bytes: Final = gauge(definitions.DISK_RESERVE).labels()
+        self.topology_epoch: Final = gauge(definitions.TOPOLOGY_EPOCH).labels()
+        self.ready: Final = gauge(definitions.READY).labels()
+        self.event_loop_lag_seconds: Final = histogram(definitions.EVENT_LOOP_LAG).labels()
+        self.points_dropped: Final = counter(definitions.POINTS_DROPPED)
+        self.queries: Final = counter(definitions.QUERIES)
+        self.query_seconds: Final = histogram(definitions.QUERY_SECONDS).labels()
+        self.queries_now: Final = gauge(definitions.QUERIES_NOW)
+        self.query_workers: Final = gauge(definitions.QUERY_WORKERS).labels()
+        self.query_memory_bytes: Final = gauge(definitions.QUERY_MEMORY).labels()
+        self.log_records_dropped: Final = counter(definitions.LOG_RECORDS_DROPPED).labels()
+        self.metric_failures: Final = counter(definitions.METRIC_FAILURES).labels()
+        self.gc_collections: Final = counter(definitions.GC_COLLECTIONS)
+        self.gc_pause_seconds: Final = histogram(definitions.GC_PAUSE).labels()
+        self.rocksdb: Final = RocksdbMetrics(self.registry)
         self.cluster: Final = ClusterInstruments(self.registry)
         watch_process(self.registry)
-        gauge(catalogue.BUILD_INFO).labels(version).set(1)
+        gauge(definitions.BUILD_INFO).labels(version).set(1)
 
     def operation(self, operation: str) -> OperationMetrics:
         """Return the metrics of an operationId; the same object at every call."""
@@ -126,13 +126,13 @@ class Instruments:
 
     def all_durations(self) -> Distribution:
         """Return the durations in seconds of all operations together."""
-        total = Histogram(catalogue.HTTP_REQUEST_DURATION).snapshot()
+        total = Histogram(definitions.HTTP_REQUEST_DURATION).snapshot()
         for operation in self._operations.values():
             total += operation.durations()
         return total
 
     def watch_log(self, handler: LogHandler) -> None:
-        """Show how many lines `handler` has lost."""
+        """Export the number of lines that `handler` has dropped."""
 
         def refresh() -> None:
             self.log_records_dropped.value = handler.dropped
@@ -143,6 +143,6 @@ class Instruments:
         """Return the body of GET /metrics (media type: `exposition.CONTENT_TYPE`)."""
         return exposition.render(self.registry, self._on_failure)
 
-    def _on_failure(self, name: str, failed: Exception) -> None:
+    def _on_failure(self, name: str, error: Exception) -> None:
         self.metric_failures.inc()
-        _log.warning("metric.failed", metric=name, exc=failed)
+        _log.warning("metric.failed", metric=name, exc=error)

@@ -1,9 +1,9 @@
-"""Structured logs: an event name and typed fields, `log.info("shard.opened", shard="shard_001", entries=12)`.
+"""Structured logging: an event name and typed fields, as in `log.info("shard.opened", shard="shard_001", entries=12)`.
 
-Events are constant texts (`noun.verb`) and everything that varies is a field, so events can be counted, searched and
-limited. Underneath is the standard logging module, so that foreign libraries end in the same stream. A line is made by
-the thread that logs it, which is why hot paths log nothing and noisy events go through `limited`, and written by
-another (see `logwriter`).
+Event names are constants (`noun.verb`) and all variable data goes into fields, so events can be counted, searched and
+rate-limited. It is built on the standard logging module, so third-party logs go to the same stream. Lines are formatted
+on the calling thread, so hot paths do not log and noisy events use `limited`; another thread writes them (see
+`logwriter`).
 """
 
 from __future__ import annotations
@@ -20,38 +20,38 @@ from typing import Final, Literal, TextIO, TypeAlias
 from themis_server.observability.logformat import ConsoleFormatter, JsonFormatter
 from themis_server.observability.logwriter import LogWriter
 
-__all__ = ["LogHandler", "Logger", "configure", "get_logger", "last_words", "set_level", "write_suppressed"]
+__all__ = ["LogHandler", "Logger", "configure", "get_logger", "set_level", "write_final_message", "write_suppressed"]
 
 LogFormat: TypeAlias = Literal["auto", "console", "json"]
 LogLevel: TypeAlias = Literal["debug", "info", "warning", "error"]
 
-_OWN: Final = "themis_server"
+_ROOT_LOGGER: Final = "themis_server"
 _LEVELS: Final[dict[LogLevel, int]] = {
     "debug": logging.DEBUG,
     "info": logging.INFO,
     "warning": logging.WARNING,
     "error": logging.ERROR,
 }
-_PATIENCE_S: Final = 1.0
-"""How long an end of the process waits for a reader that takes nothing."""
+_FLUSH_TIMEOUT_S: Final = 1.0
+"""How long the process waits at exit for a stalled log reader."""
 
 
 class _Limiter:
-    """Lets `burst` records of an event through per interval and counts the others."""
+    """Admits `burst` records of each event per interval and counts the suppressed ones."""
 
     def __init__(self, name: str, burst: int, interval_s: float, monotonic_s: Callable[[], float]) -> None:
         if burst < 1 or interval_s <= 0:
-            raise ValueError(f"a limit lets something through in some time: {burst} in {interval_s} s")
+            raise ValueError(f"a rate limit needs a positive burst and interval: {burst} in {interval_s} s")
         self.name = name
         self._burst = burst
         self._interval_s = interval_s
         self._monotonic_s = monotonic_s
         self._lock = threading.Lock()
-        # Event -> [end of its interval, records let through in it, records held back since the last one let through].
+        # Event -> [end of its interval, records admitted in it, records suppressed since the last admitted one].
         self._windows: dict[str, list[float]] = {}
 
     def admit(self, event: str) -> int | None:
-        """Return how many were held back since the last one that passed, or None when this one is held back too."""
+        """Return the number of records suppressed since the last admitted one, or None to suppress this one."""
         now = self._monotonic_s()
         with self._lock:
             window = self._windows.setdefault(event, [now + self._interval_s, 0, 0])
@@ -61,16 +61,16 @@ class _Limiter:
                 window[2] += 1
                 return None
             window[1] += 1
-            held_back, window[2] = int(window[2]), 0
-            return held_back
+            suppressed, window[2] = int(window[2]), 0
+            return suppressed
 
-    def take_held_back(self) -> dict[str, int]:
-        """Return the number held back by event, and start again from 0."""
+    def take_suppressed(self) -> dict[str, int]:
+        """Return and reset the suppressed counts, by event."""
         with self._lock:
-            held_back = {event: int(window[2]) for event, window in self._windows.items() if window[2]}
+            suppressed = {event: int(window[2]) for event, window in self._windows.items() if window[2]}
             for window in self._windows.values():
                 window[2] = 0
-            return held_back
+            return suppressed
 
 
 _limiters: weakref.WeakSet[_Limiter] = weakref.WeakSet()
@@ -89,22 +89,22 @@ class Logger:
         self._limiter = limiter
 
     def debug(self, event: str, /, *, exc: BaseException | None = None, **fields: object) -> None:
-        """Log what helps while developing."""
+        """Log details for developers."""
         if self._target.isEnabledFor(logging.DEBUG):
             self._emit(logging.DEBUG, event, exc, fields)
 
     def info(self, event: str, /, *, exc: BaseException | None = None, **fields: object) -> None:
-        """Log a step of normal life that an operator wants to find later."""
+        """Log a normal event that an operator may look for later."""
         if self._target.isEnabledFor(logging.INFO):
             self._emit(logging.INFO, event, exc, fields)
 
     def warning(self, event: str, /, *, exc: BaseException | None = None, **fields: object) -> None:
-        """Log what works now and should be looked at."""
+        """Log a problem that needs attention but has caused no failure yet."""
         if self._target.isEnabledFor(logging.WARNING):
             self._emit(logging.WARNING, event, exc, fields)
 
     def error(self, event: str, /, *, exc: BaseException | None = None, **fields: object) -> None:
-        """Log what does not work."""
+        """Log a failure."""
         if self._target.isEnabledFor(logging.ERROR):
             self._emit(logging.ERROR, event, exc, fields)
 
@@ -127,53 +127,53 @@ class Logger:
         if self._bound:
             fields = {**self._bound, **fields}
         if self._limiter is not None:
-            held_back = self._limiter.admit(event)
-            if held_back is None:
+            suppressed = self._limiter.admit(event)
+            if suppressed is None:
                 return
-            if held_back:
-                fields["suppressed"] = held_back
+            if suppressed:
+                fields["suppressed"] = suppressed
         exc_info = None if exc is None else (type(exc), exc, exc.__traceback__)
-        # Made here instead of by logging.Logger.info: that walks the stack for a file and line that no format shows.
+        # Built directly: logging.Logger.info would walk the stack for a file and line that no format shows.
         record = logging.LogRecord(self._target.name, level, "", 0, event, None, exc_info)
         record.fields = fields
         self._target.handle(record)
 
 
 class LogHandler(logging.Handler):
-    """Has lines written to a stream; one that cannot be is counted in `dropped`, and nobody waits for a reader."""
+    """A non-blocking handler that writes to a stream and counts unwritable lines in `dropped`."""
 
     def __init__(self, stream: TextIO, formatter: logging.Formatter) -> None:
         super().__init__()
         self.setFormatter(formatter)
-        self._writer = LogWriter(stream, self._lost)
+        self._writer = LogWriter(stream, self._format_dropped)
 
     @property
     def dropped(self) -> int:
-        """How many lines are missing."""
+        """The number of dropped lines."""
         return self._writer.lost
 
     def emit(self, record: logging.LogRecord) -> None:
-        """Make the line of a record, and hand it on."""
+        """Format a record and queue the line."""
         try:
             line = self.format(record)
-        except Exception as failed:  # a foreign record whose arguments do not fit its message
-            line = self.format(_unformattable(record, failed))
+        except Exception as error:  # a third-party record whose arguments do not match its message
+            line = self.format(_unformattable(record, error))
         self._writer.put(line)
 
-    def say(self, text: str) -> None:
-        """Have a plain text written behind all that was logged."""
-        self._writer.put(text, whatever_waits=True)
+    def write_text(self, text: str) -> None:
+        """Queue plain text after all logged lines."""
+        self._writer.put(text, force=True)
 
     def flush(self) -> None:
-        """Wait until all that was logged is written, but not for ever."""
-        self._writer.flush(_PATIENCE_S)
+        """Wait, with a timeout, until all logged lines are written."""
+        self._writer.flush(_FLUSH_TIMEOUT_S)
 
     def close(self) -> None:
-        """Take no more."""
+        """Stop accepting records."""
         self._writer.close()
         super().close()
 
-    def _lost(self, lines: int) -> str:
+    def _format_dropped(self, lines: int) -> str:
         return self.format(_record("log.dropped", logging.WARNING, __name__, lines=lines))
 
 
@@ -183,8 +183,8 @@ def _record(event: str, level: int, logger: str, **fields: object) -> logging.Lo
     return record
 
 
-def _unformattable(record: logging.LogRecord, failed: Exception) -> logging.LogRecord:
-    return _record("log.unformattable", record.levelno, record.name, message=str(record.msg), reason=repr(failed))
+def _unformattable(record: logging.LogRecord, error: Exception) -> logging.LogRecord:
+    return _record("log.unformattable", record.levelno, record.name, message=str(record.msg), reason=repr(error))
 
 
 def get_logger(name: str) -> Logger:
@@ -193,14 +193,14 @@ def get_logger(name: str) -> Logger:
 
 
 def configure(*, format: LogFormat = "auto", level: LogLevel = "info", stream: TextIO | None = None) -> LogHandler:
-    """Send all logs of the process to `stream` (standard error), replacing what was configured before.
+    """Send all logs of the process to `stream` (standard error), replacing any earlier configuration.
 
     Args:
         format: `auto` is `console` on a terminal and `json` elsewhere.
-        level: least severe level of our own events; foreign libraries never go below info.
-        stream: where to write.
+        level: The minimum level of the server's events; third-party libraries never log below info.
+        stream: Where to write.
     """
-    # Without a standard error its number would go to the next file that is opened, and lines into that.
+    # If standard error is closed, the next opened file would get its descriptor and receive the log.
     target = stream or sys.stderr or open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115
     terminal = target.isatty()
     formatter: logging.Formatter = JsonFormatter()
@@ -215,30 +215,30 @@ def configure(*, format: LogFormat = "auto", level: LogLevel = "info", stream: T
     root.addHandler(handler)
     set_level(level)
     logging.captureWarnings(True)
-    # Process and thread names are in no format; not asking for them saves a third of a record's cost.
+    # No format shows process or thread names; skipping them saves a third of a record's cost.
     logging.logThreads = logging.logProcesses = logging.logMultiprocessing = False
     return handler
 
 
 def set_level(level: LogLevel) -> None:
-    """Log what is at least so severe from now on."""
+    """Set the minimum log level."""
     logging.getLogger().setLevel(max(_LEVELS[level], logging.INFO))
-    logging.getLogger(_OWN).setLevel(_LEVELS[level])
+    logging.getLogger(_ROOT_LOGGER).setLevel(_LEVELS[level])
 
 
 def _handlers() -> list[LogHandler]:
     return [handler for handler in logging.getLogger().handlers if isinstance(handler, LogHandler)]
 
 
-def last_words(text: str) -> None:
-    """Write a plain text for a person behind all that was logged, and wait for it: the process ends at once."""
+def write_final_message(text: str) -> None:
+    """Write plain text after all logged lines and wait for it; for use just before the process exits."""
     for handler in _handlers():
-        handler.say(text)
+        handler.write_text(text)
         handler.flush()
 
 
 def write_suppressed() -> None:
-    """Log how many records every limited logger still holds back; called once when the node stops."""
+    """Log the suppressed counts of all rate-limited loggers; called once at shutdown."""
     for limiter in list(_limiters):
-        for event, count in limiter.take_held_back().items():
+        for event, count in limiter.take_suppressed().items():
             get_logger(limiter.name).warning("log.suppressed", suppressed_event=event, suppressed=count)

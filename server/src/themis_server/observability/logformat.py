@@ -1,4 +1,4 @@
-"""A log record as one line: JSON for machines, key=value for people."""
+"""Formats a log record as one line: JSON for machines, key=value for the console."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _LEVELS: Final = {
     logging.ERROR: "error",
     logging.CRITICAL: "critical",
 }
-_COLOURS: Final = {"debug": "\x1b[2m", "info": "\x1b[32m", "warning": "\x1b[33m", "error": "\x1b[31m"}
+_COLORS: Final = {"debug": "\x1b[2m", "info": "\x1b[32m", "warning": "\x1b[33m", "error": "\x1b[31m"}
 _RESET: Final = "\x1b[0m"
 _OWN_PREFIX: Final = "themis_server."
-_TAKEN: Final = frozenset({"time", "level", "logger", "event", "exception"})
+_RESERVED: Final = frozenset({"time", "level", "logger", "event", "exception"})
 _TRACEBACK_LENGTH_MAX: Final = 65_536
 _NEEDS_QUOTES: Final = frozenset(' "=\\')
 
 
 class _EventFormatter(logging.Formatter):
-    """What both formats share: the parts of a record, without secrets."""
+    """The base of both formatters: extracts the parts of a record and redacts secrets."""
 
     def _message(self, record: logging.LogRecord) -> str:
-        """Return the event; a foreign record's message is formatted and searched for secrets."""
+        """Return the event name, or the formatted and redacted message of a third-party record."""
         return record.msg if hasattr(record, "fields") else redact_text(record.getMessage())
 
     def _fields(self, record: logging.LogRecord) -> dict[str, object]:
@@ -44,15 +44,15 @@ class _EventFormatter(logging.Formatter):
         return redact_text(self.formatException(record.exc_info), _TRACEBACK_LENGTH_MAX)
 
     def _time(self, record: logging.LogRecord, pattern: str) -> str:
-        whole, milliseconds = divmod(round(record.created * 1000), 1000)
-        return f"{time.strftime(pattern, time.gmtime(whole))}.{milliseconds:03d}Z"
+        seconds, milliseconds = divmod(round(record.created * 1000), 1000)
+        return f"{time.strftime(pattern, time.gmtime(seconds))}.{milliseconds:03d}Z"
 
 
 class JsonFormatter(_EventFormatter):
     """One JSON object a line: time (RFC 3339, UTC), level, logger, event, the fields, exception."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return the line without its end."""
+        """Return the line, without a newline."""
         line: dict[str, object] = {
             "time": self._time(record, "%Y-%m-%dT%H:%M:%S"),
             "level": _LEVELS.get(record.levelno, "info"),
@@ -60,14 +60,14 @@ class JsonFormatter(_EventFormatter):
             "event": self._message(record),
         }
         for name, value in self._fields(record).items():
-            line[f"{name}_" if name in _TAKEN else name] = value
+            line[f"{name}_" if name in _RESERVED else name] = value
         exception = self._exception(record)
         if exception is not None:
             line["exception"] = exception
         try:
             return orjson.dumps(line).decode()
         except TypeError:
-            # Integers beyond 64 bits and lone surrogates: rare, so the slower encoder that takes them may do it.
+            # Integers beyond 64 bits and lone surrogates are rare; fall back to the slower encoder that accepts them.
             return json.dumps(line)
 
 
@@ -79,12 +79,12 @@ class ConsoleFormatter(_EventFormatter):
         self._colours = colours
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return the line without its end; more than one line only for a traceback."""
+        """Return the line, without a final newline; only a traceback spans several lines."""
         level = _LEVELS.get(record.levelno, "info")
-        shown = f"{level.upper():<7}"
+        label = f"{level.upper():<7}"
         if self._colours:
-            shown = f"{_COLOURS.get(level, '')}{shown}{_RESET}"
-        parts = [self._time(record, "%H:%M:%S"), shown, _plain(self._message(record))]
+            label = f"{_COLORS.get(level, '')}{label}{_RESET}"
+        parts = [self._time(record, "%H:%M:%S"), label, _plain(self._message(record))]
         parts += [f"{name}={_quoted(value)}" for name, value in self._fields(record).items()]
         parts.append(f"({record.name.removeprefix(_OWN_PREFIX)})")
         line = " ".join(parts)

@@ -1,10 +1,9 @@
-"""Lines on their way out, written by a thread of their own: who logs never waits for who reads.
+"""Writes log lines from a background thread, so that logging never blocks on the reader.
 
-    any thread --put--> lines that wait, bounded --thread--> the stream
+    any thread --put--> bounded queue --writer thread--> the stream
 
-A reader that stalls (a log driver that hangs, a terminal that was stopped) would otherwise stop the event loop. Lines
-that find no room, or cannot be written, are counted, and one line says at the place where they are missing how many
-they were.
+A stalled reader (a hung log driver, a suspended terminal) would otherwise block the event loop. Lines that do not fit
+in the queue or cannot be written are dropped, and one line at the gap reports how many.
 """
 
 from __future__ import annotations
@@ -18,95 +17,95 @@ from typing import Final, TextIO
 
 __all__ = ["LogWriter"]
 
-_WAITING_MAX: Final = 4 << 20
-"""So many characters wait for a reader: some 20,000 usual lines."""
+_QUEUED_MAX: Final = 4 << 20
+"""The queue limit in characters: about 20,000 typical lines."""
 
 
 class LogWriter:
-    """Takes lines from any thread, and writes them in their order."""
+    """Accepts lines from any thread and writes them in order."""
 
-    def __init__(self, stream: TextIO, tell_lost: Callable[[int], str], *, waiting_max: int = _WAITING_MAX) -> None:
-        """Begin to write.
+    def __init__(self, stream: TextIO, format_dropped: Callable[[int], str], *, queued_max: int = _QUEUED_MAX) -> None:
+        """Start the writer thread.
 
         Args:
-            stream: where to; if it has a descriptor, that is written to.
-            tell_lost: returns the line that says how many are missing.
-            waiting_max: how many characters may wait to be written.
+            stream: The destination; written through its descriptor if it has one.
+            format_dropped: Returns the line that reports a number of dropped lines.
+            queued_max: The queue limit in characters.
         """
         self.lost = 0
-        """How many lines were never written."""
-        self._stream = stream  # which would be closed if nobody had it any more
+        """The number of dropped lines."""
+        self._stream = stream  # hold a reference, or garbage collection would close it
         self._encoding = getattr(stream, "encoding", None) or "utf-8"
-        self._write = _way_into(stream, self._encoding)
-        self._tell_lost = tell_lost
-        self._waiting_max = waiting_max
+        self._write = _raw_writer(stream, self._encoding)
+        self._format_dropped = format_dropped
+        self._queued_max = queued_max
         self._lock = threading.RLock()  # the garbage collector may log while it is held
-        self._bell: SimpleQueue[None] = SimpleQueue()
+        self._wakeups: SimpleQueue[None] = SimpleQueue()
         self._lines: list[str] = []
         self._size = 0
-        self._refused = 0
+        self._rejected = 0
         self._torn = False
-        """Whether the last line that is out lacks its end."""
+        """Whether the last line was only partly written."""
         self._flushes: list[threading.Event] = []
-        self._rung = False
+        self._wakeup_pending = False
         self._closed = False
         threading.Thread(target=self._run, name="log", daemon=True).start()
 
-    def put(self, line: str, *, whatever_waits: bool = False) -> None:
-        """Have a line written, without its end; it is lost if too much waits already, unless `whatever_waits`."""
+    def put(self, line: str, *, force: bool = False) -> None:
+        """Queue a line (without its newline); it is dropped if the queue is full, unless `force` is set."""
         with self._lock:
-            # Behind a line that was refused none is taken before the others are out: so there is one gap, at the end.
-            full = self._refused or self._size + len(line) > self._waiting_max
-            if full and self._lines and not whatever_waits:
-                self._refused += 1
+            # After one drop, keep dropping until the queue is drained, so that there is a single gap at its end.
+            full = self._rejected or self._size + len(line) > self._queued_max
+            if full and self._lines and not force:
+                self._rejected += 1
                 self.lost += 1
                 return
             self._lines.append(line)
             self._size += len(line)
-            self._ring()
+            self._wake()
 
-    def flush(self, patience_s: float) -> bool:
-        """Wait until all that was put is written; False if that takes longer than `patience_s`."""
+    def flush(self, timeout_s: float) -> bool:
+        """Wait until all queued lines are written; return False on timeout."""
         written = threading.Event()
         with self._lock:
             self._flushes.append(written)
-            self._ring()
-        return written.wait(patience_s)
+            self._wake()
+        return written.wait(timeout_s)
 
     def close(self) -> None:
-        """Take no more; what waits is still written."""
+        """Stop accepting lines; queued lines are still written."""
         with self._lock:
             self._closed = True
-            self._ring()
+            self._wake()
 
-    def _ring(self) -> None:
-        if not self._rung:
-            self._rung = True
-            self._bell.put(None)
+    def _wake(self) -> None:
+        if not self._wakeup_pending:
+            self._wakeup_pending = True
+            self._wakeups.put(None)
 
-    # The thread
+    # The writer thread
 
     def _run(self) -> None:
-        untold = 0
+        unreported = 0
         closed = False
         while not closed:
-            self._bell.get()
+            self._wakeups.get()
             with self._lock:
                 lines, self._lines = self._lines, []
                 flushes, self._flushes = self._flushes, []
-                refused, self._refused = self._refused, 0
-                self._size, self._rung, closed = 0, False, self._closed
-            unwritten = self._put_out(lines)
+                rejected, self._rejected = self._rejected, 0
+                self._size, self._wakeup_pending, closed = 0, False, self._closed
+            unwritten = self._write_lines(lines)
             with self._lock:
                 self.lost += unwritten
-            untold += unwritten + refused
-            if untold and not self._put_out([self._tell_lost(untold)]):
-                untold = 0
+            unreported += unwritten + rejected
+            if unreported and not self._write_lines([self._format_dropped(unreported)]):
+                unreported = 0
             for written in flushes:
                 written.set()
 
-    def _put_out(self, lines: list[str]) -> int:
-        """Write lines; return how many of them could not be."""
+    def _write_lines(self, lines: list[str]) -> int:
+        """Write lines and return how many could not be written."""
         if not lines:
             return 0
         text = "\n" * self._torn + "\n".join(lines) + "\n"
@@ -117,17 +116,17 @@ class LogWriter:
                 written += self._write(data[written:])
         except (OSError, ValueError):  # ValueError: the stream is closed
             out = bytes(data[:written]).decode(self._encoding, "ignore")
-            whole = out.count("\n") - (self._torn and written > 0)
+            complete = out.count("\n") - (self._torn and written > 0)
             self._torn = not out.endswith("\n") if written else self._torn
-            return len(lines) - whole
+            return len(lines) - complete
         self._torn = False
         return 0
 
 
-def _way_into(stream: TextIO, encoding: str) -> Callable[[memoryview], int]:
-    """Return what writes bytes to a stream, and says how many it has taken.
+def _raw_writer(stream: TextIO, encoding: str) -> Callable[[memoryview], int]:
+    """Return a function that writes bytes to a stream and returns the number written.
 
-    Around its buffer where it has a descriptor: that has a lock, which the interpreter needs when it ends.
+    It bypasses the stream's buffer if there is a descriptor: the buffer has a lock that the interpreter needs at exit.
     """
     try:
         descriptor = stream.fileno()
@@ -143,7 +142,7 @@ def _way_into(stream: TextIO, encoding: str) -> Callable[[memoryview], int]:
     def write(data: memoryview) -> int:
         try:
             return os.write(descriptor, data)
-        except BlockingIOError:  # whoever else has this end of the pipe has made it so
+        except BlockingIOError:  # another user of this end of the pipe made it non-blocking
             writable = select.poll()
             writable.register(descriptor, select.POLLOUT)
             writable.poll()

@@ -1,4 +1,4 @@
-"""Tasks that look at the node from inside the event loop: how late is it, and what did the last seconds bring."""
+"""Periodic tasks on the event loop, and a monitor of the loop's scheduling delay."""
 
 from __future__ import annotations
 
@@ -9,18 +9,17 @@ from typing import Final
 from themis_server.observability.log import get_logger
 from themis_server.observability.metrics import Histogram
 
-__all__ = ["LoopLagMonitor", "Periodic"]
+__all__ = ["LoopLagMonitor", "PeriodicTask"]
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 LAG_INTERVAL_S: Final = 0.25
 
 
-class Periodic:
+class PeriodicTask:
     """Calls a function on the event loop every `interval_s` seconds until stopped.
 
-    A call that raises is logged and counted as done: a broken figure must not end the others. Late calls are not made
-    up for.
+    An exception is logged and does not stop the task. Missed calls are not made up.
     """
 
     def __init__(self, name: str, interval_s: float, call: Callable[[], None]) -> None:
@@ -30,13 +29,13 @@ class Periodic:
         self._task: asyncio.Task[None] | None = None
 
     def start(self) -> None:
-        """Begin, on the running loop."""
+        """Start on the running loop."""
         if self._task is not None:
-            raise RuntimeError(f"{self._name} runs already")
+            raise RuntimeError(f"{self._name} is already running")
         self._task = asyncio.get_running_loop().create_task(self._run(), name=self._name)
 
     async def stop(self) -> None:
-        """End and wait for the end; harmless when it does not run."""
+        """Cancel the task and wait for it; does nothing if it is not running."""
         task, self._task = self._task, None
         if task is not None:
             task.cancel()
@@ -47,26 +46,26 @@ class Periodic:
             await asyncio.sleep(self._interval_s)
             try:
                 self._call()
-            except Exception as failed:
-                _log.error("periodic.failed", task=self._name, exc=failed)
+            except Exception as error:
+                _log.error("periodic.failed", task=self._name, exc=error)
 
 
 class LoopLagMonitor:
-    """Measures how late the loop wakes a timer; whoever blocks the loop shows up here."""
+    """Measures how late the loop fires a timer, which reveals code that blocks the loop."""
 
     def __init__(self, lag_seconds: Histogram, *, interval_s: float = LAG_INTERVAL_S) -> None:
         self._lag_seconds = lag_seconds
         self._interval_s = interval_s
         self._due_s = 0.0
-        self._periodic = Periodic("loop-lag", interval_s, self._measure)
+        self._periodic = PeriodicTask("loop-lag", interval_s, self._measure)
 
     def start(self) -> None:
-        """Begin, on the running loop."""
+        """Start on the running loop."""
         self._due_s = asyncio.get_running_loop().time() + self._interval_s
         self._periodic.start()
 
     async def stop(self) -> None:
-        """End and wait for the end."""
+        """Stop and wait for the task to end."""
         await self._periodic.stop()
 
     def _measure(self) -> None:

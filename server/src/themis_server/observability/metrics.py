@@ -1,8 +1,8 @@
-"""Counters, gauges and histograms that cost next to nothing to change.
+"""Low-overhead counters, gauges and histograms, and their registry.
 
-A metric object has one writer, the event loop: its numbers are plain attributes, changed without a lock; a worker
-thread hands its measurement back to the loop. Label values are resolved once into a child object that the hot path
-keeps. From then on counting is one addition and observing is one bisect.
+A metric has one writer, the event loop, so its values are plain attributes changed without a lock; worker threads pass
+their measurements back to the loop. Label values are resolved once into a child object that the hot path holds.
+Counting is then one addition, and observing one bisect.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _CHILDREN_MAX: Final = 5_000
 
 
 class Kind(StrEnum):
-    """What a metric is to Prometheus."""
+    """The Prometheus metric type."""
 
     COUNTER = "counter"
     GAUGE = "gauge"
@@ -52,7 +52,7 @@ class Counter:
 
 
 class Gauge:
-    """A number that goes up and down, or is read from a function when somebody looks."""
+    """A number that goes up and down, or is read from a callback at each scrape."""
 
     __slots__ = ("_read", "value")
 
@@ -79,7 +79,7 @@ class Gauge:
 
 @dataclass(frozen=True, slots=True)
 class Distribution:
-    """What a histogram held at one moment: `counts[i]` observations fell into bucket `i`, the last of which is open."""
+    """A snapshot of a histogram: `counts[i]` observations fell into bucket `i`; the last bucket is unbounded."""
 
     bounds: tuple[float, ...]
     counts: tuple[int, ...]
@@ -95,7 +95,7 @@ class Distribution:
         return self._combine(other, 1)
 
     def __sub__(self, earlier: Distribution) -> Distribution:
-        """Return what came since `earlier`, a snapshot of the same histogram."""
+        """Return the observations since `earlier`, a snapshot of the same histogram."""
         return self._combine(earlier, -1)
 
     def _combine(self, other: Distribution, sign: int) -> Distribution:
@@ -162,12 +162,12 @@ class Family(Generic[Child]):
         self._children: dict[tuple[str, ...], Child] = {}
 
     def labels(self, *values: str) -> Child:
-        """Return the child of these label values, made at the first call; keep it, do not ask on a hot path."""
+        """Return the child for these label values, creating it if needed; hot paths should cache the result."""
         child = self._children.get(values)
         if child is None:
             if len(values) != len(self.spec.labels):
                 raise ValueError(f"{self.spec.name} has the labels {self.spec.labels}, not {len(values)} of them")
-            # Label values come from a closed set; somebody who puts a key or a path there is stopped here.
+            # Label values must come from a small fixed set; this catches keys or paths used as labels.
             if len(self._children) >= _CHILDREN_MAX:
                 raise ValueError(f"{self.spec.name} has more than {_CHILDREN_MAX} combinations of label values")
             child = self._children[values] = self._make(self.spec)
@@ -205,11 +205,11 @@ class Registry:
         return self._define(Family(_checked(spec, Kind.HISTOGRAM), Histogram))
 
     def before_scrape(self, hook: Callable[[], None]) -> None:
-        """Call `hook` before every scrape; it reads figures from elsewhere and sets metrics."""
+        """Call `hook` before every scrape, to copy statistics into metrics."""
         self._hooks.append(hook)
 
     def hooks(self) -> tuple[Callable[[], None], ...]:
-        """Return what is to be called before a scrape."""
+        """Return the hooks to call before a scrape."""
         return tuple(self._hooks)
 
     def families(self) -> tuple[AnyFamily, ...]:
@@ -229,5 +229,5 @@ def _checked(spec: MetricSpec, kind: Kind) -> MetricSpec:
     if kind is Kind.HISTOGRAM and (not spec.bounds or list(spec.bounds) != sorted(set(spec.bounds))):
         raise ValueError(f"{spec.name} needs bucket bounds in growing order")
     if any(math.isnan(bound) or math.isinf(bound) for bound in spec.bounds):
-        raise ValueError(f"{spec.name}: every bound is a finite number, the last bucket is open anyway")
+        raise ValueError(f"{spec.name}: bucket bounds must be finite; the last bucket is implicitly unbounded")
     return spec

@@ -1,4 +1,4 @@
-"""What observes a running node, started and stopped as one."""
+"""Starts and stops a node's background monitors together."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from themis_server.clock import Clock
 from themis_server.observability.history import INTERVAL_MS, History
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
-from themis_server.observability.looplag import LoopLagMonitor, Periodic
+from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
 from themis_server.observability.process import GcMonitor
 from themis_server.observability.sampling import Sampler
 
@@ -24,21 +24,21 @@ _log = get_logger(__name__).limited()
 
 
 class Monitors:
-    """The event loop's lag, the garbage collector's pauses and the figures of the last seven days."""
+    """The event loop lag monitor, the garbage collection monitor and the metrics history."""
 
     def __init__(self, instruments: Instruments, clock: Clock, path: Path) -> None:
-        """Prepare; `path` is the file that keeps the history from one run to the next."""
+        """Create the monitors; `path` is the file that holds the history across restarts."""
         self.history = History()
         self._path = path
-        self._saving = Lock()
+        self._save_lock = Lock()
         self._instruments = instruments
         self._clock = clock
         self._loop_lag = LoopLagMonitor(instruments.event_loop_lag_seconds)
         self._gc = GcMonitor(instruments.gc_collections, instruments.gc_pause_seconds)
-        self._periodic: list[Periodic] = []
+        self._periodic: list[PeriodicTask] = []
 
     def start(self) -> None:
-        """Begin, on the running loop."""
+        """Start on the running loop."""
         try:
             self.history.load(self._path)
         except FileNotFoundError:
@@ -47,8 +47,8 @@ class Monitors:
             _log.warning("history.unread", why=str(error))
         sampler = Sampler(self._instruments, self._clock, self.history)
         self._periodic = [
-            Periodic("history", INTERVAL_MS / 1000, sampler.sample),
-            Periodic("history-saving", _SAVED_EVERY_S, self._save_soon),
+            PeriodicTask("history", INTERVAL_MS / 1000, sampler.sample),
+            PeriodicTask("history-saving", _SAVED_EVERY_S, self._save_soon),
         ]
         for periodic in self._periodic:
             periodic.start()
@@ -56,12 +56,12 @@ class Monitors:
         self._gc.start()
 
     def _save_soon(self) -> None:
-        asyncio.get_running_loop().run_in_executor(None, self._save, self.history.stored())
+        asyncio.get_running_loop().run_in_executor(None, self._save, self.history.encode())
 
     def _save(self, stored: bytes) -> None:
-        """Write the file; it is of no more use than a look back, so a full disk is no reason to stop."""
+        """Write the history file. It is not essential, so an error such as a full disk is only logged."""
         partial = self._path.with_suffix(".partial")
-        with self._saving:  # the last one may come while another is written
+        with self._save_lock:  # the final save may overlap a periodic one
             try:
                 partial.write_bytes(stored)
                 partial.replace(self._path)
@@ -69,10 +69,10 @@ class Monitors:
                 _log.warning("history.unsaved", why=str(error))
 
     async def stop(self) -> None:
-        """End and wait for the end."""
+        """Stop the monitors and save the history."""
         self._gc.stop()
         await self._loop_lag.stop()
         for periodic in self._periodic:
             await periodic.stop()
-        if self._periodic:  # else nothing was loaded either
-            await asyncio.to_thread(self._save, self.history.stored())
+        if self._periodic:  # if never started, nothing was loaded: keep the file
+            await asyncio.to_thread(self._save, self.history.encode())

@@ -1,4 +1,4 @@
-"""What the operating system and the interpreter say about this process."""
+"""Process metrics from the operating system and the interpreter: CPU, memory, descriptors, garbage collection."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from typing import Final
 
 from msgspec import Struct
 
-from themis_server.observability import catalogue
+from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter, Family, Histogram, Registry
 
-__all__ = ["GcMonitor", "ProcessFigures", "read_process", "watch_process"]
+__all__ = ["GcMonitor", "ProcessStats", "read_process", "watch_process"]
 
 _PROC: Final = Path("/proc/self")
 _UNLIMITED: Final = resource.RLIM_INFINITY
 
 
-class ProcessFigures(Struct, frozen=True):
-    """One reading; what the platform does not tell is None."""
+class ProcessStats(Struct, frozen=True):
+    """One reading; values that the platform does not provide are None."""
 
     cpu_s: float
     rss_bytes: int | None
@@ -30,8 +30,8 @@ class ProcessFigures(Struct, frozen=True):
     max_fds: int | None
 
 
-def read_process() -> ProcessFigures:
-    """Read the figures now; costs some tens of microseconds, more with thousands of open files."""
+def read_process() -> ProcessStats:
+    """Read the statistics; takes tens of microseconds, more with thousands of open files."""
     usage = resource.getrusage(resource.RUSAGE_SELF)
     limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     rss: int | None = None
@@ -43,7 +43,7 @@ def read_process() -> ProcessFigures:
         virtual, rss = int(size) * page_bytes, int(resident) * page_bytes
         # The listing itself holds one descriptor open.
         open_fds = len(os.listdir(_PROC / "fd")) - 1
-    return ProcessFigures(
+    return ProcessStats(
         cpu_s=usage.ru_utime + usage.ru_stime,
         rss_bytes=rss,
         virtual_bytes=virtual,
@@ -53,21 +53,21 @@ def read_process() -> ProcessFigures:
 
 
 def watch_process(registry: Registry) -> None:
-    """Show the process' figures at every scrape."""
-    cpu = registry.counter(catalogue.PROCESS_CPU).labels()
+    """Export the process statistics at every scrape."""
+    cpu = registry.counter(definitions.PROCESS_CPU).labels()
     gauges = {
-        "rss_bytes": registry.gauge(catalogue.PROCESS_RSS),
-        "virtual_bytes": registry.gauge(catalogue.PROCESS_VIRTUAL),
-        "open_fds": registry.gauge(catalogue.PROCESS_OPEN_FDS),
-        "max_fds": registry.gauge(catalogue.PROCESS_MAX_FDS),
+        "rss_bytes": registry.gauge(definitions.PROCESS_RSS),
+        "virtual_bytes": registry.gauge(definitions.PROCESS_VIRTUAL),
+        "open_fds": registry.gauge(definitions.PROCESS_OPEN_FDS),
+        "max_fds": registry.gauge(definitions.PROCESS_MAX_FDS),
     }
-    registry.gauge(catalogue.PROCESS_START_TIME).labels().set(_start_time_s())
+    registry.gauge(definitions.PROCESS_START_TIME).labels().set(_start_time_s())
 
     def refresh() -> None:
-        figures = read_process()
-        cpu.value = figures.cpu_s
+        stats = read_process()
+        cpu.value = stats.cpu_s
         for name, family in gauges.items():
-            value: int | None = getattr(figures, name)
+            value: int | None = getattr(stats, name)
             if value is not None:
                 family.labels().set(value)
 
@@ -92,11 +92,11 @@ class GcMonitor:
         self._began_s = 0.0
 
     def start(self) -> None:
-        """Begin to watch the interpreter's collector."""
+        """Start observing the garbage collector."""
         gc.callbacks.append(self._observe)
 
     def stop(self) -> None:
-        """End; harmless when it was not started."""
+        """Stop; does nothing if not started."""
         if self._observe in gc.callbacks:
             gc.callbacks.remove(self._observe)
 

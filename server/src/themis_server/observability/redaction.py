@@ -1,8 +1,8 @@
-"""Keeps secrets out of the logs.
+"""Redacts secrets from log records.
 
-Two nets: a field whose name says that it holds a secret is hidden whatever it contains, and every text is searched for
-the shapes in which secrets travel (an Authorization value, a password in a URL or a query, a private key). The first
-net is the one to rely on; the second catches what foreign libraries put into messages and tracebacks.
+There are two layers. A field whose name suggests a secret is hidden regardless of its value; this is the layer to rely
+on. In addition, every string is searched for common secret patterns (an Authorization value, a password in a URL or
+query string, a private key), which catches secrets in third-party messages and tracebacks.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ __all__ = ["HIDDEN", "redact_fields", "redact_text"]
 
 HIDDEN: Final = "(redacted)"
 
-# Names are compared without case and with `-` as `_`. A name that ends in "key" is hidden unless it is one of ours that
-# holds no secret: a new kind of key is then hidden until somebody decides otherwise.
+# Names are compared case-insensitively, with `-` as `_`. Any name ending in "key" is hidden unless it is listed as
+# harmless, so a new kind of key is hidden by default.
 _SECRET_NAME: Final = re.compile(
     r"authorization|password|passwd|passphrase|secret|credential|cookie|(^|_)(api_?)?token$|key$|(^|_)pem$"
 )
@@ -36,7 +36,7 @@ _SECRET_TEXT: Final = re.compile(
     re.IGNORECASE | re.VERBOSE | re.DOTALL,
 )
 _QUICK: Final = re.compile(r"[:=]|-----|bearer |basic |digest ", re.IGNORECASE)
-# A log line is for reading: what is longer is cut, so that no request can fill the disk through the log.
+# Longer strings are truncated, so that no request can fill the disk through the log.
 TEXT_LENGTH_MAX: Final = 8_192
 _ITEMS_MAX: Final = 256
 _DEPTH_MAX: Final = 8

@@ -1,34 +1,34 @@
-"""RocksDB's own figures as metrics; it gets a function that reads a property and knows no database."""
+"""Exports RocksDB's properties as metrics, through a callback that reads a property."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from typing import Final
 
-from themis_server.observability import catalogue
+from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter, Family, Gauge, Kind, MetricSpec, Registry
 
-__all__ = ["PROPERTIES", "RocksdbFigures"]
+__all__ = ["PROPERTIES", "RocksdbMetrics"]
 
 # Source: include/rocksdb/db.h, DB::Properties. All of these are answered from memory.
 PROPERTIES: Final[dict[str, MetricSpec]] = {
-    "rocksdb.estimate-num-keys": catalogue.ROCKSDB_KEYS,
-    "rocksdb.total-sst-files-size": catalogue.ROCKSDB_SST,
-    "rocksdb.estimate-live-data-size": catalogue.ROCKSDB_LIVE,
-    "rocksdb.cur-size-all-mem-tables": catalogue.ROCKSDB_MEMTABLES,
-    "rocksdb.estimate-table-readers-mem": catalogue.ROCKSDB_TABLE_READERS,
-    "rocksdb.block-cache-usage": catalogue.ROCKSDB_CACHE,
-    "rocksdb.block-cache-pinned-usage": catalogue.ROCKSDB_CACHE_PINNED,
-    "rocksdb.estimate-pending-compaction-bytes": catalogue.ROCKSDB_PENDING_COMPACTION,
-    "rocksdb.num-running-compactions": catalogue.ROCKSDB_COMPACTIONS,
-    "rocksdb.num-running-flushes": catalogue.ROCKSDB_FLUSHES,
-    "rocksdb.is-write-stopped": catalogue.ROCKSDB_STOPPED,
-    "rocksdb.background-errors": catalogue.ROCKSDB_BACKGROUND_ERRORS,
+    "rocksdb.estimate-num-keys": definitions.ROCKSDB_KEYS,
+    "rocksdb.total-sst-files-size": definitions.ROCKSDB_SST,
+    "rocksdb.estimate-live-data-size": definitions.ROCKSDB_LIVE,
+    "rocksdb.cur-size-all-mem-tables": definitions.ROCKSDB_MEMTABLES,
+    "rocksdb.estimate-table-readers-mem": definitions.ROCKSDB_TABLE_READERS,
+    "rocksdb.block-cache-usage": definitions.ROCKSDB_CACHE,
+    "rocksdb.block-cache-pinned-usage": definitions.ROCKSDB_CACHE_PINNED,
+    "rocksdb.estimate-pending-compaction-bytes": definitions.ROCKSDB_PENDING_COMPACTION,
+    "rocksdb.num-running-compactions": definitions.ROCKSDB_COMPACTIONS,
+    "rocksdb.num-running-flushes": definitions.ROCKSDB_FLUSHES,
+    "rocksdb.is-write-stopped": definitions.ROCKSDB_STOPPED,
+    "rocksdb.background-errors": definitions.ROCKSDB_BACKGROUND_ERRORS,
 }
 
 
-class RocksdbFigures:
-    """Shows the figures of the databases it is told to watch."""
+class RocksdbMetrics:
+    """Exports the statistics of the registered databases."""
 
     def __init__(self, registry: Registry) -> None:
         self._families: dict[str, Family[Counter] | Family[Gauge]] = {
@@ -39,17 +39,17 @@ class RocksdbFigures:
         registry.before_scrape(self._refresh)
 
     def watch(self, db: str, read: Callable[[str], int | None]) -> None:
-        """Show database `db` (`raft`, `data`); `read` returns an integer property, or None where there is none."""
+        """Export database `db` (`raft`, `data`); `read` returns an integer property, or None if it has none."""
         self._readers[db] = read
 
     def forget(self, db: str) -> None:
-        """Stop showing `db`; call it before the database is closed."""
+        """Stop exporting `db`; call this before closing the database."""
         self._readers.pop(db, None)
         for family in self._families.values():
             family.forget(db)
 
     def read(self, db: str) -> dict[str, int]:
-        """Return the figures of `db` by metric name without prefix (`sst_bytes`), for the admin's JSON."""
+        """Return the statistics of `db` by unprefixed metric name (`sst_bytes`), for the admin API."""
         reader = self._readers[db]
         found = {spec.name.removeprefix("themis_rocksdb_"): reader(name) for name, spec in PROPERTIES.items()}
         return {name: value for name, value in found.items() if value is not None}

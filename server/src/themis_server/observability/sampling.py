@@ -1,4 +1,4 @@
-"""Takes a row of figures for the history every few seconds: what has happened since the one before."""
+"""Samples the node's metrics every few seconds and appends a row to the history."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from themis_server.clock import Clock
-from themis_server.observability.history import FIGURES, History
+from themis_server.observability.history import HISTORY_METRICS, History
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import Distribution
 from themis_server.observability.process import read_process
@@ -15,10 +15,10 @@ _MS: Final = 1000
 
 
 class Sampler:
-    """Belongs to the event loop."""
+    """Computes each row from the change since the previous sample. Event loop only."""
 
     def __init__(self, instruments: Instruments, clock: Clock, history: History) -> None:
-        """Begin now."""
+        """Take the baseline sample."""
         self._instruments = instruments
         self._clock = clock
         self._history = history
@@ -43,7 +43,7 @@ class Sampler:
         if elapsed_s <= 0:
             return
         now, before = self._read(), self._before
-        requests, syncs, lags = [mine - theirs for mine, theirs in zip(now[:3], before[:3], strict=True)]
+        requests, syncs, lags = [current - previous for current, previous in zip(now[:3], before[:3], strict=True)]
         instruments, process = self._instruments, read_process()
         found: Mapping[str, float | None] = {
             "requests_per_s": requests.count / elapsed_s,
@@ -61,10 +61,10 @@ class Sampler:
             "event_loop_lag_p99_ms": _quantile_ms(lags, 0.99),
             "lag_entries": instruments.cluster.reachable_lag_entries,
         }
-        self._history.add((self._clock.unix_ms(), tuple([found[name] for name in FIGURES])))
+        self._history.add((self._clock.unix_ms(), tuple([found[name] for name in HISTORY_METRICS])))
         self._before, self._before_s, self._before_cpu_s = now, now_s, process.cpu_s
 
 
-def _quantile_ms(durations: Distribution, part: float) -> float | None:
-    found = durations.quantile(part)
+def _quantile_ms(durations: Distribution, quantile: float) -> float | None:
+    found = durations.quantile(quantile)
     return None if found is None else found * _MS

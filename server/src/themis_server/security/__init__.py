@@ -1,15 +1,15 @@
-"""Who may speak: certificates of nodes and clients, TLS between nodes, tokens to join.
+"""Authentication of nodes and clients: certificates, TLS contexts and join tokens.
 
-Its one job is to make and to check proofs of identity. Invariant: a private key and a token never leave through a log
-or an error message, and nothing here falls back to less than was asked for. Must not know: sockets, the topology, HTTP.
+Invariants: no private key or token appears in a log or an error message, and nothing falls back to weaker security than
+was configured. Knows nothing about sockets, the topology or HTTP.
 
-    names         what a certificate says about its holder (`themis://CLUSTER/node/NODE`)
-    certificates  makes the cluster's CA and certificates of it; the only importer of `cryptography`
-    text_files    reads files whatever byte order marks and line ends an editor gave them
-    pem           PEM files into a TLS context, or which one cannot be used and why
-    handshake     a handshake in memory
-    tls           between nodes: TLS 1.3 with a certificate on both sides
-    client_port   for clients; those that are refused are told why
-    configured    tries out all files that a configuration names
-    tokens        join tokens: made, kept as a hash, checked
+    names         the identity in a certificate (`themis://CLUSTER/node/NODE`)
+    certificates  creates the cluster's CA and issues certificates; the only importer of `cryptography`
+    text_files    reads files regardless of byte order marks and line endings
+    pem           loads PEM files into a TLS context, with precise errors
+    handshake     an in-memory TLS handshake
+    tls           mutual TLS 1.3 between nodes
+    client_port   TLS for clients, with alerts for rejected handshakes
+    preflight     checks all configured TLS files before startup
+    tokens        generates, hashes and verifies join tokens
 """

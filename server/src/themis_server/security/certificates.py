@@ -1,10 +1,10 @@
-"""Makes the cluster's certificate authority, and certificates of it for nodes and clients.
+"""Creates the cluster's certificate authority and issues node and client certificates.
 
-Certificates are X.509 with ECDSA on P-256, which every TLS library speaks. The authority is a directory with `ca.pem`
-and `ca-key.pem`; whoever holds the key decides who is a node, so it belongs on no node. A private key is written with
-mode 0600 and never over an existing file.
+Certificates are X.509 with ECDSA on P-256, which every TLS library supports. The authority is a directory with `ca.pem`
+and `ca-key.pem`. Its key can admit any node, so it must not be stored on one. Private keys are written with mode 0600
+and never overwrite a file.
 
-Only operators' commands import this module: `cryptography` costs a node 16 MiB that it has no use for.
+Only operator commands import this module: `cryptography` would cost a node 16 MiB of memory.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from themis_server.security.text_files import read_normalized
 __all__ = [
     "Authority",
     "CertificateError",
-    "Issued",
+    "CertificateFiles",
     "hosts_of",
     "issue_client",
     "issue_node",
@@ -41,10 +41,10 @@ __all__ = [
 
 CA_DAYS: Final = 3650
 NODE_DAYS: Final = 825
-"""The longest that Apple's systems accept of a server under an authority that the user added, last second included."""
+"""The longest validity, including the last second, that Apple systems accept for a server under a user-added CA."""
 
 _BACKDATED: Final = timedelta(days=1)
-"""Certificates are good from a day ago: machines' clocks differ."""
+"""Certificates are valid from one day ago, to tolerate clock skew."""
 
 _HOST_NAME: Final = re.compile(r"(\*\.)?[A-Za-z0-9_.-]+", re.ASCII)
 _CA_FILE: Final = "ca.pem"
@@ -52,7 +52,7 @@ _CA_KEY_FILE: Final = "ca-key.pem"
 
 
 class CertificateError(Exception):
-    """A certificate cannot be made or read; the message says why and names the file."""
+    """A certificate cannot be created or read; the message gives the file and the reason."""
 
 
 class Authority(NamedTuple):
@@ -64,7 +64,7 @@ class Authority(NamedTuple):
     file: Path
 
 
-class Issued(NamedTuple):
+class CertificateFiles(NamedTuple):
     """The files that a node or a client is configured with."""
 
     certificate: Path
@@ -73,16 +73,16 @@ class Issued(NamedTuple):
 
 
 def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = CA_DAYS) -> Authority:
-    """Make a certificate authority in `directory`, which is made when missing.
+    """Create a certificate authority in `directory`, which is created if missing.
 
     Args:
-        directory: where `ca.pem` and `ca-key.pem` go.
+        directory: Receives `ca.pem` and `ca-key.pem`.
         cluster: `node.cluster` of the nodes that will get certificates.
-        now: the time, with a time zone.
-        valid_days: how long the authority is good.
+        now: The current time, with a time zone.
+        valid_days: The validity period.
 
-    Raises CertificateError if there is one already: a new one would lock out every node that has a certificate of it.
-    Raises InvalidName if `cluster` cannot be the name of a cluster.
+    Raises CertificateError if one exists already, since a new one would lock out every node with a certificate from it.
+    Raises InvalidName if `cluster` is not a valid cluster name.
     """
     CertificateName(cluster, "node", "any").checked()
     if (directory / _CA_FILE).exists() or (directory / _CA_KEY_FILE).exists():
@@ -102,7 +102,7 @@ def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = C
         .add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(key.public_key()), critical=False)
         .sign(key, hashes.SHA256())
     )
-    # The key first: an authority without its key cannot be used and would only stand in the way of the next try.
+    # Write the key first: a certificate without its key is useless and would block the next attempt.
     _write(directory / _CA_KEY_FILE, _key_pem(key), private=True)
     _write(directory / _CA_FILE, _certificate_pem(certificate))
     return Authority(cluster, certificate, key, directory / _CA_FILE)
@@ -111,7 +111,7 @@ def make_ca(directory: Path, cluster: str, *, now: datetime, valid_days: int = C
 def load_ca(directory: Path) -> Authority:
     """Read the certificate authority that `make_ca` wrote into `directory`.
 
-    Raises CertificateError if there is none, or its key is readable for other users, or the two do not fit.
+    Raises CertificateError if it is missing, its key is readable by other users, or the key does not match.
     """
     file, key_file = directory / _CA_FILE, directory / _CA_KEY_FILE
     try:
@@ -129,7 +129,7 @@ def load_ca(directory: Path) -> Authority:
     if not isinstance(key, ec.EllipticCurvePrivateKey) or key.public_key() != certificate.public_key():
         raise CertificateError(f"{key_file} is not the key of {file}")
     if len(organizations) != 1:
-        raise CertificateError(f"{file} does not say of which cluster it is")
+        raise CertificateError(f"{file} does not name a cluster")
     return Authority(str(organizations[0].value), certificate, key, file)
 
 
@@ -141,25 +141,25 @@ def issue_node(
     *,
     now: datetime,
     valid_days: int = NODE_DAYS,
-) -> Issued:
-    """Make a node's key and certificate, and put them with a copy of the CA into `directory`.
+) -> CertificateFiles:
+    """Issue a node's key and certificate, and write them with a copy of the CA to `directory`.
 
     Args:
-        authority: of the node's cluster.
+        authority: The CA of the node's cluster.
         node_id: `node.id`.
-        hosts: names and addresses of the node; for clients of its HTTPS port only, nodes look at the URI.
-        directory: gets `NODE_ID.pem`, `NODE_ID-key.pem` and `ca.pem`; made when missing.
-        now: the time, with a time zone.
-        valid_days: how long the certificate is good; never longer than the authority.
+        hosts: The node's host names and addresses. Only HTTPS clients check them; nodes check the URI.
+        directory: Receives `NODE_ID.pem`, `NODE_ID-key.pem` and `ca.pem`; created if missing.
+        now: The current time, with a time zone.
+        valid_days: The validity period; capped at that of the authority.
 
-    Raises CertificateError if one of the files of the node is there already, or a host is no name.
+    Raises CertificateError if one of the node's files exists already, or a host is invalid.
     """
     return _issue(authority, CertificateName(authority.cluster, "node", node_id), hosts, directory, now, valid_days)
 
 
 def issue_client(
     authority: Authority, name: str, directory: Path, *, now: datetime, valid_days: int = NODE_DAYS
-) -> Issued:
+) -> CertificateFiles:
     """Make a client's key and certificate (`http.tls_client_ca`); the peer port does not accept it.
 
     Arguments and errors are those of `issue_node`.
@@ -167,12 +167,12 @@ def issue_client(
     return _issue(authority, CertificateName(authority.cluster, "client", name), (), directory, now, valid_days)
 
 
-def write_pkcs12(issued: Issued, file: Path, passphrase: str) -> None:
-    """Write a new file with a certificate, its key and its authority, as browsers import them.
+def write_pkcs12(issued: CertificateFiles, file: Path, passphrase: str) -> None:
+    """Write a PKCS#12 bundle of a certificate, its key and its CA, for import into a browser.
 
-    Raises CertificateError if the file is there.
+    Raises CertificateError if the file exists.
     """
-    # Apple's keychain takes no newer encryption than this one, and calls the passphrase wrong.
+    # Apple's keychain supports no newer encryption, and reports it as a wrong passphrase.
     encryption = (
         serialization.PrivateFormat.PKCS12.encryption_builder()
         .kdf_rounds(50_000)
@@ -201,12 +201,14 @@ def hosts_of(certificate: Path) -> set[str]:
 
 def _issue(
     authority: Authority, holder: CertificateName, hosts: Sequence[str], directory: Path, now: datetime, valid_days: int
-) -> Issued:
+) -> CertificateFiles:
     holder.checked()
-    issued = Issued(directory / f"{holder.name}.pem", directory / f"{holder.name}-key.pem", directory / _CA_FILE)
+    issued = CertificateFiles(
+        directory / f"{holder.name}.pem", directory / f"{holder.name}-key.pem", directory / _CA_FILE
+    )
     for file in issued[:2]:
         if file.exists() or file.name in (_CA_FILE, _CA_KEY_FILE):
-            raise CertificateError(f"{file} is there already; it is not overwritten")
+            raise CertificateError(f"{file} already exists; it is not overwritten")
     ca_pem = _certificate_pem(authority.certificate)
     if issued.ca.exists() and read_normalized(issued.ca) != ca_pem:
         raise CertificateError(f"{issued.ca} is another certificate authority; it is not overwritten")
@@ -225,11 +227,11 @@ def _issue(
     days_left = (authority.certificate.not_valid_after_utc - now) / timedelta(days=1)
     if days_left <= 0:
         raise CertificateError(f"the certificate authority {authority.file} has expired")
-    good_for = min(valid_days, days_left)
+    validity_days = min(valid_days, days_left)
     if valid_days <= NODE_DAYS:
-        good_for = min(good_for, (timedelta(days=NODE_DAYS, seconds=-1) - _BACKDATED) / timedelta(days=1))
+        validity_days = min(validity_days, (timedelta(days=NODE_DAYS, seconds=-1) - _BACKDATED) / timedelta(days=1))
     certificate = (
-        _builder(subject, authority.certificate.subject, key, now, good_for)
+        _builder(subject, authority.certificate.subject, key, now, validity_days)
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_key_usage(authority=False), critical=True)
         .add_extension(x509.ExtendedKeyUsage(purposes), critical=False)
@@ -303,7 +305,7 @@ def _write(file: Path, content: bytes, *, private: bool = False) -> None:
     try:
         descriptor = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600 if private else 0o644)
     except FileExistsError as error:
-        raise CertificateError(f"{file} is there already; it is not overwritten") from error
+        raise CertificateError(f"{file} already exists; it is not overwritten") from error
     with open(descriptor, "wb") as stream:
         stream.write(content)
         stream.flush()

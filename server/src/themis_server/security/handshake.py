@@ -1,24 +1,24 @@
-"""A TLS handshake in memory: what the other side will say of a certificate is found before anybody connects."""
+"""An in-memory TLS handshake, used to find certificate problems before any peer connects."""
 
 from __future__ import annotations
 
 import ssl
 from typing import Any, Final
 
-__all__ = ["shake_hands"]
+__all__ = ["handshake_in_memory"]
 
-_TURNS_MAX: Final = 16
+_STEPS_MAX: Final = 16
 
 
-def shake_hands(client: ssl.SSLContext, server: ssl.SSLContext, host: str | None = None) -> dict[str, Any]:
-    """Let two contexts meet; return the server's certificate as `ssl.SSLSocket.getpeercert()` gives it.
+def handshake_in_memory(client: ssl.SSLContext, server: ssl.SSLContext, host: str | None = None) -> dict[str, Any]:
+    """Run a handshake between two contexts; return the server's certificate in `getpeercert()` form.
 
     Args:
-        client: must verify the server.
-        server: shows a certificate.
-        host: whom the client wants to reach, if it looks at names.
+        client: Must verify the server.
+        server: Presents a certificate.
+        host: The host name for the client to verify, if it checks names.
 
-    Raises ssl.SSLError if one refuses the other, SSLCertVerificationError if that is for a certificate.
+    Raises ssl.SSLError if the handshake fails; SSLCertVerificationError if a certificate is the cause.
     """
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
     ends = (
@@ -26,8 +26,8 @@ def shake_hands(client: ssl.SSLContext, server: ssl.SSLContext, host: str | None
         server.wrap_bio(to_server, to_client, server_side=True),
     )
     done: set[ssl.SSLObject] = set()
-    for turn in range(_TURNS_MAX):
-        end = ends[turn % 2]
+    for step in range(_STEPS_MAX):
+        end = ends[step % 2]
         if end in done:
             continue
         try:
@@ -36,7 +36,7 @@ def shake_hands(client: ssl.SSLContext, server: ssl.SSLContext, host: str | None
         except ssl.SSLWantReadError:
             continue
     if len(done) < len(ends):
-        raise ssl.SSLError("the handshake came to no end")
-    shown = ends[0].getpeercert()
-    assert shown, "the client verifies"
-    return shown
+        raise ssl.SSLError("the handshake did not complete")
+    certificate = ends[0].getpeercert()
+    assert certificate, "the client verifies"
+    return certificate

@@ -1,10 +1,10 @@
-"""What a certificate says about its holder: one URI among its subject alternative names.
+"""The identity of a certificate's holder: one URI among its subject alternative names.
 
-    themis://CLUSTER/node/NODE_ID      a node; opens the peer port
-    themis://CLUSTER/client/NAME       a client of the HTTP port; opens no peer port
+    themis://CLUSTER/node/NODE_ID      a node; accepted on the peer port
+    themis://CLUSTER/client/NAME       a client of the HTTP port; not accepted on the peer port
 
-Nodes are known by these names and not by host names: an address may change or be shared, and who resolves a name is not
-who may be a member of the cluster.
+Nodes are identified by these URIs and not by host names: addresses may change or be shared, and control of DNS must not
+grant cluster membership.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ _SCHEME: Final = "themis:"
 
 
 class InvalidName(ValueError):
-    """A certificate does not name one holder, or a name cannot stand in a certificate."""
+    """A certificate does not identify exactly one holder, or a name is not valid in a certificate."""
 
 
 class CertificateName(NamedTuple):
-    """Who holds a certificate: `name` is a node id or a client's name."""
+    """The holder of a certificate; `name` is a node id or a client name."""
 
     cluster: str
     kind: Kind
@@ -40,7 +40,7 @@ class CertificateName(NamedTuple):
         return f"themis://{self.cluster}/{self.kind}/{self.name}"
 
     def checked(self) -> CertificateName:
-        """Return this name; raises InvalidName if its parts are not what `node.cluster` and `node.id` may be."""
+        """Return this name; raises InvalidName unless its parts are valid as `node.cluster` and `node.id`."""
         for part in (self.cluster, self.name):
             if not _PART_ONLY.fullmatch(part):
                 raise InvalidName(
@@ -58,12 +58,12 @@ def parse_uri(uri: str) -> CertificateName:
 
 
 def certificate_name(certificate: Mapping[str, object]) -> CertificateName:
-    """Return who holds a certificate.
+    """Return the holder of a certificate.
 
     Args:
-        certificate: as `ssl.SSLSocket.getpeercert()` gives it after the chain was verified.
+        certificate: The result of `ssl.SSLSocket.getpeercert()` after the chain was verified.
 
-    Raises InvalidName unless the certificate has exactly one name of the scheme `themis`.
+    Raises InvalidName unless the certificate has exactly one name with the scheme `themis`.
     """
     names = certificate.get("subjectAltName", ())
     assert isinstance(names, tuple)

@@ -1,4 +1,4 @@
-"""PEM files that settings name: loaded into a TLS context, or one plain line that names the file and what is wrong."""
+"""Loads configured PEM files into a TLS context; errors name the setting, the file and the problem in one line."""
 
 from __future__ import annotations
 
@@ -48,18 +48,18 @@ def load_authorities(context: ssl.SSLContext, authorities: PemFile) -> None:
         raise TlsFilesError(f"{authorities} has a certificate that cannot be read: {_reason(error)}") from error
 
 
-def load_pair(context: ssl.SSLContext, certificate: PemFile, key: PemFile, *, ask: bool = False) -> None:
-    """Show a certificate, with those behind it in its file, and prove it by its key.
+def load_pair(context: ssl.SSLContext, certificate: PemFile, key: PemFile, *, prompt: bool = False) -> None:
+    """Load a certificate chain and its private key.
 
-    With `ask` a passphrase is asked for on the terminal; otherwise a key may have none. Raises TlsFilesError.
+    With `prompt`, a passphrase is read from the terminal; otherwise the key must have none. Raises TlsFilesError.
     """
     chain, secret = _read(certificate, "CERTIFICATE"), _read(key, "PRIVATE KEY")
     try:
         with _as_file(chain, certificate) as chain_path, _as_file(secret, key) as key_path:
-            context.load_cert_chain(chain_path, key_path, password=None if ask else _no_passphrase)
+            context.load_cert_chain(chain_path, key_path, password=None if prompt else _no_passphrase)
     except _HasPassphrase as error:
         raise TlsFilesError(
-            f"{key} has a passphrase, and nobody is there to type it when a node restarts; write the key without one "
+            f"{key} has a passphrase, which prevents unattended restarts; write the key without one "
             f"(openssl pkey -in {key.path} -out NEW)"
         ) from error
     except (OSError, ValueError) as error:
@@ -76,7 +76,7 @@ def _no_passphrase() -> str:
 
 @contextmanager
 def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
-    """Yield the path of a file with some content, as `ssl` takes keys from files only: the original, or a copy."""
+    """Yield the path of a file with `content`, the original or a copy, since `ssl` loads keys only from files."""
     if content == Path(original.path).read_bytes():
         yield original.path
         return
@@ -87,25 +87,25 @@ def _as_file(content: bytes, original: PemFile) -> Iterator[str]:
 
 
 def _anonymous_file() -> IO[bytes]:
-    # In memory where the system can: a key does not belong on another disk.
+    # In memory where possible: a key must not be copied to another disk.
     return os.fdopen(os.memfd_create("pem"), "w+b") if hasattr(os, "memfd_create") else tempfile.TemporaryFile()
 
 
-def _read(file: PemFile, wanted: str) -> bytes:
-    """Return the text of a file, and name what OpenSSL would only call `no start line`."""
+def _read(file: PemFile, label: str) -> bytes:
+    """Read a PEM file, with specific errors where OpenSSL would only report `no start line`."""
     try:
         content = read_normalized(file.path)
     except OSError as error:
         raise TlsFilesError(f"{file} cannot be read: {error.strerror}") from error
     found = {kind.decode() for kind in _BEGIN.findall(content)}
-    if any(kind.endswith(wanted) and not kind.startswith("OPENSSH") for kind in found):
+    if any(kind.endswith(label) and not kind.startswith("OPENSSH") for kind in found):
         return content
-    what = wanted.lower()
+    description = label.lower()
     if found:
-        raise TlsFilesError(f"{file} has no {what}, but: {', '.join(sorted(found)).lower()}")
+        raise TlsFilesError(f"{file} has no {description}, but: {', '.join(sorted(found)).lower()}")
     if content.startswith(_BINARY):
         raise TlsFilesError(f"{file} is not PEM but binary (DER or PKCS#12); openssl x509, pkey or pkcs12 convert it")
-    raise TlsFilesError(f"{file} has no {what}: no line begins with -----BEGIN {wanted}-----")
+    raise TlsFilesError(f"{file} has no {description}: no line begins with -----BEGIN {label}-----")
 
 
 def _damaged(certificate: PemFile, key: PemFile) -> PemFile:

@@ -1,4 +1,4 @@
-"""Keys, certificates and tokens as editors and shells save them."""
+"""Reads keys, certificates and tokens regardless of the encoding and whitespace added by editors and shells."""
 
 from __future__ import annotations
 

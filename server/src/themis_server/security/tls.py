@@ -1,7 +1,7 @@
-"""TLS between nodes: 1.3 only, a certificate of the cluster's CA on both sides, host names not looked at.
+"""Mutual TLS between nodes: TLS 1.3 only, certificates from the cluster's CA, no host name verification.
 
-What a certificate's holder is called is checked by whoever gets the connection (`names.certificate_name`), against what
-the holder says of itself.
+The user of a connection compares the certificate's identity (`names.certificate_name`) with the one that the peer
+claims.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from themis_server.config import Node, Peer
-from themis_server.security.handshake import shake_hands
+from themis_server.security.handshake import handshake_in_memory
 from themis_server.security.names import CertificateName, InvalidName, certificate_name
 from themis_server.security.pem import PemFile, TlsFilesError, load_authorities, load_pair
 
@@ -22,39 +22,39 @@ _DAY_MS: Final = 86_400_000
 
 
 class OwnCertificate(NamedTuple):
-    """What this node's own certificate says."""
+    """The identity and expiry of this node's certificate."""
 
     name: CertificateName
     expires_ms: int
-    """When it ends, milliseconds since 1970."""
+    """Milliseconds since 1970."""
 
 
 class PeerTls:
-    """The TLS contexts of a node, for connections that it makes (`client`) and accepts (`server`).
+    """The TLS contexts for a node's outgoing (`client`) and incoming (`server`) peer connections.
 
-    Shared by all loops of the node. New files are taken by `reload`, without closing what is open.
+    Shared by all event loops of the node. Reloading the files does not close open connections.
     """
 
     __slots__ = ("_ca", "_certificate", "_key", "client", "own", "server")
 
     def __init__(self, certificate: str | Path, key: str | Path, ca: str | Path) -> None:
-        """Load PEM files, and try them on each other.
+        """Load the PEM files and verify that they work together.
 
         Args:
-            certificate: this node's certificate, with intermediate ones behind it if there are any.
-            key: its private key, without a passphrase.
-            ca: the cluster's CA; several in one file while they are being exchanged.
+            certificate: This node's certificate, followed by any intermediates.
+            key: Its private key, without a passphrase.
+            ca: The cluster's CA; several in one file during a rotation.
 
-        Raises TlsFilesError if they cannot be read, do not fit, or the certificate is not one of a node.
+        Raises TlsFilesError if they are unreadable or do not match, or the certificate is not a node certificate.
         """
         self._certificate = PemFile("peer.tls_cert", str(certificate))
         self._key = PemFile("peer.tls_key", str(key))
         self._ca = PemFile("peer.tls_ca", str(ca))
         self.server = self._context(ssl.PROTOCOL_TLS_SERVER)
-        # Without tickets nobody resumes: each connection shows its certificate anew.
+        # Disable session resumption, so that every connection presents its certificate.
         self.server.num_tickets = 0
         self.client = self._context(ssl.PROTOCOL_TLS_CLIENT)
-        self.own = _try_out(self.server, self.client, self._certificate)
+        self.own = _self_test(self.server, self.client, self._certificate)
 
     def _context(self, protocol: int) -> ssl.SSLContext:
         context = ssl.SSLContext(protocol)
@@ -79,36 +79,36 @@ def peer_tls(peer: Peer, node: Node) -> PeerTls:
     return tls
 
 
-def _try_out(server: ssl.SSLContext, client: ssl.SSLContext, file: PemFile) -> OwnCertificate:
-    """Let the certificate shake hands with itself: what peers would refuse is found at the start."""
+def _self_test(server: ssl.SSLContext, client: ssl.SSLContext, file: PemFile) -> OwnCertificate:
+    """Handshake with the node's own certificate, to detect at startup what peers would reject."""
     try:
-        shown = shake_hands(client, server)
+        certificate = handshake_in_memory(client, server)
     except ssl.SSLCertVerificationError as error:
         raise TlsFilesError(f"{file} is refused by peer.tls_ca: {error.verify_message}") from error
     except ssl.SSLError as error:
         raise TlsFilesError(f"{file} cannot be used for TLS 1.3: {error.reason or error}") from error
     try:
-        name = certificate_name(shown)
+        name = certificate_name(certificate)
     except InvalidName as error:
         raise TlsFilesError(f"{file}: {error}") from error
     if name.kind != "node":
         raise TlsFilesError(f"{file} is the certificate of a client, not of a node")
-    return OwnCertificate(name, expires_ms(shown))
+    return OwnCertificate(name, expires_ms(certificate))
 
 
 def expires_ms(certificate: object) -> int:
-    """Return when a certificate, as `getpeercert()` gives it, ends: milliseconds since 1970."""
+    """Return the expiry of a `getpeercert()` certificate, in milliseconds since 1970."""
     assert isinstance(certificate, dict)
     return ssl.cert_time_to_seconds(certificate["notAfter"]) * 1000
 
 
 def expiry_warning(holder: str, ends_ms: int, now_ms: int) -> str | None:
-    """Return a line for the log if a certificate ends within 30 days or has ended; otherwise None.
+    """Return a log warning if a certificate has expired or expires within 30 days; otherwise None.
 
     Args:
-        holder: whose certificate it is.
-        ends_ms: when it ends, milliseconds since 1970.
-        now_ms: the wall clock, milliseconds since 1970.
+        holder: Whose certificate it is.
+        ends_ms: Its expiry, in milliseconds since 1970.
+        now_ms: The wall clock, in milliseconds since 1970.
     """
     left_ms = ends_ms - now_ms
     if left_ms > _WARN_BEFORE_MS:

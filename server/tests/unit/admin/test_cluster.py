@@ -83,14 +83,14 @@ async def test_the_gravest_comes_first(cluster: Clustered) -> None:
 
     assert state.shards["shard_002"] == "down"
     assert [words in finding for words, finding in zip(
-        ("shard_002", "metadata", "node-2", "on their way"), state.findings, strict=True
+        ("shard_002", "metadata", "node-2", "moves in progress"), state.findings, strict=True
     )] == [True] * 4  # fmt: skip
 
 
 async def test_more_replicas_than_nodes_are_found(cluster: Clustered) -> None:
     await cluster.operations.set_replicas(5)
 
-    assert any("5 replicas are wanted" in finding for finding in (await cluster.operations.state()).findings)
+    assert any("the replication factor is 5" in finding for finding in (await cluster.operations.state()).findings)
 
 
 async def test_shards_with_a_single_copy_are_found(cluster: Clustered) -> None:
@@ -124,7 +124,7 @@ async def test_the_metadata_is_unsettled_while_its_new_members_have_no_vote_yet(
     state = await cluster.operations.state()
 
     assert state.unsettled == ("metadata",)
-    assert state.findings == ("1 group (metadata) whose replicas are on their way to where the topology wants them",)
+    assert state.findings == ("1 group (metadata) with replica moves in progress",)
 
 
 # Nodes
@@ -179,7 +179,7 @@ async def test_drain_and_undrain(cluster: Clustered) -> None:
     back = await cluster.operations.undrain("node-2")
 
     assert [topology.epoch for topology in (drained, again, back)] == [43, 43, 44]
-    assert cluster.operations.known("node-2").state == "up"
+    assert cluster.operations.require_node("node-2").state == "up"
 
 
 async def test_a_node_in_use_is_removed_only_by_force(cluster: Clustered) -> None:

@@ -42,16 +42,16 @@ async def test_a_token_is_good_until_it_expires(tokens: JoinTokens, clock: Manua
 async def test_a_token_is_good_for_a_day_by_default(tokens: JoinTokens, clock: ManualClock) -> None:
     made = await tokens.create()
 
-    assert made.kept.expires_ms - clock.unix_ms() == 86_400_000
+    assert made.record.expires_ms - clock.unix_ms() == 86_400_000
 
 
 async def test_a_revoked_token_is_good_no_more(tokens: JoinTokens) -> None:
     made, other = await tokens.create(60), await tokens.create(60)
 
-    await tokens.revoke(made.kept.token_id)
+    await tokens.revoke(made.record.token_id)
 
     await refused(tokens.check(made.secret), ErrorCode.JOIN_TOKEN_INVALID)
-    await refused(tokens.revoke(made.kept.token_id), ErrorCode.JOIN_TOKEN_NOT_FOUND)
+    await refused(tokens.revoke(made.record.token_id), ErrorCode.JOIN_TOKEN_NOT_FOUND)
     await tokens.check(other.secret)
 
 
@@ -73,7 +73,7 @@ async def test_what_is_no_token_is_refused(tokens: JoinTokens, secret: str) -> N
 async def test_the_oldest_comes_first(tokens: JoinTokens, clock: ManualClock) -> None:
     made = []
     for _ in range(3):
-        made.append((await tokens.create(60)).kept)
+        made.append((await tokens.create(60)).record)
         clock.advance(1)
 
     assert await tokens.live() == made

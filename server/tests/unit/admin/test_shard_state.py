@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from server.tests.unit.clustered import NAMES, RAFT, READER, topology_of_three
-from themis_server.admin.shard_state import Told, assemble
+from themis_server.admin.shard_state import StatusByNode, assemble
 from themis_server.gateway.cluster_health import Leader
 from themis_server.metadata.topology import ReplicaPlacement
 from themis_server.replication.views import GroupStatus
@@ -20,7 +20,7 @@ LEADER = GroupStatus(
 FOLLOWER = msgspec.structs.replace(LEADER, role="follower", match={}, applied=40)
 
 
-def all_say(**changed: GroupStatus | None) -> Told:
+def all_say(**changed: GroupStatus | None) -> StatusByNode:
     """Return what all nodes say, some of them something else; a node that is None does not answer."""
     said: dict[str, GroupStatus | None] = {"node-1": LEADER, **dict.fromkeys(("node-2", "node-3", READER), FOLLOWER)}
     said.update({name.replace("_", "-"): facts for name, facts in changed.items()})
@@ -75,7 +75,7 @@ def test_a_shard_with_fewer_voters_than_wanted_is_degraded() -> None:
 
 
 def test_nobody_leads_and_nobody_answers() -> None:
-    silent: Told = dict.fromkeys((*NAMES, READER))
+    silent: StatusByNode = dict.fromkeys((*NAMES, READER))
 
     state = assemble(TOPOLOGY, "shard_001", 1, PLACES, None, silent)
 

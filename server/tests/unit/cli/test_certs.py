@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives.serialization import pkcs12
 from themis_server.cli import machine, main
 from themis_server.config import load
 from themis_server.security.certificates import hosts_of
-from themis_server.security.configured import try_tls_files
+from themis_server.security.preflight import check_tls_files
 
 ADDRESSES = ["10.0.0.7", "fd00::7"]
 
@@ -27,7 +27,7 @@ def test_a_node_starts_with_what_was_made_and_others_are_told_where_it_is(capsys
     assert main(["certs", "dev", "--port", "9000"]) == 0
 
     config = load(Path("certs/server/themis.toml"), {}, {})
-    assert try_tls_files(config) == []
+    assert check_tls_files(config) == []
     assert config.http.endpoint() == "https://10.0.0.7:9000"
     assert hosts_of(Path(config.http.tls_cert)) == {*ADDRESSES, "db1", "localhost", "127.0.0.1", "::1"}
     printed = capsys.readouterr().out

@@ -154,7 +154,7 @@ class Restarting:
             "shards": {"down": self.amiss.get("down", 0), "degraded": 8},
             "unsettled": self.amiss.get("unsettled", []),
             "unreachable": self.amiss.get("unreachable"),
-            "findings": ["3 replicas are wanted, and only 1 nodes can hold one: add nodes"],
+            "findings": ["the replication factor is 3, but only 1 nodes can hold a replica: add nodes"],
         }
 
 

@@ -14,7 +14,7 @@ from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
 from themis_server.node.cluster_gauges import ClusterGauges, ClusterSources, endangered
 from themis_server.node.survey import Survey, survey
-from themis_server.observability.cluster_catalogue import CLUSTER_CATALOGUE
+from themis_server.observability.cluster_definitions import CLUSTER_METRICS
 from themis_server.observability.instruments import Instruments
 from themis_server.peer import Counters
 from themis_server.replication.dispatch import Counters as RaftCounters
@@ -124,7 +124,7 @@ def test_every_metric_of_the_cluster_is_shown(world: World) -> None:
 
     shown = {name.partition("{")[0] for name in world.look()}
 
-    assert {spec.name for spec in CLUSTER_CATALOGUE} <= shown
+    assert {spec.name for spec in CLUSTER_METRICS} <= shown
 
 
 def test_groups_are_counted_by_the_role_of_their_replica_here(world: World) -> None:

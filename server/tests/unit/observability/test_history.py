@@ -9,11 +9,11 @@ import msgspec
 import pytest
 
 from themis_server.clock import ManualClock
-from themis_server.observability.history import FIGURES, INTERVAL_MS, SPANS, History, Row, step_of
+from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, SPANS, History, Row, step_of
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.sampling import Sampler
 
-NAMES = list(FIGURES)
+NAMES = list(HISTORY_METRICS)
 
 
 def row(end_ms: int, **figures: float) -> Row:
@@ -46,7 +46,7 @@ def test_the_older_the_coarser(history: History) -> None:
 
 def test_it_is_kept_from_one_run_to_the_next(history: History, tmp_path: Path) -> None:
     path = tmp_path / "history"
-    path.write_bytes(history.stored())
+    path.write_bytes(history.encode())
     again = History()
     again.load(path)
     for minutes in (15, 360, 10_080):

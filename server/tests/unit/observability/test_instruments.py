@@ -5,7 +5,7 @@ import logging
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from themis_server.observability.catalogue import CATALOGUE
+from themis_server.observability.definitions import ALL_METRICS
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import configure
 
@@ -73,7 +73,7 @@ def test_all_operations_together_have_one_distribution() -> None:
 def test_every_metric_of_the_catalogue_is_an_instrument() -> None:
     defined = {family.spec.name for family in Instruments("0.1.0").registry.families()}
 
-    assert defined == {spec.name for spec in CATALOGUE}
+    assert defined == {spec.name for spec in ALL_METRICS}
 
 
 def test_lost_log_lines_are_shown(stream: io.StringIO) -> None:

@@ -239,5 +239,5 @@ def test_what_a_limit_still_holds_back_is_told_at_the_end(stream: io.StringIO) -
 
 @pytest.mark.parametrize(("burst", "interval_s"), [(0, 1.0), (1, 0.0)])
 def test_a_limit_lets_something_through(burst: int, interval_s: float) -> None:
-    with pytest.raises(ValueError, match="lets something through"):
+    with pytest.raises(ValueError, match="positive burst and interval"):
         LOG.limited(burst=burst, interval_s=interval_s)

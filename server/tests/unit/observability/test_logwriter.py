@@ -93,7 +93,7 @@ def test_the_last_words_find_room_whatever_waits(pipe: Pipe) -> None:
     for _ in range(3):
         writer.put(LINE)
 
-    writer.put("the end", whatever_waits=True)
+    writer.put("the end", force=True)
 
     assert pipe.read_until("lost\n").splitlines()[1:] == [LINE, "the end", "2 lost"]
 

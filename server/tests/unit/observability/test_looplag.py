@@ -7,7 +7,7 @@ import time
 import pytest
 
 from themis_server.observability.log import configure
-from themis_server.observability.looplag import LoopLagMonitor, Periodic
+from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
 from themis_server.observability.metrics import Histogram, Kind, MetricSpec
 
 LAG = MetricSpec("lag_seconds", Kind.HISTOGRAM, "Lag.", (), (0.01, 0.05, 1.0))
@@ -23,7 +23,7 @@ async def test_a_periodic_call_repeats_until_stopped() -> None:
         if calls == 3:
             thrice.set()
 
-    periodic = Periodic("test", 0.001, call)
+    periodic = PeriodicTask("test", 0.001, call)
     periodic.start()
     await asyncio.wait_for(thrice.wait(), 10)
     await periodic.stop()
@@ -45,7 +45,7 @@ async def test_a_call_that_fails_is_logged_and_the_next_one_comes(stream: io.Str
             raise RuntimeError("figure is broken")
         again.set()
 
-    periodic = Periodic("test", 0.001, call)
+    periodic = PeriodicTask("test", 0.001, call)
     periodic.start()
     await asyncio.wait_for(again.wait(), 10)
     await periodic.stop()
@@ -55,10 +55,10 @@ async def test_a_call_that_fails_is_logged_and_the_next_one_comes(stream: io.Str
 
 
 async def test_it_starts_once() -> None:
-    periodic = Periodic("test", 60, lambda: None)
+    periodic = PeriodicTask("test", 60, lambda: None)
     periodic.start()
 
-    with pytest.raises(RuntimeError, match="runs already"):
+    with pytest.raises(RuntimeError, match="already running"):
         periodic.start()
 
     await periodic.stop()

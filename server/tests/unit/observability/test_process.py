@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from themis_server.observability import catalogue
+from themis_server.observability import definitions
 from themis_server.observability.exposition import render
 from themis_server.observability.metrics import Registry
 from themis_server.observability.process import GcMonitor, read_process, watch_process
@@ -53,8 +53,8 @@ def test_they_are_read_at_every_scrape() -> None:
 
 def test_runs_of_the_garbage_collector_are_counted_while_watched() -> None:
     registry = Registry()
-    collections = registry.counter(catalogue.GC_COLLECTIONS)
-    pause = registry.histogram(catalogue.GC_PAUSE).labels()
+    collections = registry.counter(definitions.GC_COLLECTIONS)
+    pause = registry.histogram(definitions.GC_PAUSE).labels()
     monitor = GcMonitor(collections, pause)
 
     monitor.start()

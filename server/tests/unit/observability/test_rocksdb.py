@@ -6,7 +6,7 @@ import rocksdict
 
 from themis_server.observability.exposition import render
 from themis_server.observability.metrics import Registry
-from themis_server.observability.rocksdb import PROPERTIES, RocksdbFigures
+from themis_server.observability.rocksdb import PROPERTIES, RocksdbMetrics
 
 
 def fail(name: str, failed: Exception) -> None:
@@ -15,7 +15,7 @@ def fail(name: str, failed: Exception) -> None:
 
 def test_every_property_is_shown_by_database_until_it_is_forgotten() -> None:
     registry = Registry()
-    figures = RocksdbFigures(registry)
+    figures = RocksdbMetrics(registry)
     figures.watch("raft", lambda name: 1)
     figures.watch("data", lambda name: None if name == "rocksdb.block-cache-usage" else 2)
 

@@ -51,11 +51,11 @@ class Certificates:
         self.now = datetime.now(UTC)
         self.authority = certificates.make_ca(directory / "ca", cluster, now=self.now)
 
-    def issue(self, node_id: str, where: str = "nodes") -> certificates.Issued:
+    def issue(self, node_id: str, where: str = "nodes") -> certificates.CertificateFiles:
         directory = self.directory / where
         file = directory / f"{node_id}.pem"
         if file.exists():
-            return certificates.Issued(file, directory / f"{node_id}-key.pem", directory / "ca.pem")
+            return certificates.CertificateFiles(file, directory / f"{node_id}-key.pem", directory / "ca.pem")
         return certificates.issue_node(self.authority, node_id, ["127.0.0.1"], directory, now=self.now)
 
     def tls(self, node_id: str) -> PeerTls:

@@ -13,8 +13,8 @@ from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from themis_server.config import Config, Http
-from themis_server.security.configured import try_tls_files
-from themis_server.security.handshake import shake_hands
+from themis_server.security.handshake import handshake_in_memory
+from themis_server.security.preflight import check_tls_files
 
 PAGE = Path(__file__).parents[4] / "docs" / "operate" / "tls.md"
 
@@ -28,14 +28,14 @@ def test_the_openssl_example_makes_certificates_that_everybody_takes(tmp_path: P
         str(tmp_path / name) for name in ("ca.pem", "node.pem", "node.key", "app.pem", "app.key")
     )
 
-    assert try_tls_files(Config(http=Http(tls_cert=node, tls_key=node_key, tls_client_ca=ca))) == []
+    assert check_tls_files(Config(http=Http(tls_cert=node, tls_key=node_key, tls_client_ca=ca))) == []
     client, server = (ssl.SSLContext(side) for side in (ssl.PROTOCOL_TLS_CLIENT, ssl.PROTOCOL_TLS_SERVER))
     server.verify_mode = ssl.CERT_REQUIRED
     for context, certificate, key in ((client, app, app_key), (server, node, node_key)):
         context.verify_flags |= ssl.VERIFY_X509_STRICT
         context.load_verify_locations(ca)
         context.load_cert_chain(certificate, key)
-    assert shake_hands(client, server, "localhost")
+    assert handshake_in_memory(client, server, "localhost")
     shown = x509.load_pem_x509_certificate(Path(node).read_bytes())
     purposes = shown.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
     assert list(purposes) == [ExtendedKeyUsageOID.SERVER_AUTH]

@@ -21,7 +21,7 @@ from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found
-from themis_server.observability.history import FIGURES, INTERVAL_MS, MINUTES_MAX, Row, rearranged, step_of
+from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, MINUTES_MAX, Row, remap_columns, step_of
 from themis_server.observability.instruments import Instruments, OperationMetrics
 from themis_server.observability.monitors import Monitors
 from themis_server.observability.process import read_process
@@ -32,7 +32,7 @@ _encode = msgspec.json.Encoder().encode
 _DATABASES = ("raft", "data")
 HISTORY: Final = "node.history"
 NAMED_HISTORY: Final = "node.named_history"
-_UNNAMED: Final = list(FIGURES)[:13]
+_UNNAMED: Final = list(HISTORY_METRICS)[:13]
 """The figures of `node.history`: who asks that way can read no others."""
 _MINUTES_OF: Final = {"m": 1, "h": 60, "d": 1440}
 _DIGITS: Final = 3
@@ -100,10 +100,10 @@ class AdminHandlers:
         """Return the methods for other nodes: the rows of so many minutes, without and with the names of figures."""
 
         async def history(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(rearranged(self._rows(_minutes(payload)), list(FIGURES), _UNNAMED))
+            return _encode_pack(remap_columns(self._rows(_minutes(payload)), list(HISTORY_METRICS), _UNNAMED))
 
         async def named(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(_Named(list(FIGURES), self._rows(_minutes(payload))))
+            return _encode_pack(_Named(list(HISTORY_METRICS), self._rows(_minutes(payload))))
 
         return {HISTORY: history, NAMED_HISTORY: named}
 
@@ -169,7 +169,7 @@ class AdminHandlers:
     async def figures(self) -> bytes:
         """Return the figures of this node as JSON."""
         rows = self._rows(_MINUTES)
-        throughput, latency = [list(FIGURES).index(name) for name in ("requests_per_s", "p95_ms")]
+        throughput, latency = [list(HISTORY_METRICS).index(name) for name in ("requests_per_s", "p95_ms")]
         operations = sorted(self._instruments.operations(), key=lambda operation: operation.operation)
         body = models.AdminMetrics(
             node_id=self._node_id,
@@ -240,7 +240,7 @@ class AdminHandlers:
 def _rows(answer: bytes) -> tuple[Row, ...]:
     told = _told(answer)
     named = told if isinstance(told, _Named) else _Named(_UNNAMED, told)
-    return rearranged(named.rows, named.names, list(FIGURES))
+    return remap_columns(named.rows, named.names, list(HISTORY_METRICS))
 
 
 def _points(rows: Sequence[Row], at: int) -> list[models.Point]:
@@ -250,10 +250,10 @@ def _points(rows: Sequence[Row], at: int) -> list[models.Point]:
 
 
 def _history_of(node_id: str, rows: Sequence[Row]) -> models.NodeHistory:
-    columns = list(zip(*[figures for _, figures in rows], strict=True)) or [()] * len(FIGURES)
+    columns = list(zip(*[figures for _, figures in rows], strict=True)) or [()] * len(HISTORY_METRICS)
     figures = {
         name: [None if value is None else round(value, _DIGITS) for value in column]
-        for name, column in zip(FIGURES, columns, strict=True)
+        for name, column in zip(HISTORY_METRICS, columns, strict=True)
     }
     return models.NodeHistory(node_id=node_id, timestamps=[end_ms for end_ms, _ in rows], figures=_figures_of(figures))
 

@@ -80,10 +80,10 @@ class ClusterHandlers:
             shards=_counts(state.shards.values()),
             metadata=models.MetadataStatus(
                 store=state.metadata.store,  # type: ignore[arg-type]  # one of two words, by configuration
-                available=state.metadata.why_not is None,
+                available=state.metadata.unwritable_reason is None,
                 leader=None if leader is None else leader.node_id,
                 members=_places(topology.metadata),
-                why=state.metadata.why_not,
+                why=state.metadata.unwritable_reason,
             ),
             unsettled=list(state.unsettled),
             findings=list(state.findings),
@@ -188,7 +188,7 @@ class ClusterHandlers:
         call.query()
         body = decode_body(_token, await call.body(), strict=self._strict_json)
         made = await self._tokens.create(_given(body.ttl_s), _given(body.description) or "")
-        answer = models.JoinTokenCreated(token=made.secret, **_kept(made.kept))
+        answer = models.JoinTokenCreated(token=made.secret, **_kept(made.record))
         return Answer(201, _encode(answer), "Cache-Control: no-store\r\n")
 
     async def revoke_join_token(self, call: Call) -> Answer:

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 
 from themis_server.cli.output import print_text
 from themis_server.security import certificates
-from themis_server.security.certificates import Issued
+from themis_server.security.certificates import CertificateFiles
 
 
 def make_ca(options: argparse.Namespace) -> int:
@@ -53,5 +53,5 @@ def issue_client(options: argparse.Namespace) -> int:
     return print_text(_format_files(issued))
 
 
-def _format_files(issued: Issued) -> str:
+def _format_files(issued: CertificateFiles) -> str:
     return f"{issued.certificate}  certificate\n{issued.key}  private key\n{issued.ca}  CA certificate\n"

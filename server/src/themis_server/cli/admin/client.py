@@ -156,7 +156,7 @@ def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:
         load_authorities(context, PemFile("--ca", str(tls.ca)))
     if tls.certificate is not None:
         certificate = PemFile("--cert", str(tls.certificate))
-        load_pair(context, certificate, certificate if tls.key is None else PemFile("--key", str(tls.key)), ask=True)
+        load_pair(context, certificate, certificate if tls.key is None else PemFile("--key", str(tls.key)), prompt=True)
     return context
 
 

@@ -13,7 +13,7 @@ import pytest
 
 from themis_server.config.sections import Http
 from themis_server.node.serving import client_tls
-from themis_server.security.certificates import Issued, issue_client, issue_node, make_ca
+from themis_server.security.certificates import CertificateFiles, issue_client, issue_node, make_ca
 from themis_server.security.tls import PeerTls
 
 NOW = datetime.now(UTC)
@@ -38,8 +38,8 @@ class Cluster:
     """The files of a cluster that has two authorities of one name."""
 
     def __init__(self, folder: Path) -> None:
-        self.nodes: dict[str, Issued] = {}
-        self.clients: dict[str, Issued] = {}
+        self.nodes: dict[str, CertificateFiles] = {}
+        self.clients: dict[str, CertificateFiles] = {}
         self.trusted: dict[str, Path] = {"both": folder / "both.pem"}
         for name in ("old", "new"):
             authority = make_ca(folder / name, "shop", now=NOW)

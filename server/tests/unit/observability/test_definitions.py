@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from themis_server.observability.catalogue import CATALOGUE, render_reference
+from themis_server.observability.definitions import ALL_METRICS, render_reference
 from themis_server.observability.metrics import Kind, MetricSpec
 
 NAMES_OF_THE_ISSUE = {
@@ -26,13 +26,13 @@ NAMES_OF_THE_ISSUE = {
 
 
 def test_the_promised_metrics_exist_once_each() -> None:
-    names = [spec.name for spec in CATALOGUE]
+    names = [spec.name for spec in ALL_METRICS]
 
     assert set(names) >= NAMES_OF_THE_ISSUE
     assert len(names) == len(set(names))
 
 
-@pytest.mark.parametrize("spec", CATALOGUE, ids=lambda spec: spec.name)
+@pytest.mark.parametrize("spec", ALL_METRICS, ids=lambda spec: spec.name)
 def test_names_follow_the_rules(spec: MetricSpec) -> None:
     assert re.fullmatch(r"(themis|process|python)(_[a-z0-9]+)+", spec.name)
     assert spec.name.endswith("_total") == (spec.kind is Kind.COUNTER)
@@ -45,6 +45,6 @@ def test_names_follow_the_rules(spec: MetricSpec) -> None:
 def test_the_reference_explains_every_metric() -> None:
     page = render_reference()
 
-    for spec in CATALOGUE:
+    for spec in ALL_METRICS:
         assert f"| `{spec.name}` | {spec.kind} |" in page
         assert spec.help in page

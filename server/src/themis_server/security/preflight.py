@@ -1,4 +1,4 @@
-"""The TLS files that a configuration names, used as the node will use them, before it starts."""
+"""Checks the configured TLS files before startup by loading them as the node will."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ from themis_server.security.client_port import client_port, client_port_warnings
 from themis_server.security.pem import PemFile, TlsFilesError, load_authorities, load_pair
 from themis_server.security.tls import peer_tls
 
-__all__ = ["try_tls_files"]
+__all__ = ["check_tls_files"]
 
 
-def try_tls_files(config: Config) -> list[str]:
-    """Return what will keep clients away although the node starts, one plain line each.
+def check_tls_files(config: Config) -> list[str]:
+    """Return one warning for each problem that lets the node start but will lock clients out.
 
-    Raises ConfigError with all files that keep the node from starting.
+    Raises ConfigError listing all files that prevent startup.
     """
-    found, problems = [], []
+    warnings, problems = [], []
     if config.http.tls:
         try:
             client_port(config.http, lambda _: None)
-            found += client_port_warnings(config.http)
+            warnings += client_port_warnings(config.http)
         except TlsFilesError as error:
             problems.append(str(error))
     if config.peer.tls_cert:
@@ -31,17 +31,17 @@ def try_tls_files(config: Config) -> list[str]:
             problems.append(str(error))
     if config.metadata.store == "etcd":
         try:
-            _try_etcd(config.metadata)
+            _check_etcd(config.metadata)
         except TlsFilesError as error:
             problems.append(str(error))
     if problems:
         raise ConfigError(problems)
-    return found
+    return warnings
 
 
-def _try_etcd(metadata: Metadata) -> None:
+def _check_etcd(metadata: Metadata) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.set_ciphers("DEFAULT:@SECLEVEL=0")  # gRPC brings a TLS library of its own, which takes older keys
+    context.set_ciphers("DEFAULT:@SECLEVEL=0")  # gRPC has its own TLS library, which accepts older keys
     if metadata.etcd_ca:
         load_authorities(context, PemFile("metadata.etcd_ca", metadata.etcd_ca))
     if metadata.etcd_cert:

@@ -11,8 +11,8 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 
 from themis_server.config import Config, ConfigError, Http, Metadata, Node, Peer
-from themis_server.security.certificates import Issued, issue_node, make_ca
-from themis_server.security.configured import try_tls_files
+from themis_server.security.certificates import CertificateFiles, issue_node, make_ca
+from themis_server.security.preflight import check_tls_files
 from themis_server.security.text_files import read_normalized
 
 NOW = datetime.now(UTC)
@@ -28,7 +28,7 @@ class Files:
         self.good = self.issue("node-1")
         self.other = self.issue("node-2")
 
-    def issue(self, name: str, *, now: datetime = NOW, days: int = 100, host: str = "127.0.0.1") -> Issued:
+    def issue(self, name: str, *, now: datetime = NOW, days: int = 100, host: str = "127.0.0.1") -> CertificateFiles:
         return issue_node(self.authority, name, [host], self.folder, now=now, valid_days=days)
 
     def written(self, name: str, content: bytes) -> Path:
@@ -48,15 +48,15 @@ def http(certificate: Path, key: Path, ca: Path | None = None, host: str = "127.
 
 def refusal(config: Config) -> str:
     with pytest.raises(ConfigError) as refused:
-        try_tls_files(config)
+        check_tls_files(config)
     return str(refused.value)
 
 
 def test_good_files_are_nothing_to_speak_of(files: Files) -> None:
-    assert try_tls_files(Config()) == []
+    assert check_tls_files(Config()) == []
     config = http(files.good.certificate, files.good.key, files.good.ca)
     peer = Peer(tls_cert=str(files.good.certificate), tls_key=str(files.good.key), tls_ca=str(files.good.ca))
-    assert try_tls_files(Config(http=config.http, peer=peer)) == []
+    assert check_tls_files(Config(http=config.http, peer=peer)) == []
 
 
 def with_passphrase(files: Files) -> tuple[Path, str]:
@@ -142,7 +142,7 @@ def test_a_node_starts_although_clients_will_refuse_it_and_says_so(
 ) -> None:
     issued = files.issue(name, now=now, host=host)
 
-    (warning,) = try_tls_files(http(issued.certificate, issued.key))
+    (warning,) = check_tls_files(http(issued.certificate, issued.key))
 
     assert str(issued.certificate) in warning
     assert why in warning
@@ -151,7 +151,7 @@ def test_a_node_starts_although_clients_will_refuse_it_and_says_so(
 def test_an_authority_of_clients_that_has_expired_lets_nobody_in(files: Files, tmp_path: Path) -> None:
     past = make_ca(tmp_path, "themis", now=NOW - YEAR, valid_days=10)
 
-    (warning,) = try_tls_files(http(files.good.certificate, files.good.key, past.file))
+    (warning,) = check_tls_files(http(files.good.certificate, files.good.key, past.file))
 
     assert warning == f"http.tls_client_ca: {past.file} has expired: every client is refused"
 
@@ -171,7 +171,7 @@ def test_files_work_however_an_editor_has_saved_them(files: Files, how: str) -> 
         for file in (files.good.certificate, files.good.key, files.good.ca)
     ]
     peer = Peer(tls_cert=str(certificate), tls_key=str(key), tls_ca=str(ca))
-    assert try_tls_files(Config(http=http(certificate, key, ca).http, peer=peer)) == []
+    assert check_tls_files(Config(http=http(certificate, key, ca).http, peer=peer)) == []
     assert read_normalized(files.written("token", SAVED[how]("secret\n"))) == b"secret\n"
 
 
@@ -180,4 +180,4 @@ def test_every_authority_of_a_bundle_of_marked_files_is_trusted(files: Files, tm
     parts = [f"{file.read_text()}\n".encode("utf-8-sig") for file in (tmp_path / "ca.pem", files.good.ca)]
     bundle = files.written("bundle.pem", b"".join(parts))
     peer = Peer(tls_cert=str(files.good.certificate), tls_key=str(files.good.key), tls_ca=str(bundle))
-    assert try_tls_files(Config(peer=peer)) == []
+    assert check_tls_files(Config(peer=peer)) == []

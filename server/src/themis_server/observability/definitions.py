@@ -1,17 +1,17 @@
-"""Every metric of a node: its name, kind, labels, buckets and help, in one place.
+"""The definition of every node metric: name, kind, labels, buckets and help.
 
-docs/reference/metrics.md is rendered from here, so a help text says what a person who is woken at night wants to know.
-Base units (seconds, bytes), unit last, counters end in `_total`.
+docs/reference/metrics.md is generated from this module, so write help texts for an on-call operator. Names use base
+units (seconds, bytes) as a suffix, and counters end in `_total`.
 """
 
 from __future__ import annotations
 
 from typing import Final
 
-from themis_server.observability.cluster_catalogue import CLUSTER_CATALOGUE
+from themis_server.observability.cluster_definitions import CLUSTER_METRICS
 from themis_server.observability.metrics import Kind, MetricSpec
 
-__all__ = ["CATALOGUE", "render_reference"]
+__all__ = ["ALL_METRICS", "render_reference"]
 
 # 1-2-5 steps: an estimated quantile is off by at most a factor of 2.5.
 _REQUEST_SECONDS: Final = (
@@ -25,21 +25,21 @@ _COUNTS: Final = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_00
 _BYTES: Final = tuple(1 << shift for shift in range(8, 28, 2))
 
 HTTP_REQUESTS: Final = MetricSpec(
-    "themis_http_requests_total", Kind.COUNTER, "Requests answered, by operation and status.", ("operation", "status")
+    "themis_http_requests_total", Kind.COUNTER, "Completed requests, by operation and status.", ("operation", "status")
 )
 HTTP_REQUEST_DURATION: Final = MetricSpec(
     "themis_http_request_duration_seconds",
     Kind.HISTOGRAM,
-    "Time from the last header of a request to its answer being ready to be sent; long polls without their wait.",
+    "Time from a request's last header until its response is ready to send; excludes the wait of long polls.",
     ("operation",),
     _REQUEST_SECONDS,
 )
-HTTP_IN_FLIGHT: Final = MetricSpec("themis_http_requests_in_flight", Kind.GAUGE, "Requests being worked on.")
+HTTP_IN_FLIGHT: Final = MetricSpec("themis_http_requests_in_flight", Kind.GAUGE, "Requests in progress.")
 HTTP_CONNECTIONS: Final = MetricSpec("themis_http_connections", Kind.GAUGE, "Open client connections.")
 HTTP_CONNECTIONS_REFUSED: Final = MetricSpec(
     "themis_http_connections_refused_total",
     Kind.COUNTER,
-    "Connections closed at once because their address, or the node, had as many as one may have.",
+    "Connections closed immediately because the per-address or per-node connection limit was reached.",
 )
 LOG_FSYNC: Final = MetricSpec(
     "themis_log_fsync_seconds",
@@ -70,10 +70,10 @@ APPLY: Final = MetricSpec(
 PROPOSALS_IN_FLIGHT: Final = MetricSpec(
     "themis_proposals_in_flight",
     Kind.GAUGE,
-    "Writes that wait to be committed; at limits.proposals_max further ones are answered 429.",
+    "Writes waiting to be committed; at limits.proposals_max, further writes are rejected with 429.",
 )
 PROPOSAL_BYTES_IN_FLIGHT: Final = MetricSpec(
-    "themis_proposal_bytes_in_flight", Kind.GAUGE, "Bytes of writes that wait to be committed."
+    "themis_proposal_bytes_in_flight", Kind.GAUGE, "Bytes of writes waiting to be committed."
 )
 ENTITY_CACHE_HITS: Final = MetricSpec("themis_entity_cache_hits_total", Kind.COUNTER, "Entities read from memory.")
 ENTITY_CACHE_MISSES: Final = MetricSpec(
@@ -87,10 +87,10 @@ ENTITY_CACHE_BYTES: Final = MetricSpec(
 DISK_FREE: Final = MetricSpec(
     "themis_disk_free_bytes",
     Kind.GAUGE,
-    "Free space where the data directory is; below storage.disk_reserve_bytes writes are answered 507.",
+    "Free space on the data disk; below storage.disk_reserve_bytes, writes are rejected with 507.",
 )
 DISK_RESERVE: Final = MetricSpec("themis_disk_reserve_bytes", Kind.GAUGE, "storage.disk_reserve_bytes.")
-TOPOLOGY_EPOCH: Final = MetricSpec("themis_topology_epoch", Kind.GAUGE, "Epoch of the topology this node works with.")
+TOPOLOGY_EPOCH: Final = MetricSpec("themis_topology_epoch", Kind.GAUGE, "Epoch of this node's topology.")
 READY: Final = MetricSpec("themis_ready", Kind.GAUGE, "1 while GET /health/ready answers 200, otherwise 0.")
 
 _DB: Final = ("db",)
@@ -99,7 +99,7 @@ ROCKSDB_SST: Final = MetricSpec("themis_rocksdb_sst_bytes", Kind.GAUGE, "Size of
 ROCKSDB_LIVE: Final = MetricSpec(
     "themis_rocksdb_live_data_bytes", Kind.GAUGE, "Data that is neither overwritten nor deleted, estimated.", _DB
 )
-ROCKSDB_MEMTABLES: Final = MetricSpec("themis_rocksdb_memtable_bytes", Kind.GAUGE, "Size of all memory tables.", _DB)
+ROCKSDB_MEMTABLES: Final = MetricSpec("themis_rocksdb_memtable_bytes", Kind.GAUGE, "Size of all memtables.", _DB)
 ROCKSDB_TABLE_READERS: Final = MetricSpec(
     "themis_rocksdb_table_readers_bytes", Kind.GAUGE, "Memory of open tables outside the block cache, estimated.", _DB
 )
@@ -108,74 +108,73 @@ ROCKSDB_CACHE_PINNED: Final = MetricSpec(
     "themis_rocksdb_block_cache_pinned_bytes", Kind.GAUGE, "Part of the block cache that cannot be evicted.", _DB
 )
 ROCKSDB_PENDING_COMPACTION: Final = MetricSpec(
-    "themis_rocksdb_pending_compaction_bytes", Kind.GAUGE, "Bytes that wait to be compacted, estimated.", _DB
+    "themis_rocksdb_pending_compaction_bytes", Kind.GAUGE, "Bytes pending compaction, estimated.", _DB
 )
 ROCKSDB_COMPACTIONS: Final = MetricSpec("themis_rocksdb_compactions_running", Kind.GAUGE, "Compactions running.", _DB)
-ROCKSDB_FLUSHES: Final = MetricSpec(
-    "themis_rocksdb_flushes_running", Kind.GAUGE, "Memory tables being written to files.", _DB
-)
+ROCKSDB_FLUSHES: Final = MetricSpec("themis_rocksdb_flushes_running", Kind.GAUGE, "Memtable flushes running.", _DB)
 ROCKSDB_STOPPED: Final = MetricSpec(
-    "themis_rocksdb_write_stopped", Kind.GAUGE, "1 while RocksDB holds all writes back to catch up, otherwise 0.", _DB
+    "themis_rocksdb_write_stopped", Kind.GAUGE, "1 while RocksDB stalls all writes to catch up, otherwise 0.", _DB
 )
 ROCKSDB_BACKGROUND_ERRORS: Final = MetricSpec(
-    "themis_rocksdb_background_errors_total", Kind.COUNTER, "Errors of flushes and compactions; not 0 is an alarm.", _DB
+    "themis_rocksdb_background_errors_total", Kind.COUNTER, "Flush and compaction errors; alert if above 0.", _DB
 )
 
 POINTS_DROPPED: Final = MetricSpec(
     "themis_points_dropped_total",
     Kind.COUNTER,
-    "What writers of time series sent and were told is not stored: points beyond `retention`, a native `histogram`, "
-    "an `exemplar`.",
+    "Time-series samples reported to the writer as not stored, by reason: older than the `retention`, a native "
+    "`histogram`, an `exemplar`.",
     ("reason",),
 )
 QUERIES: Final = MetricSpec(
     "themis_queries_total",
     Kind.COUNTER,
-    "Queries by how they ended: ended, failed, stopped, brief if no worker was needed, or remembered if from memory.",
+    "Finished queries by outcome: ended, failed, stopped, brief (run inline, without a worker), or remembered "
+    "(served from the result cache).",
     ("end",),
 )
 QUERY_SECONDS: Final = MetricSpec(
     "themis_query_seconds",
     Kind.HISTOGRAM,
-    "How long queries have worked, without the pauses in which nobody fetched their rows.",
+    "Query execution time, excluding the time an open cursor was idle.",
     (),
     _REQUEST_SECONDS,
 )
 QUERIES_NOW: Final = MetricSpec(
     "themis_queries",
     Kind.GAUGE,
-    "Queries by what they do: waiting for a turn (query.running_max), running, or idle with an open cursor.",
+    "Current queries by state: waiting for admission (query.running_max), running, or idle with an open cursor.",
     ("state",),
 )
-QUERY_WORKERS: Final = MetricSpec("themis_query_workers", Kind.GAUGE, "Processes that run queries or wait for one.")
+QUERY_WORKERS: Final = MetricSpec("themis_query_workers", Kind.GAUGE, "Query worker processes, busy or idle.")
 QUERY_MEMORY: Final = MetricSpec(
     "themis_query_memory_bytes",
     Kind.GAUGE,
-    "Memory of all queries together; beyond query.memory_total_bytes_max the largest is ended.",
+    "Total memory of all queries; above query.memory_total_bytes_max, the largest query is aborted.",
 )
 
 EVENT_LOOP_LAG: Final = MetricSpec(
     "themis_event_loop_lag_seconds",
     Kind.HISTOGRAM,
-    "How late the event loop woke a timer, four times a second; above 0.1 somebody blocks the loop.",
+    "Event loop delay, sampled four times a second; above 0.1, something is blocking the loop.",
     (),
     _LAG_SECONDS,
 )
 LOG_RECORDS_DROPPED: Final = MetricSpec(
     "themis_log_records_dropped_total",
     Kind.COUNTER,
-    "Log lines lost because nobody read them in time, or they could not be written.",
+    "Log lines dropped because the reader was too slow or the write failed.",
 )
 METRIC_FAILURES: Final = MetricSpec(
-    "themis_metric_failures_total", Kind.COUNTER, "Figures left out of a scrape because reading them failed."
+    "themis_metric_failures_total", Kind.COUNTER, "Metrics omitted from a scrape because reading them failed."
 )
-BUILD_INFO: Final = MetricSpec("themis_build_info", Kind.GAUGE, "Always 1; the label tells the version.", ("version",))
+BUILD_INFO: Final = MetricSpec("themis_build_info", Kind.GAUGE, "Always 1; the label holds the version.", ("version",))
 
 PROCESS_CPU: Final = MetricSpec("process_cpu_seconds_total", Kind.COUNTER, "User and system CPU time spent.")
 PROCESS_RSS: Final = MetricSpec("process_resident_memory_bytes", Kind.GAUGE, "Resident memory.")
 PROCESS_VIRTUAL: Final = MetricSpec("process_virtual_memory_bytes", Kind.GAUGE, "Virtual memory.")
 PROCESS_OPEN_FDS: Final = MetricSpec("process_open_fds", Kind.GAUGE, "Open file descriptors.")
-PROCESS_MAX_FDS: Final = MetricSpec("process_max_fds", Kind.GAUGE, "Most file descriptors this process may open.")
+PROCESS_MAX_FDS: Final = MetricSpec("process_max_fds", Kind.GAUGE, "Maximum number of open file descriptors.")
 PROCESS_START_TIME: Final = MetricSpec(
     "process_start_time_seconds", Kind.GAUGE, "When the process started, in seconds since 1970."
 )
@@ -183,11 +182,11 @@ GC_COLLECTIONS: Final = MetricSpec(
     "python_gc_collections_total", Kind.COUNTER, "Runs of the garbage collector, by generation.", ("generation",)
 )
 GC_PAUSE: Final = MetricSpec(
-    "python_gc_pause_seconds", Kind.HISTOGRAM, "Time one run of the garbage collector took.", (), _APPLY_SECONDS
+    "python_gc_pause_seconds", Kind.HISTOGRAM, "Duration of one garbage collection.", (), _APPLY_SECONDS
 )
 
-CATALOGUE: Final[tuple[MetricSpec, ...]] = (
-    tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec)) + CLUSTER_CATALOGUE
+ALL_METRICS: Final[tuple[MetricSpec, ...]] = (
+    tuple(value for value in list(globals().values()) if isinstance(value, MetricSpec)) + CLUSTER_METRICS
 )
 
 
@@ -196,19 +195,19 @@ def render_reference() -> str:
     lines = [
         "# Metrics",
         "",
-        "<!-- Rendered from themis_server.observability.catalogue; change the texts there. -->",
+        "<!-- Rendered from themis_server.observability.definitions; change the texts there. -->",
         "",
-        "`GET /metrics` answers in the Prometheus text format. Times are in seconds, sizes in bytes. A metric without",
+        "`GET /metrics` returns the Prometheus text format. Times are in seconds, sizes in bytes. A metric without",
         "observations yet, or whose source this platform lacks, is absent.",
         "",
         "| metric | kind | labels | meaning |",
         "|---|---|---|---|",
     ]
-    for spec in CATALOGUE:
+    for spec in ALL_METRICS:
         labels = ", ".join(f"`{label}`" for label in spec.labels)
         lines.append(f"| `{spec.name}` | {spec.kind} | {labels} | {spec.help} |")
     lines += ["", "Histograms have these bucket bounds:", "", "| metric | bounds |", "|---|---|"]
-    for spec in CATALOGUE:
+    for spec in ALL_METRICS:
         if spec.bounds:
             lines.append(f"| `{spec.name}` | {', '.join(f'{bound:g}' for bound in spec.bounds)} |")
     return "\n".join(lines) + "\n"
