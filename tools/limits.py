@@ -74,7 +74,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("open cursors of a node", "query.cursors_max"),
         Limit("rows of one response; a cursor has the rest", "QueryRequest/batch_size/maximum"),
         Limit("idle time of a cursor (`idle_ttl_s`)", "QueryOptions/idle_ttl_s/maximum", "s"),
-        Limit("nested brackets; a subquery counts twice", "query.parser.reader:NESTING_MAX", "levels"),
+        Limit("nested brackets; a subquery counts twice", "query.parser.token_stream:NESTING_MAX", "levels"),
         Limit("operators in one chain", "query.parser.depth:DEPTH_MAX"),
         Limit("array that a range or a function builds", "query.values.arrays:MEMBERS_MAX", "elements"),
         Limit("string that a function builds", "query.values.texts:CHARACTERS_MAX", "characters"),

@@ -12,10 +12,10 @@ from collections.abc import Callable, Iterable, Sequence
 from enum import Enum
 from typing import Any, Final, NamedTuple
 
+from themis_server.query.parser.keywords import RESERVED_WORDS
 from themis_server.query.parser.names import HIDDEN
 from themis_server.query.parser.operands import CURRENTS
-from themis_server.query.parser.precedence import ACCESS, POWERS, PREFIX, QUANTIFIED
-from themis_server.query.parser.words import RESERVED_WORDS
+from themis_server.query.parser.precedence import ACCESS, PRECEDENCE, PREFIX, QUANTIFIED
 from themis_server.query.tree import (
     Array,
     Assign,
@@ -117,7 +117,7 @@ def _pieces(part: _Part) -> Sequence[_Piece]:
 
 def _power(node: Node) -> int:
     if isinstance(node, Binary):
-        return POWERS[node.operator]
+        return PRECEDENCE[node.operator]
     if isinstance(node, Quantified):
         return QUANTIFIED
     if isinstance(node, Ternary):
@@ -190,14 +190,14 @@ def _call(node: Call, _: bool) -> Sequence[_Piece]:
 
 
 def _binary(node: Binary, before_in: bool) -> Sequence[_Piece]:
-    power = POWERS[node.operator]
+    power = PRECEDENCE[node.operator]
     operator = node.operator if node.operator == ".." else f" {node.operator} "
     return (_Part(node.left, power, before_in), operator, _Part(node.right, power + 1, before_in))
 
 
 def _quantified(node: Quantified, before_in: bool) -> Sequence[_Piece]:
     count = () if node.count is None else ("(", _Part(node.count), ") ")
-    right = _Part(node.right, POWERS[node.operator] + 1, before_in)
+    right = _Part(node.right, PRECEDENCE[node.operator] + 1, before_in)
     return (_Part(node.left, QUANTIFIED, before_in), f" {node.quantifier} ", *count, f"{node.operator} ", right)
 
 

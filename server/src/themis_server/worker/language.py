@@ -8,7 +8,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.query.functions.registry import FUNCTIONS, Example, Function
-from themis_server.query.parser.words import RESERVED_WORDS
+from themis_server.query.parser.keywords import RESERVED_WORDS
 from themis_server.query.reference import OPERATIONS, Operation
 
 _encode: Final = msgspec.json.Encoder().encode

@@ -8,7 +8,7 @@ from server.tests.unit.query.asking import people, rows
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Example
 from themis_server.query.geometry import figure
-from themis_server.query.parser import words
+from themis_server.query.parser import keywords
 from themis_server.query.reference import OPERATIONS, Operation
 
 EXAMPLES = [
@@ -39,7 +39,7 @@ def test_the_example_of_an_operation_gives_its_rows(operation: Operation) -> Non
 
 def test_every_operation_is_in_the_manual() -> None:
     forms_of_for = {"OUTBOUND", "SHORTEST_PATH", "SEARCH"}
-    assert [each.word for each in OPERATIONS if each.word not in forms_of_for] == list(words.OPERATIONS)
+    assert [each.word for each in OPERATIONS if each.word not in forms_of_for] == list(keywords.OPERATIONS)
 
 
 def test_every_function_says_what_it_does() -> None:

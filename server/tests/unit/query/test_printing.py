@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 
-from server.tests.unit.query.parser.reading import operations, placeless, value
+from server.tests.unit.query.parser.helpers import operations, placeless, value
 from server.tests.unit.query.trees import operators, queries
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX

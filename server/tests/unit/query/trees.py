@@ -6,7 +6,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from themis_server.query.parser.precedence import POWERS
+from themis_server.query.parser.precedence import PRECEDENCE
 from themis_server.query.tree import (
     Array,
     Assign,
@@ -103,7 +103,7 @@ def _larger(part: Trees) -> Trees:
         st.builds(Index, of=part, key=parameters, is_path=st.just(True)),
         st.builds(Call, name=st.sampled_from(["F", "LENGTH", "MY::OWN"]), arguments=several(part)),
         st.builds(Unary, operator=st.sampled_from("!-+"), operand=part),
-        st.builds(Binary, operator=st.sampled_from(list(POWERS)), left=part, right=part),
+        st.builds(Binary, operator=st.sampled_from(list(PRECEDENCE)), left=part, right=part),
         st.builds(
             Quantified,
             quantifier=st.sampled_from(["ALL", "ANY", "NONE"]),
@@ -188,7 +188,7 @@ def _operations(part: Trees) -> Trees:
 
 def _operators(part: Trees) -> Trees:
     return st.one_of(
-        st.builds(Binary, operator=st.sampled_from(list(POWERS)), left=part, right=part),
+        st.builds(Binary, operator=st.sampled_from(list(PRECEDENCE)), left=part, right=part),
         st.builds(Binary, operator=st.sampled_from(["IN", "&&", "-"]), left=part, right=part),
         st.builds(
             Quantified,

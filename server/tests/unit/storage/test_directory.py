@@ -95,7 +95,7 @@ def test_a_newer_format_names_what_to_do(tmp_path: Path) -> None:
     (tmp_path / "node.json").write_text('{"format": 3, "made_of": "what this release does not know"}')
     directory = DataDirectory(tmp_path)
 
-    with pytest.raises(DataDirectoryError, match="has format 3, and this release reads format 2"):
+    with pytest.raises(DataDirectoryError, match="has format 3, but this release reads format 2"):
         directory.identify(IDENTITY)
     directory.close()
 

@@ -38,7 +38,7 @@ def test_a_format_or_a_flag_that_is_not_known_is_refused(head: bytes) -> None:
     stored = head + bytes(10) + b"{}"
 
     for read in (values.document_of, values.name_of):
-        with pytest.raises(values.UnreadableValue, match=f"format {head[0]} and flags {head[1]:#04x}"):
+        with pytest.raises(values.UnreadableValue, match=f"unknown format {head[0]} or flags {head[1]:#04x}"):
             read(stored)
 
 

@@ -30,7 +30,7 @@ from themis_server.query.execution import (
     writer,
 )
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.graph import searching
+from themis_server.query.graph import search_operators
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
 from themis_server.query.values import arrays, casts, order
@@ -54,7 +54,7 @@ _MODULES: Final = (
     scan,
     rows,
     aggregation,
-    searching,
+    search_operators,
     upsert,
     windows,
     fulltext_search,

@@ -6,24 +6,24 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from themis_server.query.codegen.projection import Projection
-from themis_server.query.graph.edge_documents import Shown
-from themis_server.query.graph.searching import Wants
+from themis_server.query.graph.edge_documents import EdgeProjection
+from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.planner.steps import GraphSearch, PathSearch, Traversal
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
 
-_PATHS = Wants().path | {"weight"}
+_PATHS = SearchOutputs().path | {"weight"}
 
 
 def search(block: BlockWriter, step: GraphSearch, needs: Mapping[int, Projection]) -> None:
     """Write the step; `needs` are those of the whole plan."""
     write = block.write
-    wants = _wants(step, needs) if write.reads_used_attributes else Wants(path=_PATHS)
+    wants = _wants(step, needs) if write.reads_used_attributes else SearchOutputs(path=_PATHS)
     prune = step.prune if isinstance(step, Traversal) else None
     given = [step.start, *([step.end] if isinstance(step, PathSearch) else []), step.low, step.high]
     block.read(*given, prune)
-    found = write.once(f"searched(run, {write.constant(step)}, {write.constant(wants)})")
+    found = write.once(f"search_operator(run, {write.constant(step)}, {write.constant(wants)})")
     arguments = [write.value(node) for node in given]
     names = [block.local(variable) for variable in step.variables]
     if isinstance(step, Traversal):
@@ -44,7 +44,7 @@ def _pruning(block: BlockWriter, step: Traversal, names: list[str]) -> str:
     return block.write.apart(lambda: block.write.value(condition), ", ".join(parameters))
 
 
-def _wants(step: GraphSearch, needs: Mapping[int, Projection]) -> Wants:
+def _wants(step: GraphSearch, needs: Mapping[int, Projection]) -> SearchOutputs:
     """Return what the plan uses of what is found."""
     found = [
         *[needs.get(variable.id, Projection()) for variable in step.variables],
@@ -57,7 +57,7 @@ def _wants(step: GraphSearch, needs: Mapping[int, Projection]) -> Wants:
         vertex, edge, path = Projection(), Projection(), vertex
     is_shown = path.text and not path.whole and not path.attributes
     parts = _PATHS if path.text or path.whole else _PATHS & path.attributes
-    return Wants(
+    return SearchOutputs(
         vertex=_is_used(vertex),
         edge=_is_used(edge),
         path=frozenset(parts),
@@ -66,7 +66,7 @@ def _wants(step: GraphSearch, needs: Mapping[int, Projection]) -> Wants:
     )
 
 
-def _of_edges(edge: Projection, *, whole: bool, is_shown: bool) -> Shown:
+def _of_edges(edge: Projection, *, whole: bool, is_shown: bool) -> EdgeProjection:
     """Return what is used of edges, given what is of the variable, and whether the path has them (for an answer)."""
     if _is_only_shown(edge) and (is_shown or not whole):
         return "text"

@@ -1,22 +1,22 @@
-"""Searches of graphs: what generated code calls for a FOR with a direction.
+"""Graph traversals and path searches: what generated code calls for a FOR with a direction.
 
-vertices         those of a collection of edges, by numbers
-spellings        the same from what a scan finds
-adjacency        all its edges in the order of their ends
-edges            the edges of vertices, from one collection
-kept_edges       the same from columns, for one query after the other
-indexed_edges    the same by indexes, for searches that meet few of them
-edge_documents   what rows show of them
-network          the edges that a search follows, from several collections, each in its direction
-walking          traversals: every path from one vertex on
-levels           those that only want each vertex once, breadth first
-paths            what searches between two vertices find
-shortest         one or all paths of the fewest edges
-lightest         the path whose edges weigh least
-more_paths       the k best paths, all paths of a length
-shown            documents of vertices and edges, kept while they are few
-searching        from a step of the plan to its rows
+    search_operators runs a plan step and produces its rows
+    traversal        depth-first, breadth-first and weighted traversals
+    frontier_search  vectorized breadth-first search, where only distinct vertices are needed
+    paths            the path type and helpers of bidirectional searches
+    shortest         unweighted shortest paths
+    dijkstra         the weighted shortest path
+    k_paths          the k shortest paths, and all paths within a range of lengths
+    view             the edge collections of one search, each with its direction
+    edges            the edge source protocol, and a source that scans a collection
+    cached_edges     an edge source over column files, reused across queries
+    indexed_edges    an edge source over secondary indexes, for searches that visit few edges
+    adjacency        adjacency lists in compressed sparse row (CSR) form
+    vertices         dense integer ids for vertices
+    endpoints        assigns these ids to the `_from` and `_to` values of a scan
+    edge_documents   edge documents for result rows
+    document_cache   batched, cached loading of vertex and edge documents
 
-A vertex is a reference (see execution.references): a text that is the same however an edge spells it. An edge is a
-number. Both become documents only where a row shows them.
+A vertex is identified by its canonical reference (see `storage.references`), an edge by a number. Their documents are
+loaded only when a row needs them.
 """

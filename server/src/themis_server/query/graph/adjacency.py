@@ -1,4 +1,4 @@
-"""All edges of a collection in the order of their ends: who is next to a vertex."""
+"""The adjacency lists of an edge collection, in compressed sparse row (CSR) form."""
 
 from __future__ import annotations
 
@@ -9,95 +9,95 @@ from typing import Any, NamedTuple, TypeAlias
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.query.graph.vertices import NOWHERE, Numbers, Vertices
+from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices
 
-Way: TypeAlias = tuple[str, int, float]
-"""A way on from a vertex: the vertex that it leads to, the edge, and what that weighs."""
+Hop: TypeAlias = tuple[str, int, float]
+"""One step from a vertex: the neighbor, the edge and its weight."""
 
 Directions: TypeAlias = tuple[bool, ...]
-"""How edges are followed, one after the other: True from their beginnings, False from their ends."""
+"""The directions in which edges are followed, in order: True for outbound, False for inbound."""
 
 
-class Side(NamedTuple):
-    """Edges by one of their ends: those of vertex n stand from `begins[n]` to `begins[n + 1]`.
+class Csr(NamedTuple):
+    """Edges sorted by one endpoint: those of vertex n are at `offsets[n]` to `offsets[n + 1]`.
 
-    Views of the arrays: a few members of one cost less than those of the array itself.
+    The fields are memoryviews, because small slices of them are cheaper than those of NumPy arrays.
     """
 
-    begins: memoryview[int]
-    others: memoryview[int]
+    offsets: memoryview[int]
+    neighbors: memoryview[int]
     edges: memoryview[int]
 
 
-class Changed(NamedTuple):
-    """How the edges of a vertex differ from those of a side."""
+class EdgeDelta(NamedTuple):
+    """How the current edges of a vertex differ from those in a `Csr`."""
 
-    gone: list[int]
-    added: list[tuple[int, Way]]
-    """In order, each behind where it stands: 2 * n + 1 in the place of edge n, 2 * n before it."""
+    removed: list[int]
+    added: list[tuple[int, Hop]]
+    """Sorted by position: 2 * n + 1 replaces edge n, 2 * n comes before it."""
 
 
 class Adjacency:
-    """Edges by the numbers of their ends; they are ordered by an end when that is first asked for."""
+    """Edges as pairs of vertex ids. The CSR of each direction is built on first use."""
 
     def __init__(
         self,
         vertices: Vertices,
-        ends: tuple[Numbers, Numbers],
+        ends: tuple[IdArray, IdArray],
         *,
         order: npt.NDArray[np.intp] | None = None,
-        keep: Callable[[Hashable, Callable[[], Side]], Side] = lambda _, make: make(),
+        cache: Callable[[Hashable, Callable[[], Csr]], Csr] = lambda _, make: make(),
     ) -> None:
-        """Prepare.
+        """Wrap the edges.
 
         Args:
-            vertices: what the edges connect.
-            ends: where each begins, and where each ends.
-            order: the edges in the order in which those of a vertex follow; None: by their numbers.
-            keep: returns the side with a key, which may be there from an earlier query.
+            vertices: the vertices that the edges connect.
+            ends: the source and the target of each edge.
+            order: the order of edges within an adjacency list; None for edge number order.
+            cache: returns the CSR for a key, building it unless an earlier query did.
         """
         self.vertices = vertices
         self.ends = ends
         self._order = order
-        self._keep = keep
-        self._sides: dict[tuple[Directions, bool], Side] = {}
+        self._cache = cache
+        self._csrs: dict[tuple[Directions, bool], Csr] = {}
 
-    def side(self, directions: Directions, *, distinct: bool) -> Side:
-        """Return the edges by their ends; `distinct`: of all from one vertex to another only the first."""
+    def csr(self, directions: Directions, *, distinct: bool) -> Csr:
+        """Return the CSR for these directions; `distinct` keeps only the first of parallel edges."""
         key = (directions, distinct)
-        side = self._sides.get(key)
-        if side is None:
-            side = self._sides[key] = self._keep(key, lambda: self._ordered(directions, distinct=distinct))
-        return side
+        csr = self._csrs.get(key)
+        if csr is None:
+            csr = self._csrs[key] = self._cache(key, lambda: self._build_csr(directions, distinct=distinct))
+        return csr
 
-    def ways(self, side: Side, vertex: str, weights: memoryview[Any] | None) -> Iterable[Way]:
-        """Return the ways on from a vertex, made as they are taken, given what edges weigh; None: each 1."""
+    def hops(self, csr: Csr, vertex: str, weights: memoryview[Any] | None) -> Iterable[Hop]:
+        """Lazily return the steps from a vertex. Without `weights`, every edge weighs 1."""
         number = self.vertices.number_of(vertex)
-        start, end = side.begins[number], side.begins[number + 1]
+        start, end = csr.offsets[number], csr.offsets[number + 1]
         if start == end:
             return ()
-        edges = side.edges[start:end]
+        edges = csr.edges[start:end]
         weigh = repeat(1) if weights is None else map(weights.__getitem__, edges)
-        return zip(self.vertices.names_of(side.others[start:end]), edges, weigh, strict=False)
+        return zip(self.vertices.names_of(csr.neighbors[start:end]), edges, weigh, strict=False)
 
-    def _ordered(self, directions: Directions, *, distinct: bool) -> Side:
+    def _build_csr(self, directions: Directions, *, distinct: bool) -> Csr:
         begins, ends = self.ends
-        is_whole = (begins != NOWHERE) & (ends != NOWHERE)
-        whole = (np.flatnonzero(is_whole) if self._order is None else self._order[is_whole[self._order]]).astype("i4")
-        here = np.concatenate([(begins if outbound else ends)[whole] for outbound in directions])
-        there = np.concatenate([(ends if outbound else begins)[whole] for outbound in directions])
-        edges = np.tile(whole, len(directions))
+        is_valid = (begins != NO_VERTEX) & (ends != NO_VERTEX)
+        valid = (np.flatnonzero(is_valid) if self._order is None else self._order[is_valid[self._order]]).astype("i4")
+        sources = np.concatenate([(begins if outbound else ends)[valid] for outbound in directions])
+        targets = np.concatenate([(ends if outbound else begins)[valid] for outbound in directions])
+        edges = np.tile(valid, len(directions))
         if distinct:
-            is_first = _are_first(here.astype(np.int64) * len(self.vertices) + there)
-            here, there, edges = here[is_first], there[is_first], edges[is_first]
+            is_first = _first_occurrences(sources.astype(np.int64) * len(self.vertices) + targets)
+            sources, targets, edges = sources[is_first], targets[is_first], edges[is_first]
         starts = np.zeros(len(self.vertices) + 1, np.int32)
-        np.cumsum(np.bincount(here, minlength=len(self.vertices)), out=starts[1:])
-        order = np.argsort(here, kind="stable")
-        return Side(starts.data, there[order].data, edges[order].data)
+        np.cumsum(np.bincount(sources, minlength=len(self.vertices)), out=starts[1:])
+        order = np.argsort(sources, kind="stable")
+        return Csr(starts.data, targets[order].data, edges[order].data)
 
 
-def _are_first(numbers: npt.NDArray[np.int64]) -> npt.NDArray[np.bool_]:
-    """Return which numbers have not come before; they are sorted in their place, to spare a copy."""
+def _first_occurrences(numbers: npt.NDArray[np.int64]) -> npt.NDArray[np.bool_]:
+    """Return a mask of first occurrences. Sorts `numbers` in place to avoid a copy."""
     order = np.argsort(numbers, kind="stable")
     numbers.sort()
     is_first = np.ones(len(numbers), np.bool_)

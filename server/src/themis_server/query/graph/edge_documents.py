@@ -1,4 +1,4 @@
-"""Edges as documents, by their numbers: everything that was stored, or only what rows use of it."""
+"""Edge documents by edge number: complete, or projected to the attributes that rows use."""
 
 from __future__ import annotations
 
@@ -9,39 +9,39 @@ from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 
-Shown: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
-"""What rows use of edges: some attributes, all of each, or only its text for an answer."""
+EdgeProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
+"""What rows use of an edge: some attributes, the whole document, or only its JSON for the response."""
 
-Sized: TypeAlias = tuple[Any, int]
-"""A document, null if it is not there any more, and about how many bytes it takes."""
+SizedDocument: TypeAlias = tuple[Any, int]
+"""A document (null if it no longer exists) and its approximate size in bytes."""
 
 UUID_BYTES: Final = 16
 _VALUE_BYTES: Final = 64
-_KEPT_BYTES_MAX: Final = 16 << 20
-"""Documents of so many bytes are kept as they are read; others are read again when a row shows them."""
+_RETAINED_BYTES_MAX: Final = 16 << 20
+"""Scanned documents are retained up to this size; beyond it they are fetched again on demand."""
 
 
-class SomeAttributes:
-    """Attributes of all edges, name by name."""
+class EdgeAttributes:
+    """Selected attributes of all edges, as columns."""
 
     def __init__(self, names: Sequence[str]) -> None:
         self.names = names
         self._columns: list[list[Any]] = [[] for _ in names]
 
-    def take(self, columns: Iterable[Sequence[Any]]) -> None:
-        """Keep those of further edges."""
-        for kept, column in zip(self._columns, columns, strict=True):
-            kept += column
+    def extend(self, columns: Iterable[Sequence[Any]]) -> None:
+        """Append the attributes of more edges."""
+        for retained, column in zip(self._columns, columns, strict=True):
+            retained += column
 
-    def of(self, edges: Sequence[int]) -> Iterator[Sized]:
+    def of(self, edges: Sequence[int]) -> Iterator[SizedDocument]:
         """Yield edges with nothing but these attributes."""
         size = _VALUE_BYTES * (1 + len(self.names))
         for edge in edges:
             yield {name: column[edge] for name, column in zip(self.names, self._columns, strict=True)}, size
 
 
-class WholeDocuments:
-    """What was stored of all edges, or where it is found again."""
+class EdgeDocuments:
+    """The stored documents of all edges, or only their uuids if the documents are too large."""
 
     names: Sequence[str] = ()
 
@@ -51,23 +51,23 @@ class WholeDocuments:
         documents = DocumentReader(collection)
         self._make = documents.text if as_text else documents.whole
         self.uuids = bytearray()
-        """Of all edges, as they came."""
+        """The uuids of all edges, in scan order."""
         self._stored: list[bytes] | None = []
         self._bytes = 0
 
     def pages(self) -> Iterator[Sequence[bytes]]:
-        """Read the collection, and yield what is stored in it."""
+        """Scan the collection and yield pages of stored values."""
         for pairs in self._run.store.scan(self._collection):
-            stored = [one for _, one in pairs]
+            stored = [value for _, value in pairs]
             self.uuids += b"".join([uuid for uuid, _ in pairs])
             self._bytes += sum(map(len, stored))
-            if self._bytes > _KEPT_BYTES_MAX:
+            if self._bytes > _RETAINED_BYTES_MAX:
                 self._stored = None
             elif self._stored is not None:
                 self._stored += stored
             yield stored
 
-    def of(self, edges: Sequence[int]) -> Iterator[Sized]:
+    def of(self, edges: Sequence[int]) -> Iterator[SizedDocument]:
         """Yield edges as documents."""
         uuids = [bytes(self.uuids[edge * UUID_BYTES : (edge + 1) * UUID_BYTES]) for edge in edges]
         found: Sequence[bytes | None]

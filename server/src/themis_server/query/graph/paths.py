@@ -1,4 +1,4 @@
-"""Paths between two vertices, and how one is put together where two searches meet."""
+"""The path type, and helpers that assemble a path where a bidirectional search meets."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
-from themis_server.query.graph.adjacency import Way
-from themis_server.query.graph.network import Network
-from themis_server.query.graph.walking import Trail
+from themis_server.query.graph.adjacency import Hop
+from themis_server.query.graph.traversal import Trail
+from themis_server.query.graph.view import GraphView
 
-Reached: TypeAlias = Mapping[str, Way | None]
-"""How vertices were reached: the way back to the one before; None for the first."""
+Predecessors: TypeAlias = Mapping[str, Hop | None]
+"""The step back from each reached vertex; None for the origin."""
 
 NOTHING: Final[AbstractSet[object]] = frozenset()
 
 
 class Path(NamedTuple):
-    """A path: its vertices, the edges between them, and what each of these weighs."""
+    """A path: its vertices, its edges and their weights."""
 
     vertices: list[str]
     edges: list[int]
@@ -25,45 +25,45 @@ class Path(NamedTuple):
 
     @property
     def weight(self) -> float:
-        """What it weighs as a whole."""
+        """The total weight."""
         return sum(self.weights)
 
 
-class Finder(Protocol):
-    """Finds the best path between two vertices that uses none of some vertices and edges."""
+class PathFinder(Protocol):
+    """Finds the shortest path between two vertices that avoids the given vertices and edges."""
 
     def __call__(
         self,
-        network: Network,
+        graph: GraphView,
         start: str,
         end: str,
         vertices: AbstractSet[object] = NOTHING,
         edges: AbstractSet[object] = NOTHING,
     ) -> Path | None:
-        """Return it; None if there is none."""
+        """Return the path, or None if there is none."""
         ...
 
 
-def unweighted(trail: Trail) -> Path:
+def unweighted_path(trail: Trail) -> Path:
     """Return a trail as a path of which each edge weighs 1."""
-    trails = [*trail.back()][::-1]
-    return Path([one.vertex for one in trails], [one.edge for one in trails[1:]], [1] * trail.depth)
+    trails = [*trail.prefixes()][::-1]
+    return Path([step.vertex for step in trails], [step.edge for step in trails[1:]], [1] * trail.depth)
 
 
-def joined(before: Path, behind: Path) -> Path:
-    """Return a whole path, given the two that lead from a vertex of it to its start and to its end."""
+def join_paths(to_start: Path, to_end: Path) -> Path:
+    """Join the two paths that lead from a meeting vertex to the start and to the end."""
     return Path(
-        before.vertices[::-1] + behind.vertices[1:],
-        before.edges[::-1] + behind.edges,
-        before.weights[::-1] + behind.weights,
+        to_start.vertices[::-1] + to_end.vertices[1:],
+        to_start.edges[::-1] + to_end.edges,
+        to_start.weights[::-1] + to_end.weights,
     )
 
 
-def traced(reached: Reached, vertex: str) -> Path:
-    """Return the path from a vertex back to the first."""
+def trace_back(reached: Predecessors, vertex: str) -> Path:
+    """Return the path from a vertex back to the origin."""
     path = Path([vertex], [], [])
-    while (way := reached[vertex]) is not None:
-        vertex, edge, weight = way
+    while (hop := reached[vertex]) is not None:
+        vertex, edge, weight = hop
         path.vertices.append(vertex)
         path.edges.append(edge)
         path.weights.append(weight)

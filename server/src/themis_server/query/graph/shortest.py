@@ -1,7 +1,7 @@
-"""Paths of the fewest edges, each of which weighs 1.
+"""Unweighted shortest paths, by bidirectional breadth-first search.
 
-They are searched from both ends, a depth at a time: where these meet first is half-way. The smaller side goes on, but
-if it reaches very many, as at a hub, both take turns until one has its next depth.
+The side with the smaller frontier expands one level. If that level grows very large, as at a hub, both sides alternate
+until one completes its level.
 """
 
 from __future__ import annotations
@@ -11,101 +11,107 @@ from collections.abc import Set as AbstractSet
 from itertools import cycle
 from typing import Final, NamedTuple
 
-from themis_server.query.graph.adjacency import Way
-from themis_server.query.graph.network import Network
-from themis_server.query.graph.paths import NOTHING, Path, joined, traced, unweighted
-from themis_server.query.graph.walking import Trail
+from themis_server.query.graph.adjacency import Hop
+from themis_server.query.graph.paths import NOTHING, Path, join_paths, trace_back, unweighted_path
+from themis_server.query.graph.traversal import Trail
+from themis_server.query.graph.view import GraphView
 
-_TURN: Final = 500
-_TURN_EACH: Final = 64
-"""A turn is so many new vertices, and so many more for each of the larger side: most depths take a single one."""
+_SLICE_BASE: Final = 500
+_SLICE_PER_VERTEX: Final = 64
+"""New vertices per slice: a base, plus this many per vertex of the larger frontier. Most levels take one slice."""
 
 
 class _Side(NamedTuple):
-    """What was reached from one end: the way back from each vertex, and `others` that are as short."""
+    """The search state from one end: each vertex's predecessor, and `others` that are equally short."""
 
-    reached: dict[str, Way | None]
-    others: dict[str, list[Way]]
+    reached: dict[str, Hop | None]
+    others: dict[str, list[Hop]]
 
 
-class _Depth(NamedTuple):
-    """What one side reaches by one more edge; at the `middles` it meets the other."""
+class _Level(NamedTuple):
+    """One expanded level of a side; it meets the other side at `meeting_points`."""
 
     back: bool
     found: _Side
-    middles: list[str]
+    meeting_points: list[str]
 
 
-def shortest(
-    network: Network,
+def shortest_path(
+    graph: GraphView,
     start: str,
     end: str,
     vertices: AbstractSet[object] = NOTHING,
     edges: AbstractSet[object] = NOTHING,
 ) -> Path | None:
-    """Return one of them. (A `paths.Finder`.)"""
-    (before, behind), middles = _meeting(network, start, end, vertices, edges, every=False)
-    return joined(traced(before.reached, middles[0]), traced(behind.reached, middles[0])) if middles else None
+    """Return one shortest path (a `paths.PathFinder`)."""
+    (forward, backward), meeting_points = _search_until_met(graph, start, end, vertices, edges, every=False)
+    return (
+        join_paths(trace_back(forward.reached, meeting_points[0]), trace_back(backward.reached, meeting_points[0]))
+        if meeting_points
+        else None
+    )
 
 
-def all_shortest(network: Network, start: str, end: str) -> Iterator[Path]:
-    """Yield all of them."""
-    (before, behind), middles = _meeting(network, start, end, NOTHING, NOTHING, every=True)
-    for middle in middles:
-        for first in _all_traced(before, middle):
-            for second in _all_traced(behind, middle):
-                yield joined(first, second)
+def all_shortest_paths(graph: GraphView, start: str, end: str) -> Iterator[Path]:
+    """Yield all shortest paths."""
+    (forward, backward), meeting_points = _search_until_met(graph, start, end, NOTHING, NOTHING, every=True)
+    for meeting_point in meeting_points:
+        for first in _trace_all(forward, meeting_point):
+            for second in _trace_all(backward, meeting_point):
+                yield join_paths(first, second)
 
 
-def _meeting(
-    network: Network, start: str, end: str, vertices: AbstractSet[object], edges: AbstractSet[object], *, every: bool
+def _search_until_met(
+    graph: GraphView, start: str, end: str, vertices: AbstractSet[object], edges: AbstractSet[object], *, every: bool
 ) -> tuple[list[_Side], list[str]]:
-    """Return both sides and where they meet: at `every` such vertex and by every way, or by the first."""
+    """Search until the sides meet; return both and the meeting points: all with `every`, else the first."""
     sides = [_Side({start: None}, {}), _Side({end: None}, {})]
-    fronts, avoids = [[start], [end]], bool(vertices or edges)
+    frontiers, avoids = [[start], [end]], bool(vertices or edges)
 
-    def further(back: bool) -> Iterator[_Depth | None]:
-        """Yield None after each turn, and at last the depth. Only new vertices count: edges may come twice or once."""
-        mine, theirs, front = sides[back].reached, sides[not back].reached, fronts[back]
-        depth = _Depth(back, _Side({}, {}), [])
+    def expand(back: bool) -> Iterator[_Level | None]:
+        """Yield None after each slice, then the level. Slices count new vertices, since sources may omit parallel
+        edges.
+        """
+        visited, opposite, frontier = sides[back].reached, sides[not back].reached, frontiers[back]
+        depth = _Level(back, _Side({}, {}), [])
         found, others = depth.found
-        turn = _TURN + _TURN_EACH * max(map(len, fronts))
-        for vertex, ways in zip(front, network.around(front, back=back), strict=True):
-            for near, edge, weight in ways:
-                if near in mine or (avoids and (near in vertices or edge in edges)):
+        slice_size = _SLICE_BASE + _SLICE_PER_VERTEX * max(map(len, frontiers))
+        for vertex, hops in zip(frontier, graph.neighbors(frontier, back=back), strict=True):
+            for neighbor, edge, weight in hops:
+                if neighbor in visited or (avoids and (neighbor in vertices or edge in edges)):
                     continue
-                if near in found:
+                if neighbor in found:
                     if every:
-                        others.setdefault(near, []).append((vertex, edge, weight))
+                        others.setdefault(neighbor, []).append((vertex, edge, weight))
                     continue
-                found[near] = (vertex, edge, weight)
-                if near in theirs:
-                    depth.middles.append(near)
+                found[neighbor] = (vertex, edge, weight)
+                if neighbor in opposite:
+                    depth.meeting_points.append(neighbor)
                     if not every:
                         yield depth
-                if not len(found) % turn:
+                if not len(found) % slice_size:
                     yield None
         yield depth
 
-    middles = [start] if start == end else []
-    while not middles and all(fronts):
-        smaller = len(fronts[1]) < len(fronts[0])
-        turns = map(next, cycle([further(smaller), further(not smaller)]))
-        back, found, middles = next(filter(None, turns))
+    meeting_points = [start] if start == end else []
+    while not meeting_points and all(frontiers):
+        smaller = len(frontiers[1]) < len(frontiers[0])
+        slices = map(next, cycle([expand(smaller), expand(not smaller)]))
+        back, found, meeting_points = next(filter(None, slices))
         sides[back].reached.update(found.reached)
         sides[back].others.update(found.others)
-        fronts[back] = list(found.reached)
-    return sides, middles
+        frontiers[back] = list(found.reached)
+    return sides, meeting_points
 
 
-def _all_traced(side: _Side, middle: str) -> Iterator[Path]:
-    """Yield every path from a vertex back to the first."""
-    stack = [Trail(middle)]
+def _trace_all(side: _Side, meeting_point: str) -> Iterator[Path]:
+    """Yield every path from a vertex back to the origin."""
+    stack = [Trail(meeting_point)]
     while stack:
         trail = stack.pop()
         first = side.reached[trail.vertex]
         if first is None:
-            yield unweighted(trail)
+            yield unweighted_path(trail)
             continue
-        ways = [first, *side.others.get(trail.vertex, ())]
-        stack += [Trail(near, edge, trail.depth + 1, 0, trail) for near, edge, _ in reversed(ways)]
+        hops = [first, *side.others.get(trail.vertex, ())]
+        stack += [Trail(neighbor, edge, trail.depth + 1, 0, trail) for neighbor, edge, _ in reversed(hops)]

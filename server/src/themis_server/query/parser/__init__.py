@@ -1,41 +1,40 @@
-"""From the text of a query to its tree.
+"""The AQL parser: query text to syntax tree, by recursive descent.
 
-Its one job: say what a text says, or where and why it says nothing. Invariants: every text either becomes a tree or
-raises QueryError with a place, in time linear in its length; nothing is skipped but blanks and comments. Must not know:
-which names exist, what functions there are, what a value is at run time.
+Invariants: every text either parses or raises QueryError with an offset, in linear time; only whitespace and comments
+are skipped. Must not know: which names and functions exist, or values at run time.
 
-    words, precedence       the language as data
-    tokens, literals        text -> tokens
-    reader                  a place in the tokens
-    names, clauses          what several parts of the grammar share
+    keywords, precedence          the language as data
+    tokens, literals              the lexer
+    token_stream                  the parser's position in the tokens
+    names, clauses                grammar shared by several rules
     operands, accessors, expressions
-    destructuring, graph, changes, operations
-    depth                   the limit that later stages rely on
-    mistakes, unreadable    what people get wrong, and how it is said in AQL
+    destructuring, graph, modifications, operations
+    depth                         the tree depth limit that later stages rely on
+    syntax_errors, lexer_errors   error messages, with hints for common mistakes
 """
 
 from __future__ import annotations
 
 from themis_server.query.parser.depth import DEPTH_MAX, check_depth
 from themis_server.query.parser.expressions import expression
+from themis_server.query.parser.keywords import CONTEXT_WORDS, RESERVED_WORDS
 from themis_server.query.parser.operations import query, subquery
-from themis_server.query.parser.reader import Reader
-from themis_server.query.parser.tokens import tokens_of
-from themis_server.query.parser.words import CONTEXT_WORDS, RESERVED_WORDS
+from themis_server.query.parser.token_stream import TokenStream
+from themis_server.query.parser.tokens import tokenize
 from themis_server.query.tree import Query
 
 __all__ = ["CONTEXT_WORDS", "RESERVED_WORDS", "parse"]
 
 
 def parse(text: str) -> Query:
-    """Read a query.
+    """Parse a query.
 
     Raises:
-        QueryError: it is not AQL, or larger than later stages can bear. `at` says where.
+        QueryError: it is not valid AQL, or is nested too deeply. `at` gives the offset.
     """
-    tokens = tokens_of(text)
-    tree = query(Reader(tokens, expression, subquery))
-    # Every node comes from a token at least, so short texts, which most are, cannot be too deep.
+    tokens = tokenize(text)
+    tree = query(TokenStream(tokens, expression, subquery))
+    # Every node takes at least one token, so a short query cannot be too deep.
     if len(tokens.kinds) > DEPTH_MAX:
         check_depth(tree)
     return tree

@@ -1,36 +1,36 @@
-"""Parts that several operations have in common."""
+"""Parses clauses that several operations share."""
 
 from __future__ import annotations
 
 from themis_server.query.parser.names import variable
-from themis_server.query.parser.reader import Reader
+from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.tree import Assign, Binary, Expression
 
 
-def limits(reader: Reader) -> tuple[Expression | None, Expression]:
+def limits(reader: TokenStream) -> tuple[Expression | None, Expression]:
     """Read the `offset, count` or the `count` of a LIMIT."""
     first = reader.expression(reader)
-    return (first, reader.expression(reader)) if reader.took(",") else (None, first)
+    return (first, reader.expression(reader)) if reader.accept(",") else (None, first)
 
 
-def at_least(reader: Reader) -> Expression | None:
-    """Read `AT LEAST (count)` if it stands here."""
+def at_least(reader: TokenStream) -> Expression | None:
+    """Parse an optional `AT LEAST (count)`."""
     following = reader.index + 1
-    if not reader.at_word("AT") or str(reader.values[following]).upper() != "LEAST":
+    if not reader.at_keyword("AT") or str(reader.values[following]).upper() != "LEAST":
         return None
     reader.index += 2
-    reader.expect("(", "the number in parentheses: AT LEAST (2)")
+    reader.expect("(", "a count in parentheses, as in AT LEAST (2)")
     count = reader.expression(reader)
     reader.expect(")")
     return count
 
 
 def span(value: Expression) -> tuple[Expression, Expression]:
-    """Split `low..high`; anything else is both."""
+    """Split `low..high` into its bounds; any other expression is both bounds."""
     return (value.left, value.right) if isinstance(value, Binary) and value.operator == ".." else (value, value)
 
 
-def assignments(reader: Reader) -> tuple[Assign, ...]:
+def assignments(reader: TokenStream) -> tuple[Assign, ...]:
     """Read `name = value, name = value`."""
     found: list[Assign] = []
     while True:
@@ -38,14 +38,14 @@ def assignments(reader: Reader) -> tuple[Assign, ...]:
         name = variable(reader)
         reader.expect("=", '"=" and a value, as in city = doc.city')
         found.append(Assign(variable=name, value=reader.expression(reader), at=at))
-        if not reader.took(","):
+        if not reader.accept(","):
             return tuple(found)
 
 
-def options(reader: Reader) -> Expression | None:
-    """Read `OPTIONS {...}` if it stands here."""
-    if not reader.took_word("OPTIONS"):
+def options(reader: TokenStream) -> Expression | None:
+    """Parse an optional `OPTIONS {...}`."""
+    if not reader.accept_keyword("OPTIONS"):
         return None
     if reader.kind not in ("{", "bind"):
-        raise reader.unexpected("the options as an object: {name: value}")
+        raise reader.unexpected("an options object, as in {name: value}")
     return reader.expression(reader)

@@ -1,4 +1,4 @@
-"""How deep a tree may be: what works on it later goes from a node to its parts by calls, which Python limits."""
+"""Limits the depth of the syntax tree, because later stages recurse over it and Python's stack is limited."""
 
 from __future__ import annotations
 
@@ -9,22 +9,18 @@ from themis_server.query.tree import Node, Query
 from themis_server.query.walk import children
 
 DEPTH_MAX: Final = 500
-"""So many nodes may stand above one another. Each operator of a chain such as `a + b + c` is one."""
+"""The maximum tree depth. Each operator in a chain such as `a + b + c` adds a level."""
 
 
 def check_depth(query: Query) -> None:
-    """Refuse a tree that is too deep.
-
-    Raises:
-        QueryError: it is.
-    """
+    """Raise `QueryError` if the tree is deeper than `DEPTH_MAX`."""
     level: list[Node] = [query]
     for _ in range(DEPTH_MAX):
         level = [part for node in level for part in children(node)]
         if not level:
             return
     detail = (
-        f"more than {DEPTH_MAX} operators or accessors follow each other here: compare with a list by IN, "
-        "join texts by CONCAT([...]), or name parts by LET"
+        f"more than {DEPTH_MAX} chained operators or accessors: use IN to compare with a list, "
+        "CONCAT([...]) to join strings, or LET to name subexpressions"
     )
     raise QueryError(Number.TOO_MUCH_NESTING, detail, level[0].at)

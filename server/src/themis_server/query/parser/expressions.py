@@ -1,4 +1,4 @@
-"""Expressions: operands, the signs before them, the accessors behind them, and the operators between them."""
+"""Parses expressions by operator precedence: unary, binary and ternary operators."""
 
 from __future__ import annotations
 
@@ -7,41 +7,41 @@ from typing import Any, Final, NamedTuple
 from themis_server.query.parser.accessors import accessors
 from themis_server.query.parser.clauses import at_least as read_at_least
 from themis_server.query.parser.operands import LITERALS, OPERANDS
-from themis_server.query.parser.precedence import POWERS, QUANTIFIED
-from themis_server.query.parser.reader import Reader
+from themis_server.query.parser.precedence import PRECEDENCE, QUANTIFIED
+from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.tree import Binary, Expression, Quantified, Ternary, Unary
 
 _SIGNS: Final = {"!": "!", "NOT": "!", "-": "-", "+": "+"}
 _NEGATED: Final = {"IN": "NOT IN", "LIKE": "NOT LIKE"}
 _QUANTIFIERS: Final = ("ALL", "ANY", "NONE")
 _COMPARISONS: Final = frozenset(("==", "!=", "<", "<=", ">", ">=", "IN", "LIKE", "=~", "!~"))
-_MAY_GO_ON: Final = frozenset((*POWERS, *_QUANTIFIERS, "NOT", "name"))
-"""The kinds of tokens that may be an operator; a name is one in AT LEAST."""
+_OPERATOR_STARTS: Final = frozenset((*PRECEDENCE, *_QUANTIFIERS, "NOT", "name"))
+"""Token kinds that may start a binary operator; `name` is included for AT LEAST."""
 
 
 class _Operator(NamedTuple):
-    """An operator between two operands. The others are for comparisons of the members of an array."""
+    """A binary operator. `quantifier` and `at_least` are set for array comparisons."""
 
     name: Any
     quantifier: Any = None
     at_least: Expression | None = None
 
 
-_OPERATORS: Final = {name: _Operator(name) for name in POWERS}
+_OPERATORS: Final = {name: _Operator(name) for name in PRECEDENCE}
 
 
-def expression(reader: Reader, before_in: bool = False) -> Expression:
-    """Read an expression.
+def expression(reader: TokenStream, before_in: bool = False) -> Expression:
+    """Parse an expression.
 
     Args:
-        reader: where it begins.
+        reader: positioned at its first token.
         before_in: whether IN ends it, as in `REMOVE doc IN users`.
     """
-    reader.deeper()
+    reader.enter_nested()
     choices: list[tuple[Expression, Expression | None]] = []
     while True:
         value = _operand(reader)
-        if reader.kinds[reader.index] in _MAY_GO_ON:
+        if reader.kinds[reader.index] in _OPERATOR_STARTS:
             value = _operators(reader, value, before_in)
         if reader.kinds[reader.index] != "?":
             break
@@ -52,21 +52,21 @@ def expression(reader: Reader, before_in: bool = False) -> Expression:
     return value
 
 
-def _then(reader: Reader) -> Expression | None:
-    """Read `? then :`, and `?:`, which has no value of its own."""
+def _then(reader: TokenStream) -> Expression | None:
+    """Parse `? then :`, or `?:`, for which None is returned."""
     reader.index += 1
-    if reader.took(":"):
+    if reader.accept(":"):
         return None
     then = reader.expression(reader)
-    reader.expect(":", '":" and the value otherwise')
+    reader.expect(":", '":" and the value for a false condition')
     return then
 
 
-def _operand(reader: Reader) -> Expression:
+def _operand(reader: TokenStream) -> Expression:
     kind = reader.kinds[reader.index]
     signs: list[tuple[Any, int]] = []
     while kind in _SIGNS:
-        signs.append((_SIGNS[kind], reader.step()))
+        signs.append((_SIGNS[kind], reader.advance()))
         kind = reader.kinds[reader.index]
     if kind in OPERANDS:
         value = OPERANDS[kind](reader)
@@ -81,27 +81,27 @@ def _operand(reader: Reader) -> Expression:
     return value
 
 
-def _operators(reader: Reader, value: Expression, before_in: bool) -> Expression:
-    """Read the operators and operands behind a first operand.
+def _operators(reader: TokenStream, value: Expression, before_in: bool) -> Expression:
+    """Parse the binary operators and operands after a first operand.
 
-    What waits for its right side lies on a stack, the tightest on top. An operator first closes all that bind at least
-    as tightly as itself: so chains grow to the left, and a long one needs no recursion.
+    Operators that await their right operand are on a stack. A new operator first reduces those that bind at least as
+    tightly, so chains are left-associative and need no recursion.
     """
-    waiting: list[tuple[int, Expression, _Operator]] = []
+    stack: list[tuple[int, Expression, _Operator]] = []
     while True:
         operator = _operator(reader, before_in)
-        power = 0 if operator is None else QUANTIFIED if operator.quantifier else POWERS[operator.name]
-        while waiting and waiting[-1][0] >= power:
-            _, left, closed = waiting.pop()
-            value = _joined(left, closed, value)
+        precedence = 0 if operator is None else QUANTIFIED if operator.quantifier else PRECEDENCE[operator.name]
+        while stack and stack[-1][0] >= precedence:
+            _, left, closed = stack.pop()
+            value = _binary(left, closed, value)
         if operator is None:
             return value
-        waiting.append((POWERS[operator.name], value, operator))
+        stack.append((PRECEDENCE[operator.name], value, operator))
         value = _operand(reader)
 
 
-def _operator(reader: Reader, before_in: bool) -> _Operator | None:
-    """Go past the operator that stands here, if there is one."""
+def _operator(reader: TokenStream, before_in: bool) -> _Operator | None:
+    """Consume a binary operator, if there is one."""
     kind = reader.kinds[reader.index]
     if kind == "IN" and before_in:
         return None
@@ -112,7 +112,7 @@ def _operator(reader: Reader, before_in: bool) -> _Operator | None:
     if kind == "NOT" and following in _NEGATED:
         reader.index += 2
         return _OPERATORS[_NEGATED[following]]
-    # ANY is also a direction in a graph: only a comparison behind it makes it a quantifier.
+    # ANY is also a traversal direction; it is a quantifier only before a comparison.
     if kind in _QUANTIFIERS and (following in _COMPARISONS or following == "NOT"):
         reader.index += 1
         return _Operator(_comparison(reader), kind)
@@ -123,7 +123,7 @@ def _operator(reader: Reader, before_in: bool) -> _Operator | None:
     return None
 
 
-def _comparison(reader: Reader) -> str:
+def _comparison(reader: TokenStream) -> str:
     kind = reader.kinds[reader.index]
     if kind == "NOT" and reader.kinds[reader.index + 1] in _NEGATED:
         reader.index += 2
@@ -134,7 +134,7 @@ def _comparison(reader: Reader) -> str:
     return kind
 
 
-def _joined(left: Expression, operator: _Operator, right: Expression) -> Expression:
+def _binary(left: Expression, operator: _Operator, right: Expression) -> Expression:
     name, quantifier, at_least = operator
     if quantifier:
         return Quantified(quantifier=quantifier, count=at_least, operator=name, left=left, right=right, at=left.at)

@@ -1,4 +1,4 @@
-"""FOR over a graph: traversals, and paths from one vertex to another."""
+"""Parses FOR over a graph: traversals and path searches."""
 
 from __future__ import annotations
 
@@ -6,14 +6,14 @@ from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.parser.clauses import options, span
+from themis_server.query.parser.keywords import DIRECTIONS, PATH_KINDS
 from themis_server.query.parser.names import NAMES, collection, variable
-from themis_server.query.parser.reader import Reader
-from themis_server.query.parser.words import DIRECTIONS, PATH_KINDS
+from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.tree import Array, Bind, Edges, Expression, Literal, Object, Paths, Subquery, Traverse
 
 _NO_DEPTHS: Final = (Subquery, Array, Object)
 
-_GIVES: Final = {
+_OUTPUTS: Final = {
     "SHORTEST_PATH": ("vertex", "edge"),
     "ALL_SHORTEST_PATHS": ("path",),
     "K_SHORTEST_PATHS": ("path",),
@@ -21,23 +21,23 @@ _GIVES: Final = {
 }
 
 
-def over_graph(reader: Reader, variables: tuple[str, ...], depth: Expression | None, at: int) -> Traverse | Paths:
+def graph_loop(reader: TokenStream, variables: tuple[str, ...], depth: Expression | None, at: int) -> Traverse | Paths:
     """Read what follows `FOR variables IN depth`, from the direction on."""
     direction: Any = reader.kind
     reader.index += 1
     low, high = _depths(depth)
     kind: Any = reader.kind
-    gives = _GIVES.get(kind, ("vertex", "edge", "path"))
-    if len(variables) > len(gives):
-        detail = f"this FOR gives {len(gives)} values at most ({', '.join(gives)}), not {len(variables)}"
+    outputs = _OUTPUTS.get(kind, ("vertex", "edge", "path"))
+    if len(variables) > len(outputs):
+        detail = f"this FOR takes at most {len(outputs)} variables ({', '.join(outputs)}), got {len(variables)}"
         raise QueryError(Number.PARSE, detail, at)
     if kind in PATH_KINDS:
         if depth is not None and kind != "K_PATHS":
             raise QueryError(Number.PARSE, f"only K_PATHS takes a range of lengths, {kind} does not", depth.at)
         reader.index += 1
         start = reader.expression(reader)
-        if not reader.took_word("TO"):
-            raise reader.unexpected("TO and the vertex at the end", ("TO",))
+        if not reader.accept_keyword("TO"):
+            raise reader.unexpected("TO and the target vertex", ("TO",))
         end = reader.expression(reader)
         graph, edges = _graph(reader)
         return Paths(
@@ -47,7 +47,7 @@ def over_graph(reader: Reader, variables: tuple[str, ...], depth: Expression | N
     start = reader.expression(reader)
     graph, edges = _graph(reader)
     prune_variable = prune = None
-    if reader.took_word("PRUNE"):
+    if reader.accept_keyword("PRUNE"):
         if reader.kind in NAMES and reader.kinds[reader.index + 1] == "=":
             prune_variable = variable(reader)
             reader.index += 1
@@ -62,19 +62,19 @@ def _depths(depth: Expression | None) -> tuple[Expression | None, Expression | N
     if depth is None:
         return None, None
     if isinstance(depth, _NO_DEPTHS):
-        raise QueryError(Number.PARSE, "before a direction stands a depth such as 2, or a range such as 1..3", depth.at)
+        raise QueryError(Number.PARSE, "expected a depth such as 2 or 1..3 before the direction", depth.at)
     return span(depth)
 
 
-def _graph(reader: Reader) -> tuple[Expression | None, tuple[Edges, ...]]:
+def _graph(reader: TokenStream) -> tuple[Expression | None, tuple[Edges, ...]]:
     """Read `GRAPH name`, or collections of edges."""
-    if reader.took("GRAPH"):
+    if reader.accept("GRAPH"):
         kind, name = reader.kind, str(reader.values[reader.index])
         if kind == "bind":
-            return Bind(name=name, at=reader.step()), ()
+            return Bind(name=name, at=reader.advance()), ()
         if kind in NAMES or kind == "text":
-            return Literal(value=name, at=reader.step()), ()
-        raise reader.unexpected_as_name("the name of a graph")
+            return Literal(value=name, at=reader.advance()), ()
+        raise reader.unexpected_as_name("a graph name")
     edges: list[Edges] = []
     while True:
         at = reader.at
@@ -83,5 +83,5 @@ def _graph(reader: Reader) -> tuple[Expression | None, tuple[Edges, ...]]:
             direction = reader.kind
             reader.index += 1
         edges.append(Edges(collection=collection(reader), direction=direction, at=at))
-        if not reader.took(","):
+        if not reader.accept(","):
             return None, tuple(edges)

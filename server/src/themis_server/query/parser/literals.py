@@ -1,4 +1,4 @@
-"""What numbers and texts in a query stand for."""
+"""Converts number and string literals to values."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ _ESCAPED: Final = {
 
 
 def number(digits: str) -> int | float:
-    """Read a decimal number: an integer if it is written as one and fits into 64 bits, else a float.
+    """Parse a decimal number: an integer if written as one and within 64 bits, otherwise a float.
 
-    What is larger than any float becomes infinity, which is no value in AQL: later stages warn of it.
+    A number beyond the float range becomes infinity, which is not an AQL value; later stages warn about it.
     """
     if digits.isdigit() and len(digits) <= _DIGITS_OF_INTEGERS:
-        whole = int(digits)
-        if whole <= INTEGER_MAX:
-            return whole
+        integer = int(digits)
+        if integer <= INTEGER_MAX:
+            return integer
     return float(digits)
 
 
@@ -42,14 +42,14 @@ def radix_number(digits: str, at: int) -> int:
         value = int(significant or "0", 16 if digits[1] in "xX" else 2)
         if value <= _RADIX_MAX:
             return value
-    raise QueryError(Number.NUMBER_OUT_OF_RANGE, "numbers that begin with 0x or 0b have at most 32 bits", at)
+    raise QueryError(Number.NUMBER_OUT_OF_RANGE, "0x and 0b literals are limited to 32 bits", at)
 
 
-def unescaped(text: str, at: int) -> str:
-    """Replace the escapes of a text or of a quoted name, whose first character stands at an offset of the query.
+def unescape(text: str, at: int) -> str:
+    """Resolve the escapes in a string literal or quoted name that starts at offset `at`.
 
     Raises:
-        QueryError: it has an escape that AQL does not know.
+        QueryError: an escape is invalid.
     """
 
     def character(escape: re.Match[str]) -> str:
@@ -67,7 +67,7 @@ def unescaped(text: str, at: int) -> str:
 
 def _bad_escape(escape: str, other: str | None) -> str:
     if other is None:
-        return f"{escape} is half a character: the other half, a second \\u, is missing"
+        return f"{escape} is an unpaired surrogate: the other \\u escape of the pair is missing"
     if other == "u":
-        return "\\u is followed by four hexadecimal digits, as in \\u00e9"
-    return f"{escape} is no escape: a backslash itself is written \\\\, so this may be meant as \\{escape}"
+        return "\\u must be followed by four hexadecimal digits, as in \\u00e9"
+    return f"invalid escape {escape}: a literal backslash is written \\\\, as in \\{escape}"

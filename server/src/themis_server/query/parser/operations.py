@@ -1,4 +1,4 @@
-"""Queries and subqueries: their operations, one after the other."""
+"""Parses queries and subqueries as sequences of operations (FOR, LET, FILTER, ...)."""
 
 from __future__ import annotations
 
@@ -6,15 +6,15 @@ from collections.abc import Callable
 from typing import Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.parser.changes import insert, remove, update, upsert
 from themis_server.query.parser.clauses import assignments, limits, options
 from themis_server.query.parser.destructuring import PATTERNS, target
 from themis_server.query.parser.expressions import expression
-from themis_server.query.parser.graph import over_graph
-from themis_server.query.parser.mistakes import GOES_ON
+from themis_server.query.parser.graph import graph_loop
+from themis_server.query.parser.keywords import DIRECTIONS
+from themis_server.query.parser.modifications import insert, remove, update, upsert
 from themis_server.query.parser.names import collection, variable
-from themis_server.query.parser.reader import Reader
-from themis_server.query.parser.words import DIRECTIONS
+from themis_server.query.parser.syntax_errors import FOLLOWING_KEYWORDS
+from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.tree import (
     Assign,
     Bind,
@@ -41,34 +41,38 @@ from themis_server.query.tree import (
 )
 
 _LOOPS: Final = (For, Traverse, Paths)
-_CHANGES: Final = (Insert, Update, Remove, Upsert)
+_MODIFICATIONS: Final = (Insert, Update, Remove, Upsert)
 
 
-def query(reader: Reader) -> Query:
+def query(reader: TokenStream) -> Query:
     """Read a whole query."""
     at = reader.at
     collections: list[Name | BindCollection] = []
-    if reader.took("WITH"):
+    if reader.accept("WITH"):
         collections.append(collection(reader))
-        while reader.took(","):
+        while reader.accept(","):
             collections.append(collection(reader))
     operations = _operations(reader, ("end",))
     last = operations[-1]
-    if isinstance(last, Return) and last.distinct and not any(isinstance(one, _LOOPS) for one in operations):
-        raise QueryError(Number.PARSE, "RETURN DISTINCT needs a FOR: without one there is a single row", last.at)
+    if (
+        isinstance(last, Return)
+        and last.distinct
+        and not any(isinstance(operation, _LOOPS) for operation in operations)
+    ):
+        raise QueryError(Number.PARSE, "RETURN DISTINCT requires a FOR: without one there is only one row", last.at)
     return Query(operations=operations, collections=tuple(collections), at=at)
 
 
-def subquery(reader: Reader) -> Subquery:
-    """Read a query within an expression, up to the parenthesis or the comma behind it."""
-    reader.deeper()
+def subquery(reader: TokenStream) -> Subquery:
+    """Parse a subquery up to the following parenthesis or comma."""
+    reader.enter_nested()
     at = reader.at
     operations = _operations(reader, (")", ","))
     reader.nesting -= 1
     return Subquery(query=Query(operations=operations, at=at), at=at)
 
 
-def _operations(reader: Reader, ends: tuple[str, ...]) -> tuple[Operation, ...]:
+def _operations(reader: TokenStream, ends: tuple[str, ...]) -> tuple[Operation, ...]:
     found: list[Operation] = []
     while reader.kind in _OPERATIONS:
         found += _OPERATIONS[reader.kind](reader)
@@ -77,94 +81,94 @@ def _operations(reader: Reader, ends: tuple[str, ...]) -> tuple[Operation, ...]:
     returns = bool(found) and isinstance(found[-1], Return)
     if reader.kind not in (*ends, "end"):
         end = "the end of the query" if "end" in ends else '")"'
-        raise reader.unexpected(end if returns else "an operation such as FILTER or RETURN", GOES_ON)
-    if not returns and not (found and isinstance(found[-1], _CHANGES)):
-        detail = "RETURN is missing: a query ends with RETURN, or with a change of data such as INSERT"
+        raise reader.unexpected(end if returns else "an operation such as FILTER or RETURN", FOLLOWING_KEYWORDS)
+    if not returns and not (found and isinstance(found[-1], _MODIFICATIONS)):
+        detail = "RETURN is missing: a query must end with RETURN or a data modification such as INSERT"
         raise QueryError(Number.PARSE, detail, reader.at)
     return tuple(found)
 
 
-def _for(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _for(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     is_pattern = reader.kind in PATTERNS
     name, parts = target(reader)
     names = [name]
-    while not is_pattern and reader.took(","):
+    while not is_pattern and reader.accept(","):
         names.append(variable(reader))
-    reader.expect("IN", "IN and what to go through")
+    reader.expect("IN", "IN and a collection or array")
     source = None if reader.kind in DIRECTIONS else expression(reader)
     if source is None or reader.kind in DIRECTIONS:
         if is_pattern:
-            raise QueryError(Number.PARSE, "a pattern cannot stand before a graph: take its vertex apart by LET", at)
-        return [over_graph(reader, tuple(names), source, at)]
+            raise QueryError(Number.PARSE, "a graph FOR cannot use a destructuring pattern: use LET instead", at)
+        return [graph_loop(reader, tuple(names), source, at)]
     if len(names) > 1:
-        detail = "only a FOR over a graph gives several values: its direction is missing, OUTBOUND, INBOUND or ANY"
+        detail = "only a graph FOR takes several variables, and it needs a direction: OUTBOUND, INBOUND or ANY"
         raise QueryError(Number.PARSE, detail, reader.at)
-    search = expression(reader) if reader.took_word("SEARCH") else None
+    search = expression(reader) if reader.accept_keyword("SEARCH") else None
     return [For(variable=names[0], source=source, search=search, options=options(reader), at=at), *parts]
 
 
-def _let(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _let(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     found: list[Operation] = []
     while True:
         name, parts = target(reader)
         reader.expect("=", '"=" and a value')
         found += [Let(variable=name, value=expression(reader), at=at), *parts]
-        if not reader.took(","):
+        if not reader.accept(","):
             return found
         at = reader.at
 
 
-def _filter(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _filter(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     return [Filter(condition=expression(reader), at=at)]
 
 
-def _sort(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _sort(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     keys: list[SortKey] = []
     while True:
         value = expression(reader)
         keys.append(SortKey(value=value, descending=_descending(reader), at=value.at))
-        if not reader.took(","):
+        if not reader.accept(","):
             return [Sort(keys=tuple(keys), at=at)]
 
 
-def _descending(reader: Reader) -> bool | Bind:
+def _descending(reader: TokenStream) -> bool | Bind:
     if reader.kind == "bind":
-        return Bind(name=str(reader.values[reader.index]), at=reader.step())
-    if reader.took("DESC"):
+        return Bind(name=str(reader.values[reader.index]), at=reader.advance())
+    if reader.accept("DESC"):
         return True
-    reader.took("ASC")
+    reader.accept("ASC")
     return False
 
 
-def _limit(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _limit(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     offset, count = limits(reader)
     return [Limit(offset=offset, count=count, at=at)]
 
 
-def _collect(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _collect(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     groups: tuple[Assign, ...] = ()
     aggregates: tuple[Assign, ...] = ()
     if reader.kind not in ("AGGREGATE", "WITH"):
         groups = assignments(reader)
-    if reader.took("WITH"):
-        if not reader.took_word("COUNT"):
+    if reader.accept("WITH"):
+        if not reader.accept_keyword("COUNT"):
             raise reader.unexpected("COUNT", ("COUNT",))
-        reader.expect("INTO", "INTO and a name for the number")
+        reader.expect("INTO", "INTO and a variable for the count")
         return [Collect(groups=groups, counted=variable(reader), options=options(reader), at=at)]
-    if reader.took("AGGREGATE"):
+    if reader.accept("AGGREGATE"):
         aggregates = assignments(reader)
     into = projection = keep = None
-    if reader.took("INTO"):
+    if reader.accept("INTO"):
         into = variable(reader)
-        if reader.took("="):
+        if reader.accept("="):
             projection = expression(reader)
-        elif reader.took_word("KEEP"):
+        elif reader.accept_keyword("KEEP"):
             keep = _keep(reader)
     return [
         Collect(
@@ -174,31 +178,31 @@ def _collect(reader: Reader) -> list[Operation]:
     ]  # fmt: skip
 
 
-def _keep(reader: Reader) -> tuple[Name, ...]:
+def _keep(reader: TokenStream) -> tuple[Name, ...]:
     names: list[Name] = []
     while True:
         at = reader.at
         names.append(Name(name=variable(reader), at=at))
-        if not reader.took(","):
+        if not reader.accept(","):
             return tuple(names)
 
 
-def _window(reader: Reader) -> list[Operation]:
-    at = reader.step()
+def _window(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
     bounds, of = expression(reader), None
-    if reader.took("WITH"):
+    if reader.accept("WITH"):
         of, bounds = bounds, expression(reader)
-    reader.expect("AGGREGATE", "AGGREGATE and what is to be computed")
+    reader.expect("AGGREGATE", "AGGREGATE and the values to compute")
     return [Window(of=of, bounds=bounds, aggregates=assignments(reader), at=at)]
 
 
-def _return(reader: Reader) -> list[Operation]:
-    at = reader.step()
-    distinct = reader.took("DISTINCT")
+def _return(reader: TokenStream) -> list[Operation]:
+    at = reader.advance()
+    distinct = reader.accept("DISTINCT")
     return [Return(value=expression(reader), distinct=distinct, at=at)]
 
 
-_OPERATIONS: Final[dict[str, Callable[[Reader], list[Operation]]]] = {
+_OPERATIONS: Final[dict[str, Callable[[TokenStream], list[Operation]]]] = {
     "FOR": _for,
     "LET": _let,
     "FILTER": _filter,
@@ -213,4 +217,4 @@ _OPERATIONS: Final[dict[str, Callable[[Reader], list[Operation]]]] = {
     "REMOVE": remove,
     "UPSERT": upsert,
 }
-"""How to read an operation, by its first word. One may be several in the tree: see destructuring.py."""
+"""Parsers by an operation's first keyword. One operation may yield several nodes: see destructuring.py."""

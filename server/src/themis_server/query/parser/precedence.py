@@ -1,10 +1,10 @@
-"""How tightly operators bind: the parser goes by it, and so does the printer, which saves parentheses."""
+"""Operator precedence, shared by the parser and the printer (which omits needless parentheses)."""
 
 from __future__ import annotations
 
 from typing import Final
 
-POWERS: Final = {
+PRECEDENCE: Final = {
     "||": 1,
     "&&": 2,
     "==": 4, "!=": 4, "LIKE": 4, "NOT LIKE": 4, "=~": 4, "!~": 4,
@@ -14,10 +14,10 @@ POWERS: Final = {
     "+": 8, "-": 8,
     "*": 9, "/": 9, "%": 9,
 }  # fmt: skip
-"""Operators between two operands, all of them left-associative."""
+"""Binary operators, all left-associative; a higher number binds more tightly."""
 
 QUANTIFIED: Final = 3
-"""ALL, ANY, NONE and AT LEAST: on their left is all that binds more tightly, on their right what the comparison has."""
+"""The left binding power of ALL, ANY, NONE and AT LEAST; on the right they bind like their comparison."""
 
 PREFIX: Final = 10
 """`!`, `-` and `+` before an operand."""

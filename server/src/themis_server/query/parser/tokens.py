@@ -1,7 +1,7 @@
-"""From the text of a query to its tokens.
+"""The lexer: splits query text into tokens.
 
-The kind of a token is what the grammar asks for: a reserved word in upper case (`FOR`), an operator (`<=`; AND and OR
-are `&&` and `||`), or one of `name`, `quoted` (a name in backticks), `text`, `number`, `bind`, `collection` and `end`.
+A token's kind is a reserved word in upper case (`FOR`), an operator (`<=`; AND and OR are `&&` and `||`), or one of
+`name`, `quoted` (a name in backticks), `text` (a string), `number`, `bind`, `collection` and `end`.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ import re
 from typing import Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.parser.literals import number, radix_number, unescaped
-from themis_server.query.parser.unreadable import malformed_number, unreadable
-from themis_server.query.parser.words import RESERVED_WORDS
+from themis_server.query.parser.keywords import RESERVED_WORDS
+from themis_server.query.parser.lexer_errors import invalid_character, malformed_number
+from themis_server.query.parser.literals import number, radix_number, unescape
 
-# Possessive repetitions, and alternatives that differ in their first character: however long and strange a text, the
-# time for it grows with its length only. (Possessive groups fail in early releases of Python 3.11.)
+# Possessive quantifiers and alternatives with distinct first characters keep matching linear on any input. (Possessive
+# groups fail in early releases of Python 3.11.)
 _TOKEN: Final = re.compile(
     r"""
     [ \t\r\n]*+ (?: (?: //[^\n]*+ | /\*[^*]*+\*++(?:[^/*][^*]*+\*++)*/ ) [ \t\r\n]*+ )*
@@ -40,24 +40,24 @@ _KINDS: Final = {word: word for word in RESERVED_WORDS} | {"AND": "&&", "OR": "|
 
 
 class Tokens(NamedTuple):
-    """The tokens of a query, side by side: the last one is always `end`."""
+    """The tokens of a query as parallel lists; the last token is always `end`."""
 
     kinds: list[str]
     values: list[str | int | float]
-    """What texts, numbers and names stand for, else the token as it was written."""
-    places: list[int]
-    """Where each begins; `end` stands right behind the last token."""
+    """The value of each string, number and name; for other tokens, their source text."""
+    offsets: list[int]
+    """The offset of each token; `end` is directly after the last one."""
 
 
-def tokens_of(text: str) -> Tokens:
+def tokenize(text: str) -> Tokens:
     """Split a query into tokens.
 
     Raises:
-        QueryError: something in it is no token, or there is none at all.
+        QueryError: the query is empty or contains an invalid token.
     """
     kinds: list[str] = []
     values: list[str | int | float] = []
-    places: list[int] = []
+    offsets: list[int] = []
     for match in _TOKEN.finditer(text):
         group = match.lastgroup
         word = match[match.lastindex or 0]
@@ -68,7 +68,7 @@ def tokens_of(text: str) -> Tokens:
         elif group == "operator":
             kind = word
         elif group == "text" or group == "quoted":
-            kind, value = group, unescaped(word[1:-1], at + 1)
+            kind, value = group, unescape(word[1:-1], at + 1)
         elif group == "number":
             kind, value = group, number(word)
         elif group == "bind":
@@ -78,18 +78,18 @@ def tokens_of(text: str) -> Tokens:
         elif group == "radix":
             kind, value = "number", radix_number(word, at)
         elif group == "end" or (word == ";" and _ends_at(text, at)):
-            places.append(match.start())
+            offsets.append(match.start())
             break
         else:
-            raise malformed_number(word, at) if group == "malformed" else unreadable(text, at)
+            raise malformed_number(word, at) if group == "malformed" else invalid_character(text, at)
         kinds.append(kind)
         values.append(value)
-        places.append(at)
+        offsets.append(at)
     if not kinds:
         raise QueryError(Number.EMPTY, "the query is empty", 0)
     kinds.append("end")
     values.append("")
-    return Tokens(kinds, values, places)
+    return Tokens(kinds, values, offsets)
 
 
 def _ends_at(text: str, at: int) -> bool:

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.reading import refusal, value
+from server.tests.unit.query.parser.helpers import refusal, value
 from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.tree import (

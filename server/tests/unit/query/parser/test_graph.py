@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.reading import operations, refusal, value
+from server.tests.unit.query.parser.helpers import operations, refusal, value
 from themis_server.query.errors import Number
 from themis_server.query.tree import Bind, BindCollection, Edges, Literal, Name, Operation, Paths, Traverse
 

@@ -4,11 +4,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.parser.reading import placeless, refusal, tree_or_refusal
+from server.tests.unit.query.parser.helpers import placeless, refusal, tree_or_refusal
 from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX
-from themis_server.query.parser.reader import NESTING_MAX
+from themis_server.query.parser.token_stream import NESTING_MAX
 from themis_server.query.printer import to_aql
 
 SIZE = 65_000

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.parser.reading import refusal, tree_or_refusal, value
+from server.tests.unit.query.parser.helpers import refusal, tree_or_refusal, value
 from themis_server.query.errors import Number
 from themis_server.query.parser import CONTEXT_WORDS, RESERVED_WORDS, parse
 from themis_server.query.tree import Array, Attribute, Binary, Literal, Name, Unary

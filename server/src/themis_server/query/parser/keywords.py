@@ -1,4 +1,4 @@
-"""The words of AQL: those that nobody can use as a name, and those that mean something only where they are expected."""
+"""AQL's keywords: reserved words, and contextual keywords that are otherwise ordinary names."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ OPERATIONS: Final = (
     "FOR", "FILTER", "LET", "SORT", "LIMIT", "COLLECT", "WINDOW", "RETURN",
     "INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT",
 )  # fmt: skip
-"""What an operation begins with."""
+"""The keywords that start an operation."""
 
 DIRECTIONS: Final = ("OUTBOUND", "INBOUND", "ANY")
 PATH_KINDS: Final = ("SHORTEST_PATH", "ALL_SHORTEST_PATHS", "K_SHORTEST_PATHS", "K_PATHS")
@@ -20,7 +20,7 @@ RESERVED_WORDS: Final = frozenset(
         "NULL", "OR", "TRUE", "WITH",
     )
 )  # fmt: skip
-"""They are names only in backticks. Upper or lower case does not matter."""
+"""Case-insensitive; usable as names only in backticks."""
 
 CONTEXT_WORDS: Final = frozenset(("AT LEAST", "COUNT", "KEEP", "OPTIONS", "PRUNE", "SEARCH", "TO"))
-"""They are ordinary names wherever the syntax does not look for them."""
+"""Ordinary names except where the grammar expects them."""

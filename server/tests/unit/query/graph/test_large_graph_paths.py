@@ -18,7 +18,17 @@ from server.tests.unit.query.asking import ask
 from server.tests.unit.query.graph.graphs import graph
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import uuid_of_name
-from themis_server.query.graph import edges, levels, lightest, more_paths, shortest, shown, spellings, vertices, walking
+from themis_server.query.graph import (
+    dijkstra,
+    document_cache,
+    edges,
+    endpoints,
+    frontier_search,
+    k_paths,
+    shortest,
+    traversal,
+    vertices,
+)
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 # These uuids begin alike and end with zeros, which arrays of bytes would drop.
@@ -37,18 +47,18 @@ _SEARCHES = st.sampled_from(
     ]
 )
 _SMALL = (
-    (edges, "_LEVELS_MIN", 0),
-    (levels, "_EDGES_MAX", 3),
-    (lightest, "_TURN", 1),
-    (more_paths, "_HUB", 1),
-    (shortest, "_TURN", 1),
-    (shortest, "_TURN_EACH", 0),
-    (shown, "_KEPT_MAX", 2),
-    (spellings, "_FEW", 1),
-    (spellings, "_RECOGNISED_MAX", 2),
-    (vertices, "_MANY", 2),
+    (edges, "_FRONTIER_SEARCH_MIN", 0),
+    (frontier_search, "_EDGES_MAX", 3),
+    (dijkstra, "_EDGES_PER_SLICE", 1),
+    (k_paths, "_HUB_DEGREE", 1),
+    (shortest, "_SLICE_BASE", 1),
+    (shortest, "_SLICE_PER_VERTEX", 0),
+    (document_cache, "_CACHE_ENTRIES_MAX", 2),
+    (endpoints, "_UNPACKED_MAX", 1),
+    (endpoints, "_INTERNED_MAX", 2),
+    (vertices, "_NAME_BATCH_SIZE", 2),
     (vertices, "_NAMES_MAX", 3),
-    (walking, "_TOGETHER_MAX", 2),
+    (traversal, "_BATCH_MAX", 2),
 )
 
 _Edge = tuple[int, int, int, int]

@@ -51,7 +51,7 @@ def test_a_search_finds_the_same_in_the_same_order(
     store.few = 1000 if few == 1000 else found_at_most
     text = search.format(way=way)
 
-    with mock.patch.object(indexed_edges, "_FEW", few):
+    with mock.patch.object(indexed_edges, "_EDGE_BUDGET_MIN", few):
         found = ask(text, store).rows
 
     assert found == ask(text, store, rules=["-follow-by-index"]).rows

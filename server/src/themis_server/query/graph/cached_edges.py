@@ -1,0 +1,169 @@
+"""An edge source over column files, whose adjacency lists are reused across queries.
+
+The adjacency lists are built once per column file. Edges written since the file was built are applied on top, per
+query, as removals and insertions.
+"""
+
+from __future__ import annotations
+
+import heapq
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from operator import itemgetter
+from typing import Any, Final, NamedTuple
+
+import numpy as np
+import numpy.typing as npt
+
+from themis_server.query.execution.documents import DocumentReader, FieldReader
+from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, Hop
+from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
+from themis_server.query.graph.edges import edge_weights
+from themis_server.query.graph.frontier_search import FrontierSearch
+from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices, assign_ids
+from themis_server.query.planner.steps import EdgeWeight
+from themis_server.query.run import Run
+from themis_server.query.store import Collection, Columns
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
+
+_VALUE_BYTES: Final = 64
+
+
+class _NewEdge(NamedTuple):
+    """An edge written since the column file was built."""
+
+    uuid: bytes
+    row: tuple[Any, ...]
+
+
+class CachedEdges:
+    """An `EdgeSource` over the `_from` and `_to` columns, as of the query's snapshot."""
+
+    def __init__(
+        self,
+        run: Run,
+        collection: Collection,
+        columns: Columns,
+        names: Sequence[str],
+        weighing: EdgeWeight | None,
+        *,
+        projection: EdgeProjection | None,
+        distinct: bool,
+    ) -> None:
+        """Create the source; `names` are the columns, endpoints first. See `ScannedEdges` for the rest."""
+        self._run = run
+        self._collection = collection
+        self._columns = columns
+        self._names = names
+        self._weighing = weighing
+        self._projection = projection
+        self._distinct = distinct
+        self._base = _adjacency_of(columns, run.store.namespace)
+        self._count = len(self._base.ends[0])
+        """The number of edges in the columns; newer edges are numbered from here."""
+        run.stats.documents_scanned += self._count
+        self._weights = None if weighing is None else self._weights_of(weighing).data
+        since = columns.delta(FieldReader(names).of)
+        self._new_edges = [_NewEdge(uuid, row) for uuid, row in zip(since.uuids, since.rows, strict=True)]
+        self._changed: dict[bool, dict[str, EdgeDelta]] = {
+            outbound: defaultdict(lambda: EdgeDelta([], [])) for outbound in (True, False)
+        }
+        """Per direction, the vertices whose edges differ from the columns."""
+        self._apply_changes(since.replaced.tolist(), since.orders.tolist())
+
+    def _weights_of(self, weighing: EdgeWeight) -> npt.NDArray[np.float64]:
+        attribute, default = weighing.attribute, weighing.default
+        if not attribute:
+            return np.full(self._count, default)
+
+        def make() -> npt.NDArray[np.float64]:
+            found = self._columns.dictionary_column(attribute)
+            weights: npt.NDArray[np.float64] = edge_weights(found.values.tolist(), default)[found.numbers]
+            return weights
+
+        return self._columns.derived(("weights", attribute, default), make)
+
+    def _apply_changes(self, removed: Sequence[int], orders: Sequence[int]) -> None:
+        begins, ends = [numbers[removed].tolist() for numbers in self._base.ends]
+        name_of, changed = self._base.vertices.name_of, self._changed
+        for edge, begin, end in zip(removed, begins, ends, strict=True):
+            if NO_VERTEX not in (begin, end):
+                changed[True][name_of(begin)].removed.append(edge)
+                changed[False][name_of(end)].removed.append(edge)
+        for edge, ((_, row), order) in enumerate(zip(self._new_edges, orders, strict=True), self._count):
+            source, target = map(self._reference, row[:2])
+            if source is not None and target is not None:
+                weight = self._weight_of(row)
+                changed[True][source].added.append((order, (target, edge, weight)))
+                changed[False][target].added.append((order, (source, edge, weight)))
+
+    def _reference(self, end: Any) -> str | None:
+        return canonical_reference(end, self._run.store.namespace) if end.__class__ is str else None
+
+    def _weight_of(self, row: tuple[Any, ...]) -> float:
+        if self._weighing is None:
+            return 1
+        value = row[self._names.index(self._weighing.attribute)] if self._weighing.attribute else None
+        return float(edge_weights([value], self._weighing.default)[0])
+
+    def neighbors(self, vertices: Iterable[str], *, outbound: bool) -> Iterator[Iterable[Hop]]:
+        """Yield the steps from each vertex."""
+        changed = self._changed[outbound]
+        csr = self._base.csr((outbound,), distinct=self._distinct)
+        for vertex in vertices:
+            if vertex in changed:
+                yield self._with_changes(vertex, changed[vertex], outbound=outbound)
+            else:
+                yield self._base.hops(csr, vertex, self._weights)
+
+    def _with_changes(self, vertex: str, changed: EdgeDelta, *, outbound: bool) -> Iterator[Hop]:
+        """Yield the steps from a vertex with changed edges, in scan order."""
+        # The first of parallel edges may have been removed, so all are needed.
+        base = self._base.hops(self._base.csr((outbound,), distinct=False), vertex, self._weights)
+        removed = frozenset(changed.removed)
+        staying = ((2 * hop[1] + 1, hop) for hop in base if hop[1] not in removed)
+        return map(itemgetter(1), heapq.merge(staying, changed.added, key=itemgetter(0)))
+
+    def frontier_search(self, directions: Directions) -> FrontierSearch:
+        """Return a vectorized breadth-first search."""
+        return FrontierSearch(self._base, directions, self._changed)
+
+    # Documents
+
+    def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
+        """Yield the documents of edges."""
+        if isinstance(self._projection, tuple):
+            return self._with_attributes(edges, self._projection)
+        return self._full_documents(edges)
+
+    def _with_attributes(self, edges: Sequence[int], names: tuple[str, ...]) -> Iterator[SizedDocument]:
+        positions = [self._names.index(name) for name in names]
+        columns = [self._columns.dictionary_column(name) for name in names]
+        size = _VALUE_BYTES * (1 + len(names))
+        for edge in edges:
+            if edge < self._count:
+                found = [column.values[column.numbers[edge]] for column in columns]
+            else:
+                found = [self._new_edges[edge - self._count].row[position] for position in positions]
+            yield dict(zip(names, found, strict=True)), size
+
+    def _full_documents(self, edges: Sequence[int]) -> Iterator[SizedDocument]:
+        base = iter(self._columns.uuids([edge for edge in edges if edge < self._count]))
+        uuids = [next(base) if edge < self._count else self._new_edges[edge - self._count].uuid for edge in edges]
+        documents = DocumentReader(self._collection)
+        make = documents.text if self._projection == "text" else documents.whole
+        self._run.stats.documents_looked_up += len(uuids)
+        for uuid, stored in zip(uuids, self._run.store.fetch_as_scanned(self._collection, uuids), strict=True):
+            yield (None, 0) if stored is None else (make(uuid, stored), len(stored))
+
+
+def _adjacency_of(columns: Columns, namespace: str) -> Adjacency:
+    """Return the adjacency of the columns. It is cached with them and not charged to any query's memory."""
+
+    def make() -> tuple[Vertices, tuple[IdArray, IdArray]]:
+        begins, ends = map(columns.endpoint_column, EDGE_ENDPOINTS)
+        vertices, (of_begins, of_ends) = assign_ids(namespace, [begins.references, ends.references])
+        return vertices, (of_begins[begins.numbers], of_ends[ends.numbers])
+
+    found = columns.derived(("edges", namespace), make)
+    return Adjacency(*found, cache=lambda key, csr: columns.derived(("side", namespace, key), csr))

@@ -1,0 +1,327 @@
+"""The operators that run a plan's traversals and path searches and produce their rows."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property, partial
+from itertools import chain, islice, repeat
+from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
+
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.graph import document_cache
+from themis_server.query.graph.cached_edges import CachedEdges
+from themis_server.query.graph.dijkstra import weighted_shortest_path
+from themis_server.query.graph.edge_documents import EdgeProjection
+from themis_server.query.graph.edges import ScannedEdges
+from themis_server.query.graph.frontier_search import FrontierSearch
+from themis_server.query.graph.indexed_edges import IndexedEdges, TooManyEdges
+from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
+from themis_server.query.graph.paths import Path
+from themis_server.query.graph.shortest import all_shortest_paths, shortest_path
+from themis_server.query.graph.traversal import Trail, Traverser, growing_batches
+from themis_server.query.graph.view import DirectedSource, GraphView
+from themis_server.query.planner.steps import EdgeSource, EdgeWeight, GraphSearch, PathSearch, Traversal
+from themis_server.query.run import Run
+from themis_server.query.store import Collection
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
+
+T = TypeVar("T")
+Row = tuple[Any, ...]
+PruneRow = Callable[[Any, Any, Any], Any]
+"""The PRUNE condition, as a function of vertex, edge and path."""
+
+
+class SearchOutputs(NamedTuple):
+    """The outputs of a search that the query uses; others are never read."""
+
+    vertex: bool = True
+    edge: bool = True
+    path: frozenset[str] = frozenset({"vertices", "edges", "weights"})
+    """The attributes of the path that are used."""
+    vertices_as_text: bool = False
+    """Whether vertex documents are only copied to the response."""
+    edges: EdgeProjection = "whole"
+    """What is used of edges, if `edge` or the path includes them."""
+
+
+_Make: TypeAlias = Callable[..., Callable[..., Iterator[Row]]]
+
+
+def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Callable[..., Iterator[Row]]:
+    """Return the operator for a search step. It uses indexes, if there are any, until it has visited many edges."""
+    make: _Make
+    if isinstance(step, Traversal):
+        make = partial(TraversalOperator, run, step, outputs)
+    else:
+        assert isinstance(step, PathSearch)
+        make = partial(PathOperator, run, step, outputs)
+    return _AdaptiveSearch(make) if any(along.from_index or along.to_index for along in step.edge_sources) else make()
+
+
+class _AdaptiveSearch:
+    """Starts a search on indexes, and restarts it on a full scan once it visits too many edges."""
+
+    def __init__(self, make: _Make) -> None:
+        self._make = make
+        self._search = make(by_index=True)
+
+    def __call__(self, *arguments: Any) -> Iterator[Row]:
+        """Yield the rows of the search; both strategies give the same order."""
+        done = 0
+        try:
+            for row in self._search(*arguments):
+                yield row
+                done += 1
+        except TooManyEdges:
+            self._search = self._make()
+            yield from islice(self._search(*arguments), done, None)
+
+
+class _GraphOperator:
+    """The base of graph operators: holds the graph view and loads documents."""
+
+    def __init__(self, run: Run, step: GraphSearch, outputs: SearchOutputs, *, by_index: bool = False) -> None:
+        self._run = run
+        self._outputs = outputs
+        self._at = step.at
+        self._by_index = by_index
+        self._graph = GraphView([self._source(step, along) for along in step.edge_sources])
+        self._vertices = document_cache.vertex_cache(run, as_text=outputs.vertices_as_text)
+        self._edges = document_cache.DocumentCache(self._graph.documents)
+
+    def _source(self, step: GraphSearch, along: EdgeSource) -> DirectedSource:
+        """Return the edge source of a collection. A scan is shared by all searches of the query."""
+        collection, weighing, outputs, distinct = (
+            along.collection,
+            step.edge_weight,
+            self._outputs,
+            _ignores_parallel_edges(step),
+        )
+        used = outputs.edges if outputs.edge or "edges" in outputs.path else None
+        cached = self._run.shared(
+            (CachedEdges, collection, weighing, used, distinct),
+            partial(_cached_edges, self._run, collection, weighing, projection=used, distinct=distinct),
+        )
+        if cached is not None:
+            return DirectedSource(cached, along.direction)
+        if self._by_index and (along.from_index or along.to_index):
+            return DirectedSource(IndexedEdges(self._run, along, weighing, projection=used), along.direction)
+        key = (ScannedEdges, collection, weighing, used, distinct)
+        make = partial(ScannedEdges, self._run, collection, weighing, projection=used, distinct=distinct)
+        return DirectedSource(self._run.shared(key, make), along.direction)
+
+    def _batches(self, found: Iterable[T]) -> Iterator[Sequence[T]]:
+        """Yield results in batches of growing size."""
+        return chain.from_iterable(map(self._fit_to_pages, growing_batches(found)))
+
+    def _fit_to_pages(self, found: Sequence[T]) -> Iterator[Sequence[T]]:
+        """Split a batch so that its documents fit in a page."""
+        start = 0
+        while start < len(found):
+            end = start + min(self._vertices.batch_size, self._edges.batch_size)
+            yield found[start:end]
+            start = end
+
+    def _vertex(self, value: Any) -> str | None:
+        """Return the vertex that a string or document identifies; otherwise warn and return None."""
+        if value.__class__ is dict:
+            value = value.get("_id")
+        found = (
+            canonical_reference(normalized_reference(value), self._run.store.namespace)
+            if value.__class__ is str
+            else None
+        )
+        if found is None:
+            self._run.warn(Number.BAD_PARAMETER, "a graph search requires a document, an _id or a URN as its vertex")
+        return found
+
+    def _depths(self, low: Any, high: Any) -> tuple[int, int]:
+        if not (_is_depth(low) and _is_depth(high)):
+            raise QueryError(Number.PARSE, "a traversal depth must be a non-negative integer", self._at)
+        if high < low:
+            raise QueryError(Number.PARSE, "the minimum depth must not exceed the maximum depth", self._at)
+        return int(low), int(high)
+
+    def _exists(self, vertex: str) -> bool:
+        return self._vertices.load([vertex])[vertex] is not None
+
+    def _path(self, vertices: Sequence[str], edges: Sequence[int], more: dict[str, Any]) -> dict[str, Any]:
+        """Return a path as an AQL value; its documents must already be loaded."""
+        wanted, path = self._outputs.path, dict[str, Any]()
+        if "vertices" in wanted:
+            documents = self._vertices.load(())
+            path["vertices"] = [documents[vertex] for vertex in vertices]
+        if "edges" in wanted:
+            known = self._edges.load(())
+            path["edges"] = [known[edge] for edge in edges]
+        return {**path, **more}
+
+
+class TraversalOperator(_GraphOperator):
+    """Runs a traversal; called once per start vertex."""
+
+    def __init__(self, run: Run, step: Traversal, outputs: SearchOutputs, *, by_index: bool = False) -> None:
+        super().__init__(run, step, outputs, by_index=by_index)
+        self._options = step.options
+
+    def __call__(self, start: Any, low: Any, high: Any, prune: PruneRow | None = None) -> Iterator[Row]:
+        """Yield (vertex, edge, path, value of PRUNE) for each path."""
+        first, last = self._depths(low, high)
+        vertex = self._vertex(start)
+        if vertex is None:
+            return
+        if not first and not self._exists(vertex):
+            first = 1
+        search = self._frontier_search if prune is None and last else None
+        if search is not None:
+            yield from self._frontier_rows(vertex, search, first, last)
+            return
+        judge = None if prune is None else partial(self._evaluate_prune, prune)
+        walk = Traverser(self._graph, self._options, last, judge)
+        for batch in self._batches(found for found in walk.trails(vertex) if found[0].depth >= first):
+            yield from self._rows(batch)
+
+    @cached_property
+    def _frontier_search(self) -> FrontierSearch | None:
+        """The vectorized breadth-first search, if rows need only distinct vertices."""
+        options, outputs = self._options, self._outputs
+        if (
+            (options.order, options.unique_vertices, options.vertex_collections) != ("bfs", "global", ())
+            or outputs.edge
+            or outputs.path
+        ):
+            return None
+        return self._graph.frontier_search()
+
+    def _frontier_rows(self, start: str, search: FrontierSearch, first: int, last: int) -> Iterator[Row]:
+        if not first:
+            yield (self._vertices.load([start])[start] if self._outputs.vertex else None, None, None, None)
+        for found in search.search(start, last):
+            if found.depth < first:
+                continue
+            if not self._outputs.vertex:
+                yield from repeat((None, None, None, None), found.size)
+                continue
+            for batch in self._batches(found.vertices):
+                documents = self._vertices.load(batch)
+                yield from [(documents[vertex], None, None, None) for vertex in batch]
+
+    def _evaluate_prune(self, prune: PruneRow, trails: Sequence[Trail]) -> Iterable[Any]:
+        return [
+            prune(vertex, edge, path)
+            for batch in self._fit_to_pages(trails)
+            for vertex, edge, path, _ in self._rows(zip(batch, repeat(None)))
+        ]
+
+    def _rows(self, found: Iterable[tuple[Trail, Any]]) -> list[Row]:
+        outputs, found = self._outputs, list(found)
+        vertices, edges = set[str](), set[int]()
+        for trail, _ in found:
+            if outputs.vertex:
+                vertices.add(trail.vertex)
+            if outputs.edge:
+                edges.add(trail.edge)
+            if outputs.path:
+                vertices.update([step.vertex for step in trail.prefixes()] if "vertices" in outputs.path else ())
+                edges.update([step.edge for step in trail.prefixes()] if "edges" in outputs.path else ())
+        vertex_of, edge_of = self._vertices.load(vertices), self._edges.load(edges - {_NO_EDGE})
+        return [
+            (
+                vertex_of[trail.vertex] if outputs.vertex else None,
+                edge_of[trail.edge] if outputs.edge and trail.parent is not None else None,
+                self._path_to(trail) if outputs.path else None,
+                verdict,
+            )
+            for trail, verdict in found
+        ]
+
+    def _path_to(self, trail: Trail) -> dict[str, Any]:
+        trails = [*trail.prefixes()][::-1]
+        more: dict[str, Any] = {}
+        if self._options.order == "weighted" and "weights" in self._outputs.path:
+            more["weights"] = [_number(step.weight) for step in trails]
+        return self._path([step.vertex for step in trails], [step.edge for step in trails[1:]], more)
+
+
+_NO_EDGE: Final = Trail("").edge
+
+
+class PathOperator(_GraphOperator):
+    """Runs a path search; called once per pair of vertices."""
+
+    def __init__(self, run: Run, step: PathSearch, outputs: SearchOutputs, *, by_index: bool = False) -> None:
+        super().__init__(run, step, outputs, by_index=by_index)
+        self._kind = step.kind
+        self._find = shortest_path if step.edge_weight is None else weighted_shortest_path
+
+    def __call__(self, start: Any, end: Any, low: Any, high: Any) -> Iterator[Row]:
+        """Yield (vertex, edge) along the path for SHORTEST_PATH, otherwise (path,) for each path."""
+        first, last = self._depths(low, high)
+        begins, ends = self._vertex(start), self._vertex(end)
+        if begins is None or ends is None or (begins == ends and not self._exists(begins)):
+            return
+        if self._kind == "SHORTEST_PATH":
+            path = self._find(self._graph, begins, ends)
+            if path is not None:
+                yield from self._rows_along(path)
+            return
+        for batch in self._batches(self._paths(begins, ends, first, last)):
+            self._load(batch)
+            yield from [(self._path_value(path),) for path in batch]
+
+    def _paths(self, start: str, end: str, low: int, high: int) -> Iterator[Path]:
+        if self._kind == "ALL_SHORTEST_PATHS":
+            return all_shortest_paths(self._graph, start, end)
+        if self._kind == "K_PATHS":
+            return paths_of_length(self._graph, start, end, low, high)
+        return k_shortest_paths(self._graph, start, end, self._find)
+
+    def _rows_along(self, path: Path) -> list[Row]:
+        outputs = self._outputs
+        vertices = self._vertices.load(path.vertices if outputs.vertex else ())
+        edges = self._edges.load(path.edges if outputs.edge else ())
+        return [
+            (vertices[vertex] if outputs.vertex else None, edges[edge] if outputs.edge and edge != _NO_EDGE else None)
+            for vertex, edge in zip(path.vertices, [_NO_EDGE, *path.edges], strict=True)
+        ]
+
+    def _load(self, paths: Sequence[Path]) -> None:
+        if "vertices" in self._outputs.path:
+            self._vertices.load(vertex for path in paths for vertex in path.vertices)
+        if "edges" in self._outputs.path:
+            self._edges.load(edge for path in paths for edge in path.edges)
+
+    def _path_value(self, path: Path) -> dict[str, Any]:
+        has_weight = self._kind == "K_SHORTEST_PATHS" and "weight" in self._outputs.path
+        return self._path(path.vertices, path.edges, {"weight": _number(path.weight)} if has_weight else {})
+
+
+def _cached_edges(
+    run: Run, collection: Collection, weighing: EdgeWeight | None, *, projection: EdgeProjection | None, distinct: bool
+) -> CachedEdges | None:
+    """Return an edge source over column files, if they exist."""
+    if not collection.id:
+        return None
+    weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
+    names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *(projection if isinstance(projection, tuple) else ())]))
+    columns = run.store.columns(collection, names)
+    if columns is None:
+        return None
+    return CachedEdges(run, collection, columns, names, weighing, projection=projection, distinct=distinct)
+
+
+def _ignores_parallel_edges(step: GraphSearch) -> bool:
+    """Whether it does not matter which of several parallel edges is followed."""
+    if isinstance(step, Traversal):
+        return step.options.order == "bfs" and step.options.unique_vertices == "global"
+    return isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH" and step.edge_weight is None
+
+
+def _is_depth(value: Any) -> bool:
+    is_number = isinstance(value, int | float) and not isinstance(value, bool)
+    return is_number and value >= 0 and float(value).is_integer()
+
+
+def _number(weight: float) -> int | float:
+    """Return a whole-numbered weight as an integer: 3, not 3.0."""
+    return int(weight) if float(weight).is_integer() else weight
