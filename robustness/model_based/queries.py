@@ -30,7 +30,7 @@ _SELECTIVE: Final = ("n", "group")
 
 
 def by_key(build: Builder) -> Query:
-    """One document by its key, in the form that the node answers without a plan."""
+    """One document by its key, in the form that the node runs inline."""
     collection = build.collection
     found = where(compare(field("d", "_key"), "==", build.parameter(collection.any_key(build.values))))
     return build.select(
@@ -85,7 +85,7 @@ def batch_get(build: Builder) -> Query:
 
 
 def by_value(build: Builder) -> Query:
-    """The few documents with one value of an indexed attribute, in the form that the node answers without a plan."""
+    """The few documents with one value of an indexed attribute, in the form that the node runs inline."""
     path = build.shape.choice(("group", "group", "mixed", "small", "price"))
     found = where(compare(field("d", path), "==", build.parameter(build.collection.value(build.values, path))))
     return build.select([build.scan(), found], variable("d") if build.chance(0.5) else field("d", "n"))

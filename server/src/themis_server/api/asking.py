@@ -6,7 +6,7 @@ is kept, so a request that differs in nothing else is only cut into its parts.
 
 from __future__ import annotations
 
-from typing import Any, Final, Generic, TypeAlias, TypeVar
+from typing import Any, Final, TypeVar
 
 import msgspec
 
@@ -16,6 +16,7 @@ from themis_server.api.consistency import MAX_LAG_MS_DEFAULT, level_of
 from themis_server.config import Query as Settings
 from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.shard.read_guard import Consistency
@@ -29,24 +30,18 @@ _WARNINGS: Final = 10
 _MS_PER_S: Final = 1000
 _NO_PARAMS: Final = msgspec.Raw(b"{}")
 
-_Form: TypeAlias = tuple[str, str, int, bytes]
-_KEPT_MAX: Final = 256
 _KEPT_BYTES_MAX: Final = 4096
 """Longer requests are mostly written by programs, with values in the text: they hardly come again."""
 
 
-class _Parts(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=False):
+class _Parts(msgspec.Struct, forbid_unknown_fields=True, gc=False):
     """A request whose options are not looked into; what it does not name is as it would be without it."""
 
     query: str
-    params: T | msgspec.UnsetType = msgspec.UNSET
+    params: msgspec.Raw = _NO_PARAMS
     namespace: str = _NAMESPACE
     batch_size: int = _ROWS
     options: msgspec.Raw = msgspec.Raw()
-
-    def form(self) -> _Form:
-        """Return all but the values."""
-        return self.query, self.namespace, self.batch_size, bytes(self.options)
 
 
 class _Valued(msgspec.Struct):
@@ -54,8 +49,7 @@ class _Valued(msgspec.Struct):
 
 
 _request: Final = msgspec.json.Decoder(models.QueryRequest)
-_with_plain: Final = msgspec.json.Decoder(_Parts[dict[str, str | int]]).decode
-_with_values: Final = msgspec.json.Decoder(_Parts[msgspec.Raw]).decode
+_with_values: Final = msgspec.json.Decoder(_Parts).decode
 _UNREADABLE: Final = (msgspec.MsgspecError, UnicodeDecodeError, RecursionError)
 _values: Final = msgspec.json.Decoder(dict[str, Any]).decode
 _valued: Final = msgspec.json.Decoder(_Valued)
@@ -65,29 +59,10 @@ _with: Final = msgspec.structs.replace
 class Asking:
     """Reads the bodies of requests."""
 
-    def __init__(self, settings: Settings, *, strict_json: bool) -> None:
+    def __init__(self, settings: Settings, statements: StatementCache, *, strict_json: bool) -> None:
         self._settings = settings
         self._strict_json = strict_json
-        self._kept: dict[_Form, QueryRequest] = {}
-        """Questions without values and session."""
-
-    def again(self, raw: bytes, token: str | None) -> tuple[QueryRequest, dict[str, str | int]] | None:
-        """Return a question that was asked before, without values and session, and its values: texts and integers.
-
-        None: it is another one, or is to be read by `asked`.
-        """
-        if self._strict_json or len(raw) > _KEPT_BYTES_MAX:
-            return None
-        try:
-            parts = _with_plain(raw)
-        except _UNREADABLE:
-            return None
-        kept = self._kept.get(parts.form())
-        if kept is None or isinstance(parts.params, msgspec.UnsetType):
-            return None
-        if token is not None:
-            session.parse(token)
-        return kept, parts.params
+        self._statements = statements
 
     def asked(self, raw: bytes, token: str | None) -> QueryRequest:
         """Return the question of a request; `token` is that of its session, if it has one.
@@ -101,21 +76,19 @@ class Asking:
             parts = _with_values(raw)
         except _UNREADABLE:
             return self.read(raw, token)  # it says what is wrong, if anything is
-        form = parts.form()
-        kept = self._kept.get(form)
+        key = (parts.namespace, parts.batch_size, bytes(parts.options))
+        statement = self._statements.get(parts.query)
+        kept = None if statement is None or statement.template_key != key else statement.template
         if kept is None:
             asked = self.read(raw, token)
-            self._keep(form, asked)
+            statement = self._statements.get_or_add(parts.query)
+            statement.template = _with(asked, params=b"", consistency=asked.consistency._replace(session={}))
+            statement.template_key = key
             return asked
-        params = _params(_or(parts.params, _NO_PARAMS), raw)
+        params = _params(parts.params, raw)
         return (
             _with(kept, params=params) if token is None else _with(kept, params=params, consistency=_seen(kept, token))
         )
-
-    def _keep(self, form: _Form, asked: QueryRequest) -> None:
-        self._kept[form] = _with(asked, params=b"", consistency=asked.consistency._replace(session={}))
-        if len(self._kept) > _KEPT_MAX:
-            del self._kept[next(iter(self._kept))]
 
     def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> QueryRequest:
         """Return the question of a request as `asked` does, whatever is known of others."""

@@ -46,6 +46,7 @@ class GeneratedQueries:
             memory_bytes_max=settings.memory_bytes_max,
             idle_ttl_s=_IDLE_TTL_S,
             use_cache=True,
+            is_generated=True,
         )
         part = _batch.decode((await self._manager.run(asked)).body)
         rows = part.results

@@ -1,4 +1,4 @@
-"""The nearest entities by their vectors, found between two requests: by files that workers have made."""
+"""Vector search on the event loop, in the vector and column files that workers have built."""
 
 from __future__ import annotations
 
@@ -8,12 +8,14 @@ from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
 from themis_server.gateway.snapshot import LocalView
+from themis_server.indexes.columnar.column_file import ColumnFile
 from themis_server.indexes.secondary.lookup import Pairs
-from themis_server.indexes.vector.vector_file import VectorReader
+from themis_server.indexes.vector.vector_file import VectorFile, VectorReader
 from themis_server.query.store import VectorQuery
-from themis_server.worker.columns import ColumnFiles, MergedColumns
+from themis_server.worker.columns import MergedColumns
 from themis_server.worker.neighbor_search import BudgetExceeded, NeighborSearch
-from themis_server.worker.vectors import VectorFiles, vector_file_names
+from themis_server.worker.open_files import OpenFiles
+from themis_server.worker.vectors import vector_file_names
 
 _NUMBERS_MAX: Final = 2_000_000
 """So many are multiplied in half a millisecond."""
@@ -27,10 +29,10 @@ class InlineVectorSearch:
     """Looks into the files. Belongs to the event loop."""
 
     def __init__(self, vectors: DerivedFileRegistry, columns: DerivedFileRegistry) -> None:
-        self._kept_vectors = vectors
-        self._kept_columns = columns
-        self._vectors = VectorFiles()
-        self._columns = ColumnFiles()
+        self._vector_registry = vectors
+        self._column_registry = columns
+        self._vectors = OpenFiles(VectorFile)
+        self._columns = OpenFiles(ColumnFile)
 
     def nearest(
         self, collection: int, near: VectorQuery, local: LocalView, count_max: int
@@ -40,7 +42,7 @@ class InlineVectorSearch:
         None if a worker has to look: there is no file, too much has changed, or it takes too long.
         """
         try:
-            search = self.search(collection, near, local)
+            search = self._search(collection, near, local)
             if search is None:
                 return None
             found, count = list[Pairs](), 0
@@ -55,35 +57,36 @@ class InlineVectorSearch:
             return None
         return found, True
 
-    def search(self, collection: int, near: VectorQuery, local: LocalView) -> NeighborSearch | None:
+    def _search(self, collection: int, near: VectorQuery, local: LocalView) -> NeighborSearch | None:
         """Return a search of all shards with a small budget; None if a worker must run it.
 
         Raises:
             OSError: a file cannot be opened.
         """
-        shards = tuple(sorted(local.shards))
-        view = local.engine
-        known = _found(self._kept_vectors, collection, vector_file_names(near), shards)
+        engine, shards = local.engine, tuple(sorted(local.shards))
+        known = _find_file(self._vector_registry, collection, vector_file_names(near), shards)
         if known is None:
             return None
         path, changed = known
-        vectors, passing = self._vectors.opened(path), None
+        vectors, passing = self._vectors.open(path), None
         if near.predicates:
             names = tuple(dict.fromkeys([name for name, _ in near.predicates]))
             known = (
-                None if len(vectors.uuids) > _FILTERED_MAX else _found(self._kept_columns, collection, names, shards)
+                None
+                if len(vectors.uuids) > _FILTERED_MAX
+                else _find_file(self._column_registry, collection, names, shards)
             )
             if known is None:
                 return None
-            columns = self._columns.opened(known[0])
+            columns = self._columns.open(known[0])
             if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
                 return None
-            passing = MergedColumns(columns, names, known[1], collection, view).prefilter(near.predicates, vectors)
+            passing = MergedColumns(columns, names, known[1], collection, engine).prefilter(near.predicates, vectors)
         reader = VectorReader(near.attribute, len(near.target))
-        return NeighborSearch(vectors, changed, collection, view, reader, passing=passing, numbers_max=_NUMBERS_MAX)
+        return NeighborSearch(vectors, changed, collection, engine, reader, passing=passing, numbers_max=_NUMBERS_MAX)
 
 
-def _found(
+def _find_file(
     kept: DerivedFileRegistry, collection: int, names: Sequence[str], shards: ShardInstalls
 ) -> tuple[str, list[bytes]] | None:
     """Return a file, and the keys that were written since it was made; None: there is none, or they are many."""

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections import OrderedDict
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 import msgspec
 
@@ -16,9 +15,8 @@ from themis_server.coordinator.data_service import DataOf, QueryData
 from themis_server.coordinator.finished import FinishedQueries
 from themis_server.coordinator.fragments import FragmentRunner
 from themis_server.coordinator.inline import InlineExecutor
+from themis_server.coordinator.inline_store import InlineSources
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
-from themis_server.coordinator.lookups import Lookups
-from themis_server.coordinator.nearby import Nearby
 from themis_server.coordinator.query_info import QueryInfo, describe
 from themis_server.coordinator.query_metrics import QueryMetrics
 from themis_server.coordinator.request import QueryLimits, QueryRequest
@@ -26,13 +24,14 @@ from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import ResultCache
 from themis_server.coordinator.running_query import QueryServices, RunningQuery
 from themis_server.coordinator.slow_log import SlowQueryLog
+from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
-from themis_server.gateway.read_session import NotProven, Reads
+from themis_server.gateway.read_session import Reads
 from themis_server.ids import RequestIds
+from themis_server.lru import LruCache
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
-from themis_server.shard.read_guard import STRONG
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import LanguageDescription, Rows
 from themis_server.worker.pool import WorkerPool
@@ -92,9 +91,10 @@ class QueryManager:
         self._active: dict[str, RunningQuery] = {}
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
-        self._lookups = Lookups(data.gateway, data.cache, clock)
-        self._matrices = InlineVectorSearch(data.kept["vectors"], data.columns)
-        self._inline = InlineExecutor(clock, self._lookups, self._matrices)
+        self.statements = StatementCache()
+        vectors = InlineVectorSearch(data.kept["vectors"], data.columns)
+        sources = InlineSources(data.cache, vectors)
+        self._inline = InlineExecutor(self.statements, sources, clock)
         self._language: bytes | None = None
         self._ids = RequestIds()
         """For queries of which nobody asks more."""
@@ -102,7 +102,7 @@ class QueryManager:
         self._memory_monitor: asyncio.Task[None] | None = None
         self._warm_up_task: asyncio.Task[None] | None = None
         self._index_build: asyncio.Task[None] | None = None
-        self._failed_builds: OrderedDict[str, None] = OrderedDict()
+        self._failed_builds = LruCache[str, None](_FAILED_BUILDS_MAX)
         """The latest texts for which that failed: it would again."""
         self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
         self.runner: FragmentRunner | None = None
@@ -122,40 +122,14 @@ class QueryManager:
 
     # What clients ask
 
-    def look_up(self, asked: QueryRequest, values: dict[str, str | int]) -> FirstResponse | None:
-        """Return the answer to a look-up by a key or an index, given its values apart; None: it may be another.
-
-        `values` are used up.
-        """
-        found = None if self._closing else self._lookups.answer_now(asked, values)
-        if found is None:
-            return None
-        self._metrics.count_inline()
-        rows, seen = found
-        return FirstResponse(encode_response(asked, self._id_of(asked, self._ids.next()), rows, None), seen)
-
     def try_inline(self, asked: QueryRequest) -> FirstResponse | None:
         """Return the answer to a brief question that need not wait for anything; None: it has to be run."""
         reads = self._reads(asked)
-        rows = None if self._closing else self._inline.answer_now(asked, reads)
+        rows = None if self._closing else self._inline.try_execute(asked, reads)
         if rows is None:
             return None
         self._metrics.count_inline()
         return self._complete_response(asked, self._ids.next(), rows, reads)
-
-    async def nearby(self, search: Nearby) -> list[Any] | None:
-        """Return the rows of a search by a vector; None: its query has to be run. Raises `ThemisServerError`."""
-        reads, rows = self._data.gateway.read_session(STRONG), None
-        for is_proven in () if self._closing else (False, True):
-            try:
-                rows = search.rows(self._matrices, reads)
-                break
-            except NotProven:
-                if is_proven or not await self._prove_all(reads):
-                    break
-        if rows is not None:
-            self._metrics.count_inline()
-        return rows
 
     def _reads(self, asked: QueryRequest) -> Reads:
         return self._data.gateway.read_session(asked.consistency)
@@ -169,7 +143,7 @@ class QueryManager:
         if asked.idempotency_key is not None:  # only a worker asks what the key was used for
             query = self._start(asked, token, reads)
             return FirstResponse((await query.first()).body, await self._session_of(query), query.is_replay)
-        rows = await self._inline.answer(asked, reads, lambda: self._prove_all(reads))
+        rows = await self._inline.execute(asked, reads, lambda: self._prove_all(reads))
         if rows is not None:
             self._metrics.count_inline()
             return self._complete_response(asked, token, rows, reads)
@@ -179,7 +153,7 @@ class QueryManager:
             return self._complete_response(asked, token, known.rows, reads)
         query = self._start(asked, token, reads)
         answered = await query.first()
-        self._inline.keep(asked, query.complete_result)
+        self._inline.register(asked, query.complete_result)
         self._results.store(asked, known, query.complete_result, query.execution_s)
         return FirstResponse(answered.body, session.render(reads.sources.session))
 
@@ -303,9 +277,7 @@ class QueryManager:
             await query.first()
             query.stop(failures.stopped(), "ended")
         except ThemisServerError as error:
-            self._failed_builds[asked.text] = None
-            if len(self._failed_builds) > _FAILED_BUILDS_MAX:
-                self._failed_builds.popitem(last=False)
+            self._failed_builds.put(asked.text, None)
             if not self._closing:
                 _log.warning("query.preparing.failed", code=error.code, why=error.detail)
         finally:

@@ -40,6 +40,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
     """Whether it may be answered from memory, and its answer be kept there."""
     is_index_build: bool = False
     """Whether it is asked for the sake of the files that it makes, and not for its rows."""
+    is_generated: bool = False
+    """Whether the server wrote the text (`generated_queries`)."""
     consistency: Consistency = STRONG
     fragment_shards: tuple[int, ...] = ()
     """If it is the part of another query that works next to the data: the numbers of the shards that it reads."""

@@ -12,7 +12,6 @@ one answer is never kept, nor is what is as quickly run again.
 from __future__ import annotations
 
 import hashlib
-from collections import OrderedDict
 from typing import Final, NamedTuple
 
 import msgspec
@@ -20,6 +19,7 @@ import msgspec
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
+from themis_server.lru import LruCache
 from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
@@ -68,9 +68,8 @@ class ResultCache:
         self._catalog = gateway.freshness.catalog
         self._listing = gateway.listing
         self._bytes_max = bytes_max
-        self._candidates: OrderedDict[Key, tuple[int, ...]] = OrderedDict()
-        self._entries: OrderedDict[Key, _Entry] = OrderedDict()
-        self.bytes = 0
+        self._candidates = LruCache[Key, tuple[int, ...]](_CANDIDATES_MAX)
+        self._entries = LruCache[Key, _Entry](bytes_max, weigh=_Entry.size)
 
     async def look_up(self, asked: QueryRequest, sources: Provenance) -> CacheLookup:
         """Return what is known of a question; `sources` learns what was seen of the shards."""
@@ -78,18 +77,16 @@ class ResultCache:
             return _MISS
         key = _cache_key(asked)
         kept = self._entries.get(key)
-        collections = self._candidates.get(key) if kept is None else kept.collections
+        collections = self._candidates.peek(key) if kept is None else kept.collections
         if collections is None:
             return _MISS
         versions = await self._listing.versions(collections, sources)
         # A drop removes the name first. The shards follow, after a crash only much later.
         if versions is None or not all(collection in self._catalog.by_id for collection in collections):
-            self._forget(key)
+            self._entries.pop(key)
             return _MISS
         if kept is None or versions != kept.versions:
             return CacheLookup(versions=versions, collections=collections)
-        if key in self._entries:  # it may have been evicted during the wait
-            self._entries.move_to_end(key)
         extra = (
             b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
             b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
@@ -101,28 +98,15 @@ class ResultCache:
         if rows is None or rows.reads is None or worked_s < _RUNTIME_MIN_S or not self._is_cacheable(asked):
             return
         key = _cache_key(asked)
-        self._candidates[key] = rows.reads
-        self._candidates.move_to_end(key)
-        if len(self._candidates) > _CANDIDATES_MAX:
-            self._candidates.popitem(last=False)
+        self._candidates.put(key, rows.reads)
         if known.versions is None or known.collections != rows.reads:
             return
         kept = _Entry(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
-        if kept.size() > self._bytes_max // 8:
-            return
-        self._forget(key)
-        self._entries[key] = kept
-        self.bytes += kept.size()
-        while self.bytes > self._bytes_max:
-            self._forget(next(iter(self._entries)))
+        if kept.size() <= self._bytes_max // 8:
+            self._entries.put(key, kept)
 
     def _is_cacheable(self, asked: QueryRequest) -> bool:
         return bool(self._bytes_max) and asked.use_cache and not asked.fragment_shards
-
-    def _forget(self, key: Key) -> None:
-        old = self._entries.pop(key, None)
-        if old is not None:
-            self.bytes -= old.size()
 
 
 def _cache_key(asked: QueryRequest) -> Key:

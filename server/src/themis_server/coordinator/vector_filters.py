@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from operator import ge, gt, le, lt
+from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.store import Predicate
-from themis_server.query.values.order import compare, equal, sort_key
 
 DEPTH_MAX: Final = 16
 COMPARISONS_MAX: Final = 256
@@ -19,7 +16,7 @@ _COMPARISONS: Final = {
 }  # fmt: skip
 _NOT: Final = "$not"
 _OPERATORS: Final = frozenset({*_JUNCTIONS, *_COMPARISONS, _NOT})
-_RANGES: Final[Mapping[str, Callable[[int, int], bool]]] = {">": gt, ">=": ge, "<": lt, "<=": le}
+_RANGES: Final = frozenset({">", ">=", "<", "<="})
 _TYPES: Final = {bool: "bool", int: "number", float: "number", str: "string", list: "array"}
 """As AQL's TYPENAME has them."""
 _SHOWN_MAX: Final = 100
@@ -36,18 +33,6 @@ class Comparison(NamedTuple):
     def required_type(self) -> str | None:
         """The type that the attribute must have: else a missing year would be less than 2020, and a text greater."""
         return _TYPES.get(type(self.value)) if self.operator in _RANGES else None
-
-    def predicate(self) -> Predicate:
-        """Return the test of an attribute's value that gives what the AQL of `as_aql` gives."""
-        operator, other, required = self.operator, self.value, self.required_type
-        if operator in _RANGES:
-            holds = _RANGES[operator]
-            return lambda value: required in (None, _TYPES.get(type(value))) and holds(compare(value, other), 0)
-        wanted = operator in ("==", "IN")
-        if operator in ("==", "!="):
-            return lambda value: equal(value, other) is wanted
-        members = frozenset(map(sort_key, other))
-        return lambda value: (sort_key(value) in members) is wanted
 
 
 class Junction(NamedTuple):

@@ -8,8 +8,6 @@ from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
 from themis_server.coordinator.generated_queries import GeneratedQueries
-from themis_server.coordinator.nearby import Nearby
-from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.vector_filters import Condition, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
@@ -64,10 +62,9 @@ class TextQuery(NamedTuple):
 class VectorSearch:
     """Looks for what is near."""
 
-    def __init__(self, gateway: Gateway, queries: QueryManager, questions: GeneratedQueries) -> None:
+    def __init__(self, gateway: Gateway, queries: GeneratedQueries) -> None:
         self._queries = queries
         self._gateway = gateway
-        self._questions = questions
 
     async def nearest(
         self,
@@ -149,17 +146,13 @@ class VectorSearch:
         """Return an expression for the first document that meets a condition; None if there is none."""
         text = f"FOR d IN @@where FILTER {condition} LIMIT 1 RETURN {result}"
         for one in collections:
-            if rows := await self._questions.rows(text, {**params, "@where": one.name}, one.namespace):
+            if rows := await self._queries.rows(text, {**params, "@where": one.name}, one.namespace):
                 return rows[0]
         return None
 
     async def _search_vectors(
         self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
     ) -> list[Any]:
-        if (search := Nearby.of(collection, near, conditions)) is not None:
-            found = await self._queries.nearby(search)
-            if found is not None:
-                return found
         filters, params = as_aql(conditions)
         measure, way, score = _MEASURES[near.metric]
         text = _VECTOR_QUERY.format(filters=filters, measure=measure, way=way, score=score)
@@ -179,7 +172,7 @@ class VectorSearch:
 
     async def _rows(self, text: str, params: Mapping[str, Any], collection: Collection, near: VectorQuery) -> list[Any]:
         params = {**params, "@where": collection.name, "by": near.attribute, "k": near.limit}
-        return await self._questions.rows(text, params, collection.namespace)
+        return await self._queries.rows(text, params, collection.namespace)
 
     async def _collections(self, namespace: str, name: str | None) -> list[Collection]:
         if name is not None:

@@ -11,13 +11,13 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections import OrderedDict
 from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.derived import manifest
+from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys
 from themis_server.storage.watch import WriteWatch
@@ -68,7 +68,7 @@ class _Entry:
 
     shards: ShardInstalls
     watch: WriteWatch
-    requested: OrderedDict[str, None] = field(default_factory=OrderedDict)
+    requested: LruCache[str, None] = field(default_factory=lambda: LruCache(_NAMES_MAX))
     """The attributes that were asked for, the latest last."""
     path: Path | None = None
     """The file, which has the columns `has`, and everything that was written before `mark` but `earlier`."""
@@ -101,7 +101,7 @@ class DerivedFileRegistry:
         self._state = state
         self.folder = folder
         self._bytes_max = bytes_max
-        self._entries: OrderedDict[FileKey, _Entry] = OrderedDict()
+        self._entries = LruCache[FileKey, _Entry](_COLLECTIONS_MAX, on_evict=lambda _, entry: self._release(entry))
         self._is_closing = False
         self.updated = asyncio.Event()
         """Set when a file was made, and when the node stops."""
@@ -120,7 +120,7 @@ class DerivedFileRegistry:
 
     async def wait_for_recovery(self, collection: int, names: Iterable[str], shards: ShardInstalls) -> None:
         """Wait until it is known whether a file of an earlier run can be used: that is sooner than to make one."""
-        known = self._entries.get(self._key(collection, names, shards))
+        known = self._entries.peek(self._key(collection, names, shards))
         if known is not None and known.recovery is not None:
             await known.recovery.wait()
 
@@ -140,9 +140,9 @@ class DerivedFileRegistry:
         watch, mark = marks.get(place, (None, 0))
         if known is None or known.is_unsuitable or known.recovery is not None or watch is not known.watch:
             return None
-        was_wanted = known.requested.keys() >= set(names)
+        was_wanted = all([name in known.requested for name in names])
         self._request(known, names)
-        self._entries.move_to_end(place)
+        self._entries.get(place)  # marks it as recently used
         changed = known.changed_keys()
         is_old = len(changed) > max(known.rows // _CHANGED_SHARE, _CHANGED_MIN)
         if known.path is not None and known.attributes.issuperset(names) and (not is_old or known.building is not None):
@@ -249,12 +249,9 @@ class DerivedFileRegistry:
         self.updated.set()
 
     def _add(self, place: FileKey, shards: ShardInstalls) -> _Entry:
-        known = self._entries[place] = _Entry(
-            shards, WriteWatch([keys.entity_prefix(shard, place[0]) for shard, _ in shards])
-        )
+        known = _Entry(shards, WriteWatch([keys.entity_prefix(shard, place[0]) for shard, _ in shards]))
         self._state.watch(known.watch)
-        if len(self._entries) > _COLLECTIONS_MAX:
-            self._remove(next(iter(self._entries)))
+        self._entries.put(place, known)
         return known
 
     def _enforce_size_limit(self) -> None:
@@ -268,7 +265,7 @@ class DerivedFileRegistry:
         return (0, (), ()), None
 
     def _get_valid(self, place: FileKey, shards: ShardInstalls) -> _Entry | None:
-        known = self._entries.get(place)
+        known = self._entries.peek(place)
         if known is not None and (known.watch.is_lost or known.shards != shards):
             self._remove(place)
             return None
@@ -276,13 +273,14 @@ class DerivedFileRegistry:
 
     def _request(self, known: _Entry, names: Iterable[str]) -> None:
         for name in names:
-            known.requested[name] = None
-            known.requested.move_to_end(name)
-        while len(known.requested) > _NAMES_MAX:
-            known.requested.popitem(last=False)
+            known.requested.put(name, None)
 
     def _remove(self, place: FileKey) -> None:
         known = self._entries.pop(place)
+        if known is not None:
+            self._release(known)
+
+    def _release(self, known: _Entry) -> None:
         self._state.unwatch(known.watch)
         if known.recovery is not None:
             known.recovery.set()

@@ -218,7 +218,7 @@ def serve(parts: Parts) -> Serving:
         SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
         ExportHandlers(exports, gateway, lambda: _endpoint(parts), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
-        VectorHandlers(VectorSearch(gateway, queries, questions), strict_json=limits.strict_json),
+        VectorHandlers(VectorSearch(gateway, questions), strict_json=limits.strict_json),
         TimeSeriesHandlers(
             gateway,
             appending,

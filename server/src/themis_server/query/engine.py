@@ -13,7 +13,6 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
-from themis_server.query.lookup import Lookup
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Store, WritingStore
@@ -37,7 +36,6 @@ class QueryExecution:
         *,
         changes_data: bool,
         is_brief: bool = False,
-        lookup: Lookup | None = None,
         reads: tuple[int, ...] | None = None,
         explain: Callable[[], Explanation] | None = None,
     ) -> None:
@@ -48,8 +46,6 @@ class QueryExecution:
         """Whether it writes: then the first row comes when everything is written."""
         self.can_inline = is_brief
         """Whether it is done so soon that a node may run it itself, whatever the values of its parameters."""
-        self.lookup = lookup
-        """The same as a look-up of one document, if it is no more than that."""
         self.reads = reads
         """The ids of the collections that the rows follow from, and nothing else; None if they may differ next time."""
         self.explain = explain
@@ -96,7 +92,6 @@ def execute_query(question: Statement, store: Store, *, now_ms: int, random: Ran
         run.stats,
         changes_data=changes_data,
         is_brief=plan.can_inline,
-        lookup=plan.lookup,
         reads=plan.depends_on,
     )
 

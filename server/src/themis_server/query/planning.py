@@ -15,7 +15,6 @@ import msgspec
 from themis_server.query.codegen.compiler import Program, compiled
 from themis_server.query.errors import Number
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.lookup import Lookup, lookup_of
 from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, Optimiser, switched_on
 from themis_server.query.optimizer.fragmentation import is_ranked, near_part, split
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, largest_first
@@ -71,8 +70,6 @@ class Plan(NamedTuple):
     """The ids of the collections that its rows follow from, and nothing else; None if they may differ next time."""
     can_inline: bool
     """Whether it is done so soon that a node may carry it out itself."""
-    lookup: Lookup | None
-    """The same as a look-up of one document, if it is no more than that."""
     vector_searches: tuple[VectorSearch, ...]
     """Those that are to be checked here; a part of a query sees too few documents for that."""
 
@@ -173,7 +170,6 @@ def _planned(question: Statement, run: Run) -> tuple[Plan, set[str]]:
         list(run.warnings),
         tuple(sorted([collection.id for collection in collections.read.values()])) if is_pure(whole) else None,
         brief,
-        None if run.warnings else lookup_of(block, parameters.fixed),
         () if question.is_fragment else vector_searches(whole),
     )
     return plan, parameters.fixed

@@ -5,7 +5,6 @@ which columns are there? ---> none; a file, with the keys that were written sinc
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import nullcontext
 from functools import partial
@@ -39,12 +38,12 @@ from themis_server.worker.messages import (
     ReportColumnsBuilt,
     ReportScan,
 )
+from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import Snapshot
 
 _BATCH_ROWS: Final = 65_536
 """So many rows are looked at together."""
 _LONG_SCAN_ROWS: Final = 10_000
-_OPEN_MAX: Final = 8
 _VALUES_MAX: Final = 1_000_000
 _TESTED_VALUES_MAX: Final = 10_000
 """A condition is not tried on more values than these, only to leave out some entities."""
@@ -61,27 +60,10 @@ class PreFilterSpec(NamedTuple):
     untested: Sequence[int] = ()
 
 
-class ColumnFiles:
-    """The files that a worker has open, from one query to the next."""
-
-    def __init__(self) -> None:
-        self._open: OrderedDict[str, ColumnFile] = OrderedDict()
-
-    def opened(self, path: str) -> ColumnFile:
-        """Return the columns in a file; raises `OSError`."""
-        found = self._open.get(path)
-        if found is None:
-            found = self._open[path] = ColumnFile(Path(path))
-            if len(self._open) > _OPEN_MAX:
-                self._open.popitem(last=False)
-        self._open.move_to_end(path)
-        return found
-
-
 class ColumnProvider:
     """Finds columns for one query, as of what it looks at."""
 
-    def __init__(self, files: ColumnFiles, channel: Channel, limit: MemoryLimit) -> None:
+    def __init__(self, files: OpenFiles[ColumnFile], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
@@ -100,7 +82,7 @@ class ColumnProvider:
             with self._limit.lifted():  # they stay for later queries
                 if found.build_attributes and not self._build(found, collection, view):
                     return None
-                columns = self._files.opened(found.path)
+                columns = self._files.open(found.path)
         except OSError as error:
             if found.build_attributes:
                 channel.send(LogWarning(f"columns cannot be kept: {error}"))
@@ -120,7 +102,7 @@ class ColumnProvider:
 
     def _build(self, wanted: DerivedFileInfo, collection: int, view: Snapshot) -> bool:
         channel = self._channel
-        old = self._files.opened(wanted.base_path) if wanted.base_path else None
+        old = self._files.open(wanted.base_path) if wanted.base_path else None
         builder, size = ColumnFileBuilder(wanted.build_attributes, _VALUES_MAX, old), 0
         try:
             if old is None:

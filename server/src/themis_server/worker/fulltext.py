@@ -5,7 +5,6 @@ which words are there? ---> none; a file, with the keys that were written since;
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final
@@ -20,7 +19,6 @@ from themis_server.indexes.fulltext.inverted_index import (
     Segment,
     build_segment,
     merge_segments,
-    open_segment,
     write,
 )
 from themis_server.indexes.vector.ranking import Ranking, pages
@@ -38,9 +36,9 @@ from themis_server.worker.messages import (
     ReportDerivedFileBuilt,
     WatchDerivedFile,
 )
+from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import Snapshot
 
-_OPEN_MAX: Final = 8
 _MATCHED_FRACTION_MAX: Final = 0.1
 """A larger part of a collection is read sooner as a whole."""
 _FIRST_BATCH: Final = 64
@@ -49,23 +47,6 @@ _SCORE_TOLERANCE: Final = 1e-9
 """What the order of additions may change of a score, as a part of the greatest."""
 Pairs = list[tuple[bytes, bytes]]
 _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
-
-
-class WordFiles:
-    """The files that a worker has open, from one query to the next."""
-
-    def __init__(self) -> None:
-        self._open: OrderedDict[str, Segment] = OrderedDict()
-
-    def opened(self, path: str) -> Segment:
-        """Return the words in a file; raises `OSError`."""
-        found = self._open.get(path)
-        if found is None:
-            found = self._open[path] = open_segment(Path(path))
-            if len(self._open) > _OPEN_MAX:
-                self._open.popitem(last=False)
-        self._open.move_to_end(path)
-        return found
 
 
 class MergedTextIndex:
@@ -188,7 +169,7 @@ def fields_of(wanted: TextQuery) -> Iterator[Field]:
 class FullTextProvider:
     """Finds the words of collections for one query."""
 
-    def __init__(self, files: WordFiles, channel: Channel, limit: MemoryLimit) -> None:
+    def __init__(self, files: OpenFiles[Segment], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
@@ -216,7 +197,7 @@ class FullTextProvider:
                 if found.build_attributes:
                     self._build(found, collection, view)
                 return MergedTextIndex(
-                    self._files.opened(found.path), [] if found.build_attributes else found.changed, collection, view
+                    self._files.open(found.path), [] if found.build_attributes else found.changed, collection, view
                 )
         except OSError as error:
             if found.build_attributes:
@@ -227,7 +208,7 @@ class FullTextProvider:
         rows = size = 0
         try:
             if wanted.base_path:
-                old = MergedTextIndex(self._files.opened(wanted.base_path), wanted.changed, collection, view)
+                old = MergedTextIndex(self._files.open(wanted.base_path), wanted.changed, collection, view)
                 segment = merge_segments(old.parts)
             else:
                 segment = build_segment(

@@ -62,15 +62,15 @@ class NeighborSearch:
         self._delta_keys = [key for key, _ in there]
         self._delta = Matrix(*vectors.delta.read(there, reader)) if there else None
 
-    def pages(self, near: VectorQuery, *, with_nulls: bool = True) -> Iterator[Iterator[Pair]]:
+    def pages(self, near: VectorQuery) -> Iterator[Iterator[Pair]]:
         """Yield entities in the order of `ranked`, read as they are taken."""
-        return map(self._entities, self.ranked(near, with_nulls=with_nulls))
+        return map(self._entities, self.ranked(near))
 
-    def ranked(self, near: VectorQuery, *, with_nulls: bool = True) -> Iterator[Page]:
+    def ranked(self, near: VectorQuery) -> Iterator[Page]:
         """Yield places in the matrix, the nearest first: those in groups that are near, and then all others.
 
         Fresh vectors have places behind the last.
-        Those that cannot be compared come last; without `with_nulls` they may be left out.
+        Those that cannot be compared come last.
         """
         measure, ranking, count = Measure(near.metric, list(near.target)), Ranking(near.limit), len(self._vectors.uuids)
         if self._delta is not None:
@@ -81,8 +81,7 @@ class NeighborSearch:
             yield from pages(ranking)
         self._rank(ranking, measure, _complement(spans, count), len(near.target))
         yield from pages(ranking)
-        if with_nulls:
-            yield from nulls(ranking)
+        yield from nulls(ranking)
 
     def _lists_to_probe(self, near: VectorQuery, measure: Measure) -> Spans:
         """Return where the groups are that are likely to have what is wanted; none if all are to be looked at."""

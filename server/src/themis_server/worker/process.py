@@ -12,6 +12,9 @@ from typing import Any, Final, NoReturn, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode
+from themis_server.indexes.columnar.column_file import ColumnFile
+from themis_server.indexes.fulltext.inverted_index import Segment, open_segment
+from themis_server.indexes.vector.vector_file import VectorFile
 from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import Number, QueryError, ReplayedError, UnsupportedError, text_position
 from themis_server.query.store import Store
@@ -19,8 +22,8 @@ from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
 from themis_server.worker.channel import Channel, RequestError
-from themis_server.worker.columns import ColumnFiles, ColumnProvider
-from themis_server.worker.fulltext import FullTextProvider, WordFiles
+from themis_server.worker.columns import ColumnProvider
+from themis_server.worker.fulltext import FullTextProvider
 from themis_server.worker.index_verification import verify_index
 from themis_server.worker.language import describe_language
 from themis_server.worker.messages import (
@@ -37,9 +40,10 @@ from themis_server.worker.messages import (
     RunQuery,
     VerifyIndex,
 )
+from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import SnapshotSource
 from themis_server.worker.store import NodeStore
-from themis_server.worker.vectors import VectorFiles, VectorProvider
+from themis_server.worker.vectors import VectorProvider
 
 _NS_PER_MS: Final = 1_000_000
 
@@ -68,7 +72,7 @@ def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
         data: the data directory of the node.
     """
     channel, files = Channel(sock), SnapshotSource(data)
-    columns, vectors, words = ColumnFiles(), VectorFiles(), WordFiles()
+    columns, vectors, words = OpenFiles(ColumnFile), OpenFiles(VectorFile), OpenFiles(open_segment)
     own = memory.ProcessMemory()
     while True:
         order = channel.next_command()
@@ -111,9 +115,9 @@ class _Execution:
         self,
         channel: Channel,
         files: SnapshotSource,
-        columns: ColumnFiles,
-        vectors: VectorFiles,
-        words: WordFiles,
+        columns: OpenFiles[ColumnFile],
+        vectors: OpenFiles[VectorFile],
+        words: OpenFiles[Segment],
         begin: RunQuery,
         own: memory.ProcessMemory,
     ) -> None:

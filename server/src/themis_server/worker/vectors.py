@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections import OrderedDict
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Final
 
 import msgspec
 
@@ -24,33 +22,16 @@ from themis_server.worker.messages import (
     WatchDerivedFile,
 )
 from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import Snapshot
 
-_OPEN_MAX: Final = 8
 _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
-
-
-class VectorFiles:
-    """The files that a worker has open, from one query to the next."""
-
-    def __init__(self) -> None:
-        self._open: OrderedDict[str, VectorFile] = OrderedDict()
-
-    def opened(self, path: str) -> VectorFile:
-        """Return the vectors in a file; raises `OSError`."""
-        found = self._open.get(path)
-        if found is None:
-            found = self._open[path] = VectorFile(Path(path))
-            if len(self._open) > _OPEN_MAX:
-                self._open.popitem(last=False)
-        self._open.move_to_end(path)
-        return found
 
 
 class VectorProvider:
     """Finds entities by their vectors for one query."""
 
-    def __init__(self, files: VectorFiles, channel: Channel, limit: MemoryLimit) -> None:
+    def __init__(self, files: OpenFiles[VectorFile], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
@@ -73,7 +54,7 @@ class VectorProvider:
             with self._limit.lifted():  # it stays for later queries
                 if found.build_attributes and not self._build(found, collection, view, reader, len(near.target)):
                     return None
-                vectors = self._files.opened(found.path)
+                vectors = self._files.open(found.path)
         except OSError as error:
             if found.build_attributes:
                 channel.send(LogWarning(f"vectors cannot be kept: {error}"))

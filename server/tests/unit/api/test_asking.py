@@ -3,12 +3,12 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterator
 
-import msgspec
 import pytest
 
 from themis_server.api.asking import Asking
 from themis_server.config import Query
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 
 OPTIONS = (
@@ -69,7 +69,7 @@ def _outcome(read: Callable[[], QueryRequest]) -> object:
 
 @pytest.mark.parametrize("strict", [False, True])
 def test_what_was_read_before_is_read_the_same(strict: bool) -> None:
-    asking = Asking(Query(), strict_json=strict)
+    asking = Asking(Query(), StatementCache(), strict_json=strict)
     for _ in range(3):
         for body in [*GOOD, *BAD]:
             for token in (None, "shard_001:5", "no token"):
@@ -78,23 +78,16 @@ def test_what_was_read_before_is_read_the_same(strict: bool) -> None:
                 assert isinstance(outcome, QueryRequest) == (body in GOOD and token != "no token")
 
 
-def test_texts_are_told_apart_from_the_question_once_it_was_asked() -> None:
-    asking = Asking(Query(), strict_json=False)
-    body = b'{"query":"RETURN @a","params":{"a":%b}}'
-    assert asking.again(body % b'"x"', None) is None
-    asked = asking.asked(body % b'"x"', "shard_001:5")
-    kept = msgspec.structs.replace(asked, params=b"", consistency=asked.consistency._replace(session={}))
-    assert asking.again(body % b'"\\u00e4"', "shard_001:7") == (kept, {"a": "ä"})
-    assert asking.again(body % b"1", None) == (kept, {"a": 1})
-    for value in (b"1.0", b"true", b"null", b'["x"]', b'"\xff"', b"", b'"x"}, "query_id": "mine", "options": {'):
-        assert asking.again(body % value, None) is None
-    assert asking.again(b'{"query":"RETURN @a"}', None) is None
-    with pytest.raises(ThemisServerError):
-        asking.again(body % b'"x"', "no token")
+def test_one_text_with_alternating_options_gets_the_options_of_each_request() -> None:
+    parser = Asking(Query(), StatementCache(), strict_json=False)
+    body = b'{"query":"RETURN 1","batch_size":%d,"options":{"count":%b}}'
+    for rows_max, count in [(1, b"true"), (1, b"true"), (2, b"true"), (2, b"false"), (1, b"true")]:
+        request = parser.asked(body % (rows_max, count), None)
+        assert (request.rows_max, request.count) == (rows_max, count == b"true")
 
 
 def test_each_request_has_its_own_values_and_session() -> None:
-    asking = Asking(Query(), strict_json=False)
+    asking = Asking(Query(), StatementCache(), strict_json=False)
     body = '{"query":"RETURN @a","params":{"a":%d}}'
     for value, token, session in (
         (1, "shard_001:5", {"shard_001": 5}),
@@ -107,12 +100,12 @@ def test_each_request_has_its_own_values_and_session() -> None:
 
 def test_a_name_that_is_there_twice_is_refused_where_that_is_asked_for() -> None:
     body = b'{"query":"RETURN 1","query":"RETURN 2"}'
-    assert Asking(Query(), strict_json=False).asked(body, None).text == "RETURN 2"
+    assert Asking(Query(), StatementCache(), strict_json=False).asked(body, None).text == "RETURN 2"
     with pytest.raises(ThemisServerError, match="twice"):
-        Asking(Query(), strict_json=True).asked(body, None)
+        Asking(Query(), StatementCache(), strict_json=True).asked(body, None)
 
 
 def test_what_is_wrong_in_a_value_is_said_with_its_place() -> None:
     with pytest.raises(ThemisServerError) as raised:
-        Asking(Query(), strict_json=False).asked(b'{"query":"RETURN @a","params":{"a":"\xff"}}', None)
+        Asking(Query(), StatementCache(), strict_json=False).asked(b'{"query":"RETURN @a","params":{"a":"\xff"}}', None)
     assert (raised.value.code, raised.value.fields) == (ErrorCode.INVALID_JSON, {"position": 36})

@@ -1,4 +1,4 @@
-"""Filters of vector searches: their AQL and their predicates against a model in plain Python."""
+"""Filters of vector searches: their AQL against a model in plain Python."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.coordinator.vector_filters import COMPARISONS_MAX, DEPTH_MAX, Comparison, as_aql, parse
+from themis_server.coordinator.vector_filters import COMPARISONS_MAX, DEPTH_MAX, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
 
 SCALARS: list[Any] = [False, True, 0, 1, 1.0, 2.5, 2**53 + 1, "", "1", "é"]
@@ -74,13 +74,9 @@ def found_by_aql(where: dict[str, Any]) -> set[str]:
 
 @settings(max_examples=200, deadline=None)
 @given(_filters)
-def test_the_query_and_the_predicates_find_what_the_model_finds(where: dict[str, Any]) -> None:
+def test_the_query_finds_what_the_model_finds(where: dict[str, Any]) -> None:
     wanted = {one["_key"] for one in DOCUMENTS if matches(one, where)}
     assert found_by_aql(where) == wanted
-    conditions = parse(where)
-    tests = [(".".join(one.names), one.predicate()) for one in conditions if isinstance(one, Comparison)]
-    if len(tests) == len(conditions):
-        assert {one["_key"] for one in DOCUMENTS if all(test(attribute(one, path)) for path, test in tests)} == wanted
 
 
 def nested(depth: int) -> dict[str, Any]:

@@ -282,15 +282,15 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
     await lagging.create_collection(USERS, CollectionOptions(), 5)
     freshness = Freshness(lagging, lambda: False, SystemClock())
     found = {"urn": "u", "score": 1.0}
-    queries, questions = AsyncMock(), AsyncMock()
-    queries.nearby.return_value, questions.rows.return_value = [found], ["users/b"]
+    questions = AsyncMock()
+    questions.rows.side_effect = [["users/b"], [found]]
 
     await leading.create_collection(UrnPrefix("graph", "app", "knows"), CollectionOptions(), 6)
     reached = await GraphSearch(freshness, questions).traverse(
         "users/a", namespace="app", edges=None, direction="any", depth_min=1, depth_max=1, limit=None
     )
     await leading.create_collection(UrnPrefix("vector", "app", "songs"), CollectionOptions(), 7)
-    nearest = await VectorSearch(freshness, queries, questions).nearest(
+    nearest = await VectorSearch(freshness, questions).nearest(
         [1.0], k=1, where={}, namespace="app", collection=None, attribute="v", metric="l2", recall=1
     )
 

@@ -20,6 +20,7 @@ from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
 from themis_server.files.messages import WriteCsv, or_default
@@ -44,7 +45,7 @@ class ExportHandlers:
         self._clock = clock
         self._wait_s = config.files.export_wait_s
         self._strict_json = config.limits.strict_json
-        self._asking = Asking(config.query, strict_json=self._strict_json)
+        self._asking = Asking(config.query, StatementCache(), strict_json=self._strict_json)
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""

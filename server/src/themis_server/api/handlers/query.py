@@ -36,7 +36,7 @@ class QueryHandlers:
     ) -> None:
         self._here = here
         self._everywhere = everywhere
-        self._asking = Asking(settings, strict_json=strict_json)
+        self._asking = Asking(settings, here.statements, strict_json=strict_json)
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
@@ -57,17 +57,14 @@ class QueryHandlers:
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        again = self._asking.again(raw, token) if key is None else None
-        first = None if again is None else self._here.look_up(*again)
+        asked, first = self._asking.asked(raw, token), None
+        if key is None:
+            first = self._here.try_inline(asked)
+        else:
+            asked = msgspec.structs.replace(asked, idempotency_key=key)
         if first is None:
-            asked = self._asking.asked(raw, token)
-            if key is None:
-                first = self._here.try_inline(asked)
-            else:
-                asked = msgspec.structs.replace(asked, idempotency_key=key)
-            if first is None:
-                with call.holding(raw):
-                    first = await call.while_wanted(self._here.run(asked))
+            with call.holding(raw):
+                first = await call.while_wanted(self._here.run(asked))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         if first.is_replay:
             head += "Idempotency-Replayed: true\r\n"

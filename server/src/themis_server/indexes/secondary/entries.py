@@ -169,6 +169,12 @@ class Span(NamedTuple):
     end: bytes
 
 
+class EntrySpan(Span):
+    """A span that holds exactly one entry, `start`. The entity cache can answer these."""
+
+    __slots__ = ()
+
+
 class IndexCondition(NamedTuple):
     """An index lookup: equality on the leading fields, and optional inclusive bounds on the next."""
 
@@ -182,6 +188,12 @@ class IndexCondition(NamedTuple):
 
 def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     """Return ranges that hold a superset of the matching documents; None if the index cannot serve the lookup."""
+    equal, fields = condition.equal, index.fields
+    if len(fields) == len(equal) == 1 and len(equal[0]) == 1 and _STAR not in fields[0]:
+        (value,) = equal[0]
+        if value.__class__ in (str, int):
+            entry = encode_sortable(value)
+            return [EntrySpan(entry, after_prefix(entry))]
     if prod(map(len, condition.equal)) > _SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
     found = [Span(OVERFLOW_ENTRY, _AFTER_OVERFLOW)] if any(_STAR in field for field in index.fields) else []
@@ -194,15 +206,9 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     return found
 
 
-def entry_of(index: Index, value: str | int) -> bytes | None:
-    """Return the single entry shared by all documents with `value` in the first field; None if entries can differ."""
-    return None if len(index.fields) > 1 or _STAR in index.fields[0] else encode_sortable(value)
-
-
 def equality_spans(index: Index, value: str | int) -> list[Span] | None:
     """Return `spans` for equality on the first field."""
-    entry = entry_of(index, value)
-    return spans(index, IndexCondition([[value]])) if entry is None else [Span(entry, after_prefix(entry))]
+    return spans(index, IndexCondition([[value]]))
 
 
 def geo_spans(boxes: Iterable[cells.Box]) -> list[Span]:
