@@ -1,17 +1,27 @@
-"""The HTTP edge: the only place that knows HTTP, JSON text and status codes.
+"""The HTTP API: the only package that knows about HTTP, JSON bodies and status codes.
 
-Its one job: turn bytes from strangers into typed calls, and results or errors into bytes. Invariant: whatever
-arrives, the answer is one that spec/openapi.yaml declares; every limit answers a problem that names it. Must not
-know: how data is stored or replicated.
+It turns untrusted bytes into typed calls, and results or errors into responses. Every response is one that
+spec/openapi.yaml declares, and exceeding a limit returns a problem document that names it. It knows nothing about how
+data is stored or replicated.
 
-    connection.py  one client connection: time-outs, limits on the head, how many per address
-    listener.py    the port: as many connections as there are descriptors for
-    edge.py        the server: from a request to its operation, and the answer's common headers, metrics and log
-    routes.py      paths to operations, and the binding of every operation of the spec to its handler
-    call.py        what a handler is given
-    answer.py      what a handler gives back
-    codec.py       documents, ETags, cursors
-    problems.py    errors as problem+json
-    console.py     the files of the web console, which are no operations
-    handlers/      one module a family of operations
+    listener.py        accepts connections, up to the file descriptor limit
+    connection.py      one HTTP/1.1 connection: timeouts, header limits, flow control
+    edge.py            the server: dispatch, common headers, metrics and logging
+    routes.py          maps paths to the operations of the spec and their handlers
+    request.py         a parsed request
+    call.py            a handler's input: validated parameters and body
+    response.py        a handler's output
+    problems.py        errors as problem+json
+    codec.py           JSON documents, ETags and cursors
+    validation.py      readable messages for invalid bodies
+    query_requests.py  parses and caches query request bodies
+    points.py          time series request bodies
+    catalog.py         pagination and idempotency for catalog operations
+    consistency.py     consistency parameters and session headers
+    names.py           entity names in requests and headers
+    previews.py        shortened documents for listings
+    encodings.py       gzip request bodies
+    cors.py, hosts.py  protection against cross-origin requests and DNS rebinding
+    console.py         static files of the web console
+    handlers/          one module per family of operations
 """

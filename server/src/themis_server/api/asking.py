@@ -1,7 +1,7 @@
-"""What a query is asked with: the body of a request becomes a question, with what it leaves open as it is configured.
+"""Parses the body of a query request into a `QueryRequest`, applying the configured defaults.
 
-Programs send one text again and again, with other values for its parameters. What was made of everything but the values
-is kept, so a request that differs in nothing else is only cut into its parts.
+Applications repeat the same query with different bind parameters. Everything except the parameters is cached as a
+template, so that a repeated request only needs a shallow parse.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ _WARNINGS: Final = 10
 _MS_PER_S: Final = 1000
 _NO_PARAMS: Final = msgspec.Raw(b"{}")
 
-_KEPT_BYTES_MAX: Final = 4096
-"""Longer requests are mostly written by programs, with values in the text: they hardly come again."""
+_CACHEABLE_BYTES_MAX: Final = 4096
+"""Longer requests are usually generated with inline values and rarely repeat."""
 
 
-class _Parts(msgspec.Struct, forbid_unknown_fields=True, gc=False):
-    """A request whose options are not looked into; what it does not name is as it would be without it."""
+class _ShallowRequest(msgspec.Struct, forbid_unknown_fields=True, gc=False):
+    """A shallowly parsed request: `options` stays raw JSON."""
 
     query: str
     params: msgspec.Raw = _NO_PARAMS
@@ -44,20 +44,20 @@ class _Parts(msgspec.Struct, forbid_unknown_fields=True, gc=False):
     options: msgspec.Raw = msgspec.Raw()
 
 
-class _Valued(msgspec.Struct):
+class _ParamsOnly(msgspec.Struct):
     params: dict[str, Any]
 
 
-_request: Final = msgspec.json.Decoder(models.QueryRequest)
-_with_values: Final = msgspec.json.Decoder(_Parts).decode
-_UNREADABLE: Final = (msgspec.MsgspecError, UnicodeDecodeError, RecursionError)
-_values: Final = msgspec.json.Decoder(dict[str, Any]).decode
-_valued: Final = msgspec.json.Decoder(_Valued)
-_with: Final = msgspec.structs.replace
+_request_decoder: Final = msgspec.json.Decoder(models.QueryRequest)
+_decode_shallow: Final = msgspec.json.Decoder(_ShallowRequest).decode
+_DECODE_ERRORS: Final = (msgspec.MsgspecError, UnicodeDecodeError, RecursionError)
+_decode_params: Final = msgspec.json.Decoder(dict[str, Any]).decode
+_params_decoder: Final = msgspec.json.Decoder(_ParamsOnly)
+_replace: Final = msgspec.structs.replace
 
 
 class Asking:
-    """Reads the bodies of requests."""
+    """Parses query request bodies and caches their templates."""
 
     def __init__(self, settings: Settings, statements: StatementCache, *, strict_json: bool) -> None:
         self._settings = settings
@@ -65,39 +65,41 @@ class Asking:
         self._statements = statements
 
     def asked(self, raw: bytes, token: str | None) -> QueryRequest:
-        """Return the question of a request; `token` is that of its session, if it has one.
+        """Parse a request body, using the template cache; `token` is the session token, if any.
 
         Raises:
-            ThemisServerError: the body is none of a query, or the token none of a session.
+            ThemisServerError: the body or the token is invalid.
         """
-        if self._strict_json or len(raw) > _KEPT_BYTES_MAX:
+        if self._strict_json or len(raw) > _CACHEABLE_BYTES_MAX:
             return self.read(raw, token)
         try:
-            parts = _with_values(raw)
-        except _UNREADABLE:
-            return self.read(raw, token)  # it says what is wrong, if anything is
+            parts = _decode_shallow(raw)
+        except _DECODE_ERRORS:
+            return self.read(raw, token)  # reports the precise error, if there is one
         key = (parts.namespace, parts.batch_size, bytes(parts.options))
         statement = self._statements.get(parts.query)
-        kept = None if statement is None or statement.template_key != key else statement.template
-        if kept is None:
-            asked = self.read(raw, token)
+        template = None if statement is None or statement.template_key != key else statement.template
+        if template is None:
+            request = self.read(raw, token)
             statement = self._statements.get_or_add(parts.query)
-            statement.template = _with(asked, params=b"", consistency=asked.consistency._replace(session={}))
+            statement.template = _replace(request, params=b"", consistency=request.consistency._replace(session={}))
             statement.template_key = key
-            return asked
+            return request
         params = _params(parts.params, raw)
         return (
-            _with(kept, params=params) if token is None else _with(kept, params=params, consistency=_seen(kept, token))
+            _replace(template, params=params)
+            if token is None
+            else _replace(template, params=params, consistency=_with_session(template, token))
         )
 
     def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> QueryRequest:
-        """Return the question of a request as `asked` does, whatever is known of others."""
-        return self.of(decode_body(_request, raw, strict=self._strict_json), raw, token, explains=explains)
+        """Like `parse`, without the cache."""
+        return self.of(decode_body(_request_decoder, raw, strict=self._strict_json), raw, token, explains=explains)
 
     def of(
         self, request: models.QueryRequest, raw: bytes, token: str | None, *, explains: bool = False
     ) -> QueryRequest:
-        """Return the question of a request that was read from the body `raw`."""
+        """Build the `QueryRequest` from the decoded model of the body `raw`."""
         settings = self._settings
         size = len(request.query.encode())
         if size > settings.text_bytes_max:
@@ -130,24 +132,24 @@ class Asking:
 
 
 def _params(given: msgspec.Raw, body: bytes) -> bytes:
-    """Return the values of parameters as they were sent: whoever runs the query reads them."""
+    """Validate the bind parameters and return them as raw JSON, for the worker to decode."""
     raw = bytes(given)
     if not raw.startswith(b"{"):
-        raise ThemisServerError(ErrorCode.INVALID_BODY, "the values of parameters are an object", pointer="/params")
+        raise ThemisServerError(ErrorCode.INVALID_BODY, "params must be a JSON object", pointer="/params")
     try:
-        _values(raw)
-    except _UNREADABLE:
-        decode_body(_valued, body, strict=False)  # it says where in the body that is
+        _decode_params(raw)
+    except _DECODE_ERRORS:
+        decode_body(_params_decoder, body, strict=False)  # raises with the location in the body
         raise
     check_integers(raw)
     return raw
 
 
-def _seen(kept: QueryRequest, token: str) -> Consistency:
-    """Return how fresh an answer must be that includes what a session has seen."""
-    return kept.consistency._replace(session=session.parse(token))
+def _with_session(template: QueryRequest, token: str) -> Consistency:
+    """Return the template's consistency requirement, extended with a session token."""
+    return template.consistency._replace(session=session.parse(token))
 
 
 def _or(given: T | msgspec.UnsetType, default: T) -> T:
-    """Return what was given, or what holds without it."""
+    """Return `given`, or `default` if it is unset."""
     return default if isinstance(given, msgspec.UnsetType) else given

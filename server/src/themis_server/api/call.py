@@ -1,4 +1,4 @@
-"""A call: one request to one operation, as its handler sees it."""
+"""`Call`: a handler's view of a request, with parameters and body validated against the spec."""
 
 from __future__ import annotations
 
@@ -32,31 +32,31 @@ T = TypeVar("T")
 
 
 class BodyBudget:
-    """How many bytes of bodies may be on their way at once: the memory that slow senders, or readers, can hold."""
+    """Limits the total bytes of bodies in flight, and so the memory that slow clients can hold."""
 
     def __init__(self, bytes_max: int, what: str = "request bodies") -> None:
         self._bytes_max = bytes_max
         self._what = what
-        self._taken = 0
+        self._reserved = 0
 
     def check(self, size: int) -> None:
-        """Raise too_many_requests if there is no room for a body now."""
-        if self._taken + size > self._bytes_max:
+        """Raise too_many_requests if `size` more bytes would exceed the budget."""
+        if self._reserved + size > self._bytes_max:
             raise ThemisServerError(
                 ErrorCode.TOO_MANY_REQUESTS,
-                f"as many bytes of {self._what} as may be at once are on their way",
+                f"too many bytes of {self._what} in flight (limit {self._bytes_max}); retry later",
                 limit=self._bytes_max,
                 retry_after_s=1,
             )
 
-    def take(self, size: int) -> None:
-        """Count what is here, or raise too_many_requests."""
+    def reserve(self, size: int) -> None:
+        """Reserve bytes, or raise too_many_requests."""
         self.check(size)
-        self._taken += size
+        self._reserved += size
 
-    def give_back(self, size: int) -> None:
-        """Free what was counted."""
-        self._taken -= size
+    def release(self, size: int) -> None:
+        """Release reserved bytes."""
+        self._reserved -= size
 
 
 class Call:
@@ -128,7 +128,7 @@ class Call:
                     ErrorCode.INVALID_PARAMETER, f"the query parameter {name} occurs twice", parameter=name
                 )
             seen.add(name)
-            values[name] = _typed(param, decode_percent(raw_value.replace("+", " ")))
+            values[name] = _parse_parameter(param, decode_percent(raw_value.replace("+", " ")))
         return values
 
     def header_list(self, name: str) -> str | None:
@@ -144,54 +144,54 @@ class Call:
         key = keys[0]
         if len(keys) > 1:
             raise ThemisServerError(
-                ErrorCode.INVALID_HEADER, "a request has one Idempotency-Key", parameter="Idempotency-Key"
+                ErrorCode.INVALID_HEADER, "a request may have only one Idempotency-Key", parameter="Idempotency-Key"
             )
         if not _IDEMPOTENCY_KEY.fullmatch(key):
             raise ThemisServerError(
                 ErrorCode.INVALID_HEADER,
-                "an Idempotency-Key has 1 to 255 visible ASCII characters",
+                "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
         return key
 
     @contextmanager
     def holding(self, body: bytes) -> Iterator[None]:
-        """Count a body against the budget while its request waits for a turn; raises too_many_requests."""
-        self._budget.take(len(body))
+        """Charge a body to the budget while its request is queued; raises too_many_requests."""
+        self._budget.reserve(len(body))
         try:
             yield
         finally:
-            self._budget.give_back(len(body))
+            self._budget.release(len(body))
 
     async def while_wanted(self, work: Coroutine[Any, Any, T]) -> T:
-        """Return what `work` returns; when the client goes away it is cancelled.
+        """Await `work`, canceling it if the client disconnects.
 
         Raises:
-            ThemisServerError: what `work` raises, or something that nobody will read.
+            ThemisServerError: from `work`, or request_timeout after a disconnect.
         """
         task = asyncio.ensure_future(work)
-        gone = False
+        disconnected = False
 
         def leave() -> None:
-            nonlocal gone
-            gone = True
+            nonlocal disconnected
+            disconnected = True
             task.cancel()
 
-        self.request.when_gone = leave
+        self.request.on_disconnect = leave
         try:
             return await task
         except asyncio.CancelledError:
-            if not gone:
+            if not disconnected:
                 raise
-            raise ThemisServerError(ErrorCode.REQUEST_TIMEOUT, "the client has gone") from None
+            raise ThemisServerError(ErrorCode.REQUEST_TIMEOUT, "the client disconnected") from None
         finally:
-            self.request.when_gone = None
+            self.request.on_disconnect = None
 
     async def body(self, *, encodings: Sequence[str] = ()) -> bytes:
-        """Return the body, checked for media type, encoding and size before it is read as far as that can be told.
+        """Return the body. Media type, encoding and declared size are checked before it is read.
 
         Args:
-            encodings: the Content-Encodings that the caller decodes; the body is returned as it came.
+            encodings: the Content-Encodings that the caller decodes; the body is returned undecoded.
         """
         request, headers = self.request, self.headers
         limit = self.body_limit()
@@ -201,12 +201,12 @@ class Call:
                 ErrorCode.CONTENT_ENCODING_UNSUPPORTED,
                 f"this operation takes bodies with the Content-Encoding {' or '.join(encodings)}"
                 if encodings
-                else "bodies are taken as they are; send it without Content-Encoding",
+                else "this operation does not accept compressed bodies; send it without Content-Encoding",
                 allowed=list(encodings) or ["identity"],
             )
         if headers.get("Content-Type") not in self.operation.request_media_types:
             self._check_media_type()
-        raw = request.arrived()
+        raw = request.buffered_body()
         if raw is not None:
             if len(raw) > limit:
                 raise body_too_large(limit)
@@ -214,19 +214,19 @@ class Call:
         length = headers.get("Content-Length")
         if length is not None and int(length) > limit:
             raise body_too_large(limit)
-        # Nothing is set aside for it: who announces much and sends nothing would keep the others from writing.
+        # Only check, do not reserve: a client that declares a large body and sends nothing would block other writers.
         self._budget.check(limit if length is None else int(length))
-        self._invite_body()
-        return await self._rest_of_body(limit)
+        self._send_continue()
+        return await self._read_body(limit)
 
-    def _invite_body(self) -> None:
-        """Tell a client that waits for it to send the body (RFC 9110, section 10.1.1)."""
+    def _send_continue(self) -> None:
+        """Send 100 Continue if the client is waiting for it (RFC 9110, section 10.1.1)."""
         request = self.request
         waits = self.headers.get("Expect", "").lower() == "100-continue" and request.version >= HttpVersion11
         if waits and request.transport is not None:
             request.transport.write(b"HTTP/1.1 100 Continue\r\n\r\n")
 
-    async def _rest_of_body(self, limit: int) -> bytes:
+    async def _read_body(self, limit: int) -> bytes:
         chunks, size = [], 0
         content = self.request.content
         try:
@@ -234,7 +234,7 @@ class Call:
                 while chunk := await content.readany():
                     if size + len(chunk) > limit:
                         raise body_too_large(limit)
-                    self._budget.take(len(chunk))
+                    self._budget.reserve(len(chunk))
                     size += len(chunk)
                     chunks.append(chunk)
         except TimeoutError:
@@ -244,9 +244,9 @@ class Call:
                 limit=int(self._limits.body_timeout_s),
             ) from None
         except (web.RequestPayloadError, OSError) as error:
-            raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the body is broken off or badly framed: {error}") from None
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the body is truncated or badly framed: {error}") from None
         finally:
-            self._budget.give_back(size)
+            self._budget.release(size)
         return b"".join(chunks)
 
     def body_limit(self) -> int:
@@ -266,13 +266,13 @@ class Call:
                 raise ThemisServerError(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body must be UTF-8", allowed=allowed)
             return
         if given is None:
-            # A browser lets any page send a POST without a type to any address, this machine's own included, unasked.
+            # Browsers let any page POST without a Content-Type to any address, including loopback, with no preflight.
             raise ThemisServerError(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body has no Content-Type", allowed=allowed)
         media_type, _, parameters = given.partition(";")
         if media_type.strip().lower() not in allowed:
             raise ThemisServerError(
                 ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-                f"the body is said to be {media_type.strip()[:64]!r}; this operation takes {' or '.join(allowed)}",
+                f"the Content-Type is {media_type.strip()[:64]!r}; this operation takes {' or '.join(allowed)}",
                 allowed=allowed,
             )
         for parameter in parameters.replace(" ", "").lower().split(";"):
@@ -280,7 +280,7 @@ class Call:
             if name != "charset" or value.strip('"') == "utf-8":
                 continue
             raise ThemisServerError(
-                ErrorCode.UNSUPPORTED_MEDIA_TYPE, "JSON is UTF-8 (RFC 8259); name no other charset", allowed=allowed
+                ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the charset of JSON must be UTF-8 (RFC 8259)", allowed=allowed
             )
 
 
@@ -302,19 +302,19 @@ def decode_percent(text: str) -> str:
         ) from None
 
 
-def _typed(param: Param, text: str) -> QueryValue:
+def _parse_parameter(param: Param, text: str) -> QueryValue:
     if param.type == "integer":
         if not _INTEGER.fullmatch(text):
-            raise _refused(param, text, "an integer")
+            raise _invalid_parameter(param, text, "an integer")
         number = int(text)
         if (param.minimum is not None and number < param.minimum) or (
             param.maximum is not None and number > param.maximum
         ):
-            raise _refused(param, text, f"within {param.minimum}..{param.maximum}")
+            raise _invalid_parameter(param, text, f"within {param.minimum}..{param.maximum}")
         return number
     if param.type == "boolean":
         if text not in ("true", "false"):
-            raise _refused(param, text, "true or false")
+            raise _invalid_parameter(param, text, "true or false")
         return text == "true"
     _check_text(param, text)
     return text
@@ -322,16 +322,16 @@ def _typed(param: Param, text: str) -> QueryValue:
 
 def _check_text(param: Param, text: str) -> None:
     if param.enum is not None and text not in param.enum:
-        raise _refused(param, text, f"one of {', '.join(param.enum)}", allowed=list(param.enum))
+        raise _invalid_parameter(param, text, f"one of {', '.join(param.enum)}", allowed=list(param.enum))
     if param.min_length is not None and len(text) < param.min_length:
-        raise _refused(param, text, f"at least {param.min_length} characters long")
+        raise _invalid_parameter(param, text, f"at least {param.min_length} characters long")
     if param.max_length is not None and len(text) > param.max_length:
-        raise _refused(param, text, f"at most {param.max_length} characters long")
+        raise _invalid_parameter(param, text, f"at most {param.max_length} characters long")
     if param.pattern is not None and not re.search(param.pattern, text):
-        raise _refused(param, text, rule_of(param.pattern))
+        raise _invalid_parameter(param, text, rule_of(param.pattern))
 
 
-def _refused(param: Param, given: str, wanted: str, **fields: list[str]) -> ThemisServerError:
+def _invalid_parameter(param: Param, given: str, wanted: str, **fields: list[str]) -> ThemisServerError:
     return ThemisServerError(
         ErrorCode.INVALID_PARAMETER,
         f"{param.name} is {given[:64]!r}; it must be {wanted}",

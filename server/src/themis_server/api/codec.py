@@ -1,4 +1,4 @@
-"""Documents, ETags and cursors: from text to values, with a precise complaint where it does not work."""
+"""Parses and validates JSON documents, request bodies, ETags and cursors, with precise error messages."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ import msgspec
 import orjson
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api.validation import explained
+from themis_server.api.validation import explain_validation_error
 from themis_server.errors import ThemisServerError
 from themis_server.statemachine.version import VERSION_MAX
 
@@ -25,8 +25,8 @@ RESERVED_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 
 _INT_MIN: Final = -(1 << 63)
 _INT_MAX: Final = (1 << 64) - 1
-# What could be an integer beyond 64 bits, which orjson turns into a double; rare, and then looked at closely.
-# (Searching the text with every digit turned into 0 takes an eighth of the time of a regular expression.)
+# Detects possible integers beyond 64 bits, which orjson would turn into doubles; those rare bodies get a slow check.
+# (Mapping every digit to 0 and searching is eight times as fast as a regular expression.)
 _DIGITS_TO_ZERO: Final = bytes(ord("0") if chr(byte).isdigit() and byte < 128 else 0 for byte in range(256))
 _LONG_NUMBER: Final = b"0" * 19
 _VERSION_TAG: Final = re.compile(r'"[1-9][0-9]{0,15}"')
@@ -37,11 +37,11 @@ _TAGS: Final = re.compile(rf"(?:[ \t]*+(?:{_TAG.pattern}[ \t]*+)?,)*+[ \t]*+(?:{
 
 @dataclass(frozen=True)
 class DocumentRules:
-    """What a document may be."""
+    """The validation settings for documents."""
 
     depth_max: int
     strict: bool
-    """Refuse objects that name a member twice. Costs a second, slower parse."""
+    """Reject objects with duplicate members. Costs a second, slower parse."""
 
 
 def check_document(raw: bytes, rules: DocumentRules, *, patch: bool = False) -> None:
@@ -52,49 +52,49 @@ def check_document(raw: bytes, rules: DocumentRules, *, patch: bool = False) -> 
     try:
         document = orjson.loads(raw)
     except orjson.JSONDecodeError as error:
-        _explain(raw, error.msg, rules)
+        _raise_if_over_limit(raw, error.msg, rules)
         where = _position(raw, error.pos)
         raise ThemisServerError(ErrorCode.INVALID_JSON, f"not JSON: {error.msg}", position=where) from None
     if type(document) is not dict:
         what = "merge patch" if patch else "document"
-        raise ThemisServerError(ErrorCode.DOCUMENT_NOT_OBJECT, f"a {what} is a JSON object, this is {_kind(document)}")
+        raise ThemisServerError(ErrorCode.DOCUMENT_NOT_OBJECT, f"a {what} must be a JSON object, not {_kind(document)}")
     for name in RESERVED_ATTRIBUTES:
         if name in document:
             raise ThemisServerError(
                 ErrorCode.RESERVED_ATTRIBUTE,
-                f"the attribute {name} is the database's own: key and version are in URN and ETag",
+                f"the attribute {name} is reserved: the key is in the URN and the version in the ETag",
                 pointer=f"/{name}",
             )
     if raw.count(b"{") + raw.count(b"[") > rules.depth_max:
         _check_depth(document, rules.depth_max)
     if rules.strict or _has_long_number(raw):
-        _check_closely(raw, strict=rules.strict)
+        _check_slow_path(raw, strict=rules.strict)
 
 
 def check_integers(raw: bytes) -> None:
     """Check that no integer in a JSON text needs more than 64 bits; raises `ThemisServerError`."""
     if _has_long_number(raw):
         try:
-            _check_closely(raw, strict=False)
+            _check_slow_path(raw, strict=False)
         except RecursionError:
             raise ThemisServerError(ErrorCode.JSON_TOO_DEEP, "the body nests too deeply") from None
 
 
 def _position(raw: bytes, characters: int) -> int:
-    """Return the byte at which a character begins, or the first that is no UTF-8: parsers do not tell which."""
+    """Convert a character offset to a byte offset, or return that of the first invalid UTF-8 byte."""
     try:
         return len(raw.decode()[:characters].encode())
     except UnicodeDecodeError as error:
         return error.start
 
 
-def _explain(raw: bytes, complaint: str, rules: DocumentRules) -> None:
-    """Raise the more precise error where what the parser could not take is JSON after all, only too much of it."""
-    if "depth limit" in complaint:
+def _raise_if_over_limit(raw: bytes, message: str, rules: DocumentRules) -> None:
+    """Raise a more precise error if the parser rejected valid JSON because it exceeds a limit."""
+    if "depth limit" in message:
         raise _too_deep(rules.depth_max)
-    if "infinity" in complaint and _has_long_number(raw):
+    if "infinity" in message and _has_long_number(raw):
         with contextlib.suppress(ValueError, RecursionError):
-            _check_closely(raw, strict=False)
+            _check_slow_path(raw, strict=False)
 
 
 def _has_long_number(raw: bytes) -> bool:
@@ -125,7 +125,7 @@ def _too_deep(depth_max: int) -> ThemisServerError:
     )
 
 
-def _check_closely(raw: bytes, *, strict: bool, integers: bool = True) -> None:
+def _check_slow_path(raw: bytes, *, strict: bool, integers: bool = True) -> None:
     def integer(text: str) -> int:
         # Python refuses to convert thousands of digits, and 20 are too many anyway.
         if not integers:
@@ -149,21 +149,23 @@ def _check_closely(raw: bytes, *, strict: bool, integers: bool = True) -> None:
 
 
 def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, by_item: bool = False) -> _T:
-    """Return the typed body, or raise invalid_json or invalid_body with the place; `strict`: also duplicate_key.
+    """Decode a typed body; raise invalid_json or invalid_body with the location, and duplicate_key if `strict`.
 
-    `by_item`: what is kept as it came is checked by the caller, who refuses no more than that.
+    With `by_item`, the caller validates the raw members itself, so that it can reject single items.
     """
     try:
         if not by_item and not raw.isascii():
-            raw.decode()  # msgspec does not look into what it keeps as it came
+            raw.decode()  # msgspec does not validate the UTF-8 of raw members
         if strict:
-            with contextlib.suppress(ValueError):  # what is no JSON at all is reported with its place below
-                _check_closely(raw, strict=True, integers=False)
+            with contextlib.suppress(ValueError):  # invalid JSON is reported below, with its position
+                _check_slow_path(raw, strict=True, integers=False)
         return decoder.decode(raw)
     except msgspec.ValidationError as error:
         message, _, path = str(error).partition(" - at `$")
         path = path.rstrip("`")
-        raise ThemisServerError(ErrorCode.INVALID_BODY, explained(message, path), pointer=_pointer(path)) from None
+        raise ThemisServerError(
+            ErrorCode.INVALID_BODY, explain_validation_error(message, path), pointer=_pointer(path)
+        ) from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
         raise _invalid_json(raw, error) from None
 
@@ -171,7 +173,7 @@ def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, 
 def check_count(items: Sized, pointer: str, most: int) -> None:
     """Make sure that an array of a body has 1 to `most` members; raises invalid_body."""
     if not 1 <= len(items) <= most:
-        detail = f"{pointer.removeprefix('/')} has {len(items):,} members, and may have 1 to {most:,}"
+        detail = f"{pointer.removeprefix('/')} has {len(items):,} members; it must have 1 to {most:,}"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 
@@ -208,8 +210,8 @@ def parse_if_none_match(text: str) -> tuple[int, ...] | None:
 def parse_if_match(text: str, *, of_write: bool = True) -> tuple[int, ...] | None:
     """Return the versions of an If-Match; None for `*`.
 
-    A tag that is weak or not of this database never matches (RFC 9110, section 13.1.1). On a write it is refused: who
-    got it from a proxy would read and try again for ever, and not learn why.
+    A weak or foreign tag never matches (RFC 9110, section 13.1.1). On a write it is rejected: a client that got it from
+    a proxy would otherwise reread and retry forever without learning why.
     """
     tags = _tags("If-Match", text)
     if tags is None:
@@ -217,22 +219,22 @@ def parse_if_match(text: str, *, of_write: bool = True) -> tuple[int, ...] | Non
     versions = tuple([_version(tag) for tag in tags])
     if of_write and 0 in versions:
         tag = tags[versions.index(0)]
-        raise _refused_condition("If-Match", tag, "no strong ETag that this database gave")
+        raise _invalid_condition("If-Match", tag, "not a strong ETag issued by this database")
     return versions
 
 
-def names_tag(condition: str, etag: str) -> bool:
-    """Tell whether an If-None-Match names an ETag that is no version."""
+def matches_etag(condition: str, etag: str) -> bool:
+    """Return whether an If-None-Match matches an ETag that is not an entity version."""
     return condition.strip(" \t") == "*" or etag in [tag.removeprefix("W/") for tag in _TAG.findall(condition)]
 
 
 def _tags(header: str, text: str) -> list[str] | None:
-    """Return the entity tags of a condition, whoever made them; None for `*`."""
+    """Return all entity tags of a conditional header; None for `*`."""
     if text.strip(" \t") == "*":
         return None
     tags = _TAG.findall(text) if _TAGS.fullmatch(text) else []
     if not tags:
-        raise _refused_condition(header, text, "no list of ETags, each in double quotes")
+        raise _invalid_condition(header, text, "not a list of ETags in double quotes")
     return tags
 
 
@@ -242,9 +244,9 @@ def _version(tag: str) -> int:
     return version if version <= VERSION_MAX else 0
 
 
-def _refused_condition(header: str, given: str, why: str) -> ThemisServerError:
+def _invalid_condition(header: str, given: str, reason: str) -> ThemisServerError:
     return ThemisServerError(
-        ErrorCode.INVALID_HEADER, f"{header} holds {given[:64]!r}, which is {why}", parameter=header
+        ErrorCode.INVALID_HEADER, f"{header} holds {given[:64]!r}, which is {reason}", parameter=header
     )
 
 
@@ -259,11 +261,11 @@ def decode_cursor(cursor: str, scope: str) -> str:
         raw = base64.b64decode(cursor + "=" * (-len(cursor) % 4), altchars=b"-_", validate=True)
         made_for, position = orjson.loads(raw)
     except (ValueError, TypeError, binascii.Error):
-        _refuse_cursor("it is not one this server made")
+        _reject_cursor("it was not issued by this server")
     if made_for != scope or not isinstance(position, str):
-        _refuse_cursor("it was made for another listing")
+        _reject_cursor("it belongs to another listing")
     return position
 
 
-def _refuse_cursor(why: str) -> NoReturn:
-    raise ThemisServerError(ErrorCode.INVALID_CURSOR, f"the cursor cannot be used: {why}", parameter="cursor")
+def _reject_cursor(reason: str) -> NoReturn:
+    raise ThemisServerError(ErrorCode.INVALID_CURSOR, f"the cursor cannot be used: {reason}", parameter="cursor")

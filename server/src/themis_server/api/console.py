@@ -1,7 +1,7 @@
-"""The files of the web console: the one thing on the client port that is no operation of the specification.
+"""Serves the web console's static files: the only part of the client port that is not in the OpenAPI spec.
 
-They lie in a folder, each packed as NAME.gz, and are read anew for each request: browsers keep all but the page itself,
-and a folder that was built again needs no restart. Nothing here asks the cluster, so the page opens when that is down.
+Files are stored as NAME.gz and read on each request: browsers cache all but the index page, and a rebuilt directory
+needs no restart. Nothing here depends on the cluster, so the console still loads when that is down.
 """
 
 from __future__ import annotations
@@ -15,24 +15,24 @@ from typing import Final
 import xxhash
 
 from themis_server.api.answer import Answer
-from themis_server.api.codec import names_tag
+from themis_server.api.codec import matches_etag
 from themis_server.api.request import Request
 from themis_server.errors import ErrorCode, ThemisServerError
 
-SAFETY_HEAD: Final = (
+SECURITY_HEADERS: Final = (
     "Content-Security-Policy: default-src 'none'; script-src 'self'; worker-src 'self'; connect-src 'self'; "
     "img-src 'self' data:; font-src 'self'; style-src 'self' 'unsafe-inline'; frame-ancestors 'none'; "
     "base-uri 'none'; form-action 'none'\r\n"
     "X-Content-Type-Options: nosniff\r\n"
     "Referrer-Policy: no-referrer\r\n"
 )
-"""What every answer for the console carries, refusals too."""
+"""Security headers for every console response, including errors."""
 
 _PACKAGED: Final = Path(__file__).parent.parent / "console"
 _PREFIX: Final = "/console/"
 _PAGE: Final = "index.html"
 _NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}")
-# Eight small letters are a word (third-party-licenses.txt); a hash that looks like one is only asked for again.
+# Eight lower-case letters are a word (third-party-licenses.txt); a hash that looks like one is merely revalidated.
 _HASHED: Final = re.compile(r"-(?![a-z]{8})[A-Za-z0-9_-]{8}\.[a-z]+$")
 _DECLINED: Final = re.compile(r"q=0(?:\.0*)?")
 _MEDIA_TYPES: Final = {
@@ -59,8 +59,8 @@ class Console:
     def __init__(self, folder: str) -> None:
         self._folder = Path(folder).expanduser().absolute() if folder else _PACKAGED
 
-    async def answer(self, request: Request, path: str) -> Answer:
-        """Answer a request that `is_for_console`; raises `ThemisServerError`."""
+    async def serve(self, request: Request, path: str) -> Answer:
+        """Serve a request that `is_for_console`; raises `ThemisServerError`."""
         if request.method not in ("GET", "HEAD"):
             detail = f"this path takes GET, HEAD, not {request.method[:32]}"
             raise ThemisServerError(ErrorCode.METHOD_NOT_ALLOWED, detail, allowed=["GET", "HEAD"])
@@ -71,16 +71,16 @@ class Console:
         media_type = _MEDIA_TYPES.get(name.rpartition(".")[2])
         if media_type is None or not _NAME.fullmatch(name):
             raise _no_such_file()
-        packed = _takes_gzip(",".join(request.headers.getall("Accept-Encoding", ())))
-        body, etag = await asyncio.to_thread(self._read, name, packed=packed)
-        keeping = "public, max-age=31536000, immutable" if _HASHED.search(name) else "no-cache"
-        head = f"Cache-Control: {keeping}\r\nETag: {etag}\r\nVary: Accept-Encoding\r\n"
+        gzipped = _accepts_gzip(",".join(request.headers.getall("Accept-Encoding", ())))
+        body, etag = await asyncio.to_thread(self._read, name, gzipped=gzipped)
+        cache_control = "public, max-age=31536000, immutable" if _HASHED.search(name) else "no-cache"
+        head = f"Cache-Control: {cache_control}\r\nETag: {etag}\r\nVary: Accept-Encoding\r\n"
         condition = request.headers.get("If-None-Match")
-        if condition is not None and names_tag(condition, etag):
+        if condition is not None and matches_etag(condition, etag):
             return Answer(304, head=head)
-        return Answer(200, body, head + ("Content-Encoding: gzip\r\n" if packed else ""), media_type)
+        return Answer(200, body, head + ("Content-Encoding: gzip\r\n" if gzipped else ""), media_type)
 
-    def _read(self, name: str, *, packed: bool) -> tuple[bytes, str]:
+    def _read(self, name: str, *, gzipped: bool) -> tuple[bytes, str]:
         """Return a file as it is sent, and its ETag."""
         try:
             stored = (self._folder / f"{name}.gz").read_bytes()
@@ -91,11 +91,11 @@ class Console:
                 ErrorCode.ROUTE_NOT_FOUND,
                 f"this node has no console: there is no {_PAGE}.gz in its package, or in http.console_dir if it is set",
             ) from None
-        body = stored if packed else gzip.decompress(stored)
+        body = stored if gzipped else gzip.decompress(stored)
         return body, f'"{xxhash.xxh3_64_hexdigest(body)}"'
 
 
-def _takes_gzip(accepted: str) -> bool:
+def _accepts_gzip(accepted: str) -> bool:
     """Whether an Accept-Encoding allows gzip (RFC 9110, section 12.5.3)."""
     weights = dict(part.partition(";")[::2] for part in accepted.replace(" ", "").lower().split(","))
     weight = weights.get("gzip", weights.get("*"))

@@ -1,7 +1,7 @@
-"""Cross-origin requests (the Fetch standard): which pages of other origins may call this server from a browser.
+"""CORS (the Fetch standard): which pages of other origins may call this server from a browser.
 
-Most of what a page may not do a browser refuses by itself, after it has asked (preflight). A POST without a body, or
-with one as forms send it, goes to any address unasked; but the browser says of what origin the page is.
+Browsers block most cross-origin requests themselves, after a preflight. A POST without a body or with a form body needs
+no preflight, so those are checked here by their Origin.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from themis_server.api.answer import Answer
 from themis_server.api.request import Request
 from themis_server.errors import ThemisServerError
 
-# Those of spec/openapi.yaml, and those by which a page carries a trace along (W3C Trace Context and Baggage).
+# The headers of spec/openapi.yaml, and those for trace propagation (W3C Trace Context and Baggage).
 _ALLOWED_HEADERS: Final = (
     "Authorization, Baggage, Content-Type, Idempotency-Key, If-Match, If-None-Match, Themis-Session, Traceparent, "
     "Tracestate, X-Request-Id"
@@ -28,19 +28,19 @@ _PREFLIGHT_AGE_S: Final = 600
 
 
 class Cors:
-    """Answers preflights and marks answers, for the configured origins only.
+    """Handles preflights and adds CORS headers, for the configured origins only.
 
-    No credentials: tokens travel in a header.
+    Credentials are not allowed: tokens are sent in a header.
     """
 
     def __init__(self, origins: Sequence[str]) -> None:
-        self._origins = frozenset([_serialised(origin) for origin in origins])
+        self._origins = frozenset([_serialize_origin(origin) for origin in origins])
         self.enabled = bool(origins)
 
     def check_write(self, request: Request, *, takes_any_type: bool = False) -> None:
-        """Refuse a write of a page that may not call this server.
+        """Reject a write from an origin that is not allowed.
 
-        Where an operation takes any media type, the type of a request excuses no foreign origin.
+        If the operation accepts any media type, a foreign origin is rejected whatever the Content-Type.
         """
         headers = request.headers
         origin, site = headers.get("Origin"), headers.get("Sec-Fetch-Site")  # no page can set either itself
@@ -71,7 +71,7 @@ class Cors:
         )
 
     def head(self, request: Request) -> str:
-        """Return the header lines that let a page of an allowed origin read an answer."""
+        """Return the header lines that let a page of an allowed origin read a response."""
         if not self._allows(request):
             return "Vary: Origin\r\n"
         origin = request.headers["Origin"]
@@ -86,12 +86,12 @@ class Cors:
 
 
 def _needs_no_preflight(request: Request) -> bool:
-    """Whether a browser may send a request to another origin without asking first."""
-    # Only the type itself: its parameters a page may choose without being asked about them.
+    """Whether a browser may send this request cross-origin without a preflight."""
+    # Only the media type counts: a page can set its parameters without triggering a preflight.
     return request.method == "POST" and "json" not in request.headers.get("Content-Type", "").partition(";")[0]
 
 
-def _serialised(origin: str) -> str:
+def _serialize_origin(origin: str) -> str:
     """Return an origin as browsers send it (RFC 6454, section 6.2): in lower case, without the scheme's own port."""
     lowered = origin.lower()
     return lowered.removesuffix(":443" if lowered.startswith("https:") else ":80")

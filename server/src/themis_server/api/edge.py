@@ -1,4 +1,4 @@
-"""The HTTP server: from a request to its operation, and what every answer has in common."""
+"""The HTTP server: dispatches requests to handlers and adds common headers, metrics and logging."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from themis_server._generated.errors import ErrorCode
 from themis_server.api.answer import Answer
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
-from themis_server.api.console import SAFETY_HEAD, Console, is_for_console
+from themis_server.api.console import SECURITY_HEADERS, Console, is_for_console
 from themis_server.api.cors import Cors
 from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
@@ -32,12 +32,12 @@ from themis_server.observability.log import get_logger
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")
 _log = get_logger(__name__)
 _UNMATCHED: Final = "unmatched"
-_READING: Final = frozenset(("GET", "HEAD", "OPTIONS"))
-_CONSOLE_BEGINNINGS: Final = frozenset(("/", "/console"))
-"""The first eight characters of paths that may be the console's: other requests are spared a closer look."""
-_LARGE_ANSWER_BYTES: Final = 1 << 20
-_ANSWERS_TO_BODIES: Final = 4
-"""Answers may take so many times the room of request bodies: they are larger, and mostly on their way for less long."""
+_SAFE_METHODS: Final = frozenset(("GET", "HEAD", "OPTIONS"))
+_CONSOLE_PREFIXES: Final = frozenset(("/", "/console"))
+"""The first eight characters of paths that may be the console's; a cheap pre-check."""
+_LARGE_RESPONSE_BYTES: Final = 1 << 20
+_RESPONSE_BUDGET_RATIO: Final = 4
+"""The response budget as a multiple of the request body budget: responses are larger, but usually shorter-lived."""
 
 
 class Edge:
@@ -66,14 +66,14 @@ class Edge:
         self.in_flight = 0
         self._closing = False
         self._budget = BodyBudget(config.limits.bodies_bytes_max)
-        self._answers = BodyBudget(_ANSWERS_TO_BODIES * config.limits.bodies_bytes_max, "answers")
+        self._response_budget = BodyBudget(_RESPONSE_BUDGET_RATIO * config.limits.bodies_bytes_max, "responses")
         self._hosts = None if config.http.tls else LocalHosts(config.http)
         self._drained = asyncio.Event()
 
-    # Life
+    # Lifecycle
 
     def listen(self, listener: socket.socket, tls: ssl.SSLContext | None, *, connections_max: int) -> None:
-        """Start to accept connections on a bound socket, so many at once; raises `OSError`."""
+        """Start accepting up to `connections_max` connections on a bound socket; raises `OSError`."""
         limits = self._limits
         self._server = Server(
             self,
@@ -90,26 +90,26 @@ class Edge:
             tls,
             connections_max=connections_max,
             handshake_timeout_s=limits.header_timeout_s,
-            refuse=lambda sock: self._refuse_connection(sock, connections_max),
+            reject=lambda sock: self._reject_connection(sock, connections_max),
         )
         self._listener.start()
         self._server.start_sweeping(limits.header_timeout_s)
 
     def admit(self, sock: socket.socket) -> None:
-        """Serve a socket that a child process of the node has handed in: without TLS, for it is no stranger."""
+        """Serve a socket passed in by a child process of the node. It is trusted, so there is no TLS."""
         assert self._listener is not None
         sock.setblocking(False)
         self._listener.serve(sock, None)
 
     def renew_tls(self, tls: ssl.SSLContext) -> bool:
-        """Use other certificates for connections to come; False on a port that was opened without TLS."""
+        """Use new certificates for future connections; return False if the port was opened without TLS."""
         if self._listener is None or self._listener.tls is None:
             return False
         self._listener.tls = tls
         return True
 
     async def close(self) -> None:
-        """Accept nothing new, answer what was accepted within limits.drain_timeout_s, and close every connection."""
+        """Stop accepting, finish in-flight requests within limits.drain_timeout_s, and close every connection."""
         if self._listener is None or self._server is None:
             return
         self._listener.close()
@@ -127,22 +127,22 @@ class Edge:
     # Requests
 
     async def handle(self, request: Request) -> Answer:
-        """Answer a request, whatever it is; `ended` follows when the client has the answer."""
+        """Return the response to any request; the caller must call `finish` once it has been sent."""
         self.in_flight += 1
-        answer = await self._answer(request)
+        response = await self._dispatch(request)
         if self._closing:
-            answer.closes = True
-        return answer
+            response.closes = True
+        return response
 
-    def ended(self, answer: Answer | None) -> None:
-        """Take note that a client has its answer, or will never get it (None: there is none)."""
+    def finish(self, response: Answer | None) -> None:
+        """Record that a response was sent or abandoned (None: none was produced)."""
         self.in_flight -= 1
-        if answer is not None and answer.reserved_bytes:
-            self._answers.give_back(answer.reserved_bytes)
+        if response is not None and response.reserved_bytes:
+            self._response_budget.release(response.reserved_bytes)
         if self._closing and not self.in_flight:
             self._drained.set()
 
-    async def _answer(self, request: Request) -> Answer:
+    async def _dispatch(self, request: Request) -> Answer:
         started_s = perf_counter()
         headers = request.headers
         given_id = headers.get("X-Request-Id")
@@ -154,14 +154,14 @@ class Edge:
                 path = self._absolute_form(request)
             if self._hosts is not None:
                 self._hosts.check(headers)
-            if request.method not in _READING:
+            if request.method not in _SAFE_METHODS:
                 self._cors.check_write(request)
             if self._cors.enabled and self._cors.is_preflight(request):
-                answer = self._cors.preflight(request, self._routes.methods(path))
-            elif path[:8] in _CONSOLE_BEGINNINGS and is_for_console(request, path):
+                response = self._cors.preflight(request, self._routes.methods(path))
+            elif path[:8] in _CONSOLE_PREFIXES and is_for_console(request, path):
                 metrics = self._console_metrics
                 metrics.begin()
-                answer = await self._of_console(request, path, request_id)
+                response = await self._serve_console(request, path, request_id)
             else:
                 route, parameters = self._routes.find(request.method, path)
                 metrics = route.metrics
@@ -179,42 +179,42 @@ class Edge:
                     self._limits,
                     self._budget,
                 )
-                answer = await route.handler(call)
-                size = len(answer.body)
-                if size >= _LARGE_ANSWER_BYTES and route.operation.idempotent:  # what was written has to be said
-                    self._answers.take(size)
-                    answer.reserved_bytes = size
+                response = await route.handler(call)
+                size = len(response.body)
+                if size >= _LARGE_RESPONSE_BYTES and route.operation.idempotent:  # a write's result is never dropped
+                    self._response_budget.reserve(size)
+                    response.reserved_bytes = size
         except ThemisServerError as error:
-            answer = self._problem(error, request, path, request_id)
+            response = self._problem(error, request, path, request_id)
         except Exception as error:
-            answer = self._internal(error, request, path, request_id)
-        answer.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
+            response = self._internal(error, request, path, request_id)
+        response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         if self._cors.enabled:
-            answer.head += self._cors.head(request)
-        duration_s = perf_counter() - started_s - answer.waited_s
+            response.head += self._cors.head(request)
+        duration_s = perf_counter() - started_s - response.waited_s
         if metrics is None:
             metrics = self._unmatched
             metrics.begin()
-        metrics.end(answer.status, duration_s)
+        metrics.end(response.status, duration_s)
         if duration_s >= self._slow_s:
             _log.warning(
                 "request.slow",
                 operation=metrics.operation,
                 request_id=request_id,
-                status=answer.status,
+                status=response.status,
                 duration_ms=round(duration_s * 1000, 1),
             )
-        return answer
+        return response
 
-    async def _of_console(self, request: Request, path: str, request_id: str) -> Answer:
+    async def _serve_console(self, request: Request, path: str, request_id: str) -> Answer:
         try:
-            answer = await self._console.answer(request, path)
-            self._answers.take(len(answer.body))
-            answer.reserved_bytes = len(answer.body)
+            response = await self._console.serve(request, path)
+            self._response_budget.reserve(len(response.body))
+            response.reserved_bytes = len(response.body)
         except ThemisServerError as error:
-            answer = self._problem(error, request, path, request_id)
-        answer.head += SAFETY_HEAD
-        return answer
+            response = self._problem(error, request, path, request_id)
+        response.head += SECURITY_HEADERS
+        return response
 
     @staticmethod
     def _absolute_form(request: Request) -> str:
@@ -232,10 +232,12 @@ class Edge:
 
     def _internal(self, error: Exception, request: Request, path: str, request_id: str) -> Answer:
         _log.error("request.failed", exc=error, request_id=request_id, method=request.method)
-        hidden = ThemisServerError(ErrorCode.INTERNAL, "the server failed; the request id finds the cause in its log")
+        hidden = ThemisServerError(
+            ErrorCode.INTERNAL, "internal server error; search the node's log for the request id"
+        )
         return self._problem(hidden, request, path, request_id)
 
-    # What connections ask
+    # Callbacks for connections
 
     def connection_opened(self, address: str) -> bool:
         """Count a connection; False if its address has too many."""
@@ -250,44 +252,46 @@ class Edge:
         self._connections.closed(address)
         self._instruments.http_connections.set(self._connections.total)
 
-    def connection_refusal(self) -> bytes:
-        """Return what a connection too many is told."""
+    def connection_limit_response(self) -> bytes:
+        """Return the response for a connection over the per-address limit."""
         limit = self._connections.per_address_max
-        return self._raw(
+        return self._encode_problem(
             ThemisServerError(
                 ErrorCode.TOO_MANY_CONNECTIONS,
-                "the address has as many connections as one may have",
+                f"too many connections from this address (limit {limit}, limits.connections_per_address_max)",
                 limit=limit,
                 retry_after_s=1,
             )
         )
 
-    def _refuse_connection(self, sock: socket.socket, limit: int) -> None:
-        """Tell a client that the node has no room for it; with TLS there is no way to."""
+    def _reject_connection(self, sock: socket.socket, limit: int) -> None:
+        """Send too_many_connections to a client over the node's limit; not possible with TLS."""
         self._instruments.http_connections_refused.inc()
         if self._listener is not None and self._listener.tls is None:
-            detail = "the node has as many connections as one may have, and none of them is idle"
+            detail = f"too many connections to this node (limit {limit}), and none is idle"
             sock.send(
-                self._raw(ThemisServerError(ErrorCode.TOO_MANY_CONNECTIONS, detail, limit=limit, retry_after_s=1))
+                self._encode_problem(
+                    ThemisServerError(ErrorCode.TOO_MANY_CONNECTIONS, detail, limit=limit, retry_after_s=1)
+                )
             )
 
-    def head_timeout(self) -> bytes:
-        """Return what a connection is told whose request head does not arrive."""
+    def head_timeout_response(self) -> bytes:
+        """Return the response for a connection whose request head timed out."""
         seconds = self._limits.header_timeout_s
-        return self._raw(
+        return self._encode_problem(
             ThemisServerError(
                 ErrorCode.REQUEST_TIMEOUT, f"the request's head did not arrive within {seconds:g} s", limit=int(seconds)
             )
         )
 
-    def _raw(self, error: ThemisServerError) -> bytes:
+    def _encode_problem(self, error: ThemisServerError) -> bytes:
         request_id = self._ids.next()
-        answer = problem(error, instance="", request_id=request_id)
-        answer.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
-        return answer.alone()
+        response = problem(error, instance="", request_id=request_id)
+        response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
+        return response.encode_standalone()
 
-    def refuse(self, error: ThemisServerError) -> Answer:
-        """Answer what did not become a request: its head is malformed."""
+    def reject_malformed(self, error: ThemisServerError) -> Answer:
+        """Return the response for a request with a malformed head."""
         if isinstance(error, TooManyHeaders):
             error.fields["limit"] = self._limits.headers_max
         elif error.code == ErrorCode.HEADERS_TOO_LARGE:
@@ -296,7 +300,7 @@ class Edge:
             error.fields["limit"] = self._limits.uri_bytes_max
         self._unmatched.begin()
         request_id = self._ids.next()
-        answer = problem(error, instance="", request_id=request_id)
-        answer.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
-        self._unmatched.end(answer.status, 0.0)
-        return answer
+        response = problem(error, instance="", request_id=request_id)
+        response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
+        self._unmatched.end(response.status, 0.0)
+        return response

@@ -1,4 +1,4 @@
-"""Bodies that come compressed."""
+"""Decompresses gzip request bodies, with a size limit."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 
 
 def gunzipped(body: bytes, bytes_max: int) -> bytes:
-    """Return what a body of Content-Encoding gzip holds, in all of its members (RFC 1952).
+    """Decompress all members of a gzip body (RFC 1952).
 
     Raises:
-        ThemisServerError: it is no gzip, or holds more than `bytes_max`.
+        ThemisServerError: it is not valid gzip, or expands to more than `bytes_max`.
     """
     if not body:
-        raise ThemisServerError(ErrorCode.BAD_REQUEST, "the body is empty, which no gzip file is")
+        raise ThemisServerError(ErrorCode.BAD_REQUEST, "the body is empty, which is not valid gzip")
     try:
         with gzip.GzipFile(fileobj=BytesIO(body)) as reader:
-            whole = reader.read(bytes_max + 1)
+            content = reader.read(bytes_max + 1)
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
-        raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the body is not one whole gzip file: {error}") from None
-    if len(whole) > bytes_max:
+        raise ThemisServerError(ErrorCode.BAD_REQUEST, f"the body is not a complete gzip file: {error}") from None
+    if len(content) > bytes_max:
         raise body_too_large(bytes_max)
-    return whole
+    return content

@@ -1,8 +1,7 @@
-"""The Host of a plain request: it must be this machine's own.
+"""Protects a node without TLS from DNS rebinding by checking the Host header.
 
-A node without TLS listens on loopback and asks nobody for a login. A web page could reach it all the same by DNS
-rebinding: its own name is made to resolve to 127.0.0.1, and the browser takes the node for the page's own server.
-What gives it away is the Host field.
+Such a node listens on loopback without authentication. A web page could still reach it by making its own name resolve
+to 127.0.0.1, so that the browser treats the node as same-origin. The Host header reveals this.
 """
 
 from __future__ import annotations
@@ -37,7 +36,7 @@ class LocalHosts:
         if name is None or not (is_loopback(name) or name in self._allowed):
             raise ThemisServerError(
                 ErrorCode.INVALID_HEADER,
-                "the Host is not this node's; a node without TLS answers to loopback names only",
+                "the Host header does not name this node; without TLS only loopback names are accepted",
                 parameter="Host",
             )
         if len(self._known) < _KNOWN_MAX:

@@ -1,9 +1,9 @@
-"""The port of clients: takes as many connections as there are descriptors for.
+"""Accepts connections on the client port, up to the number of available file descriptors.
 
-    accept -> room? else those go that were idle longest -> TLS, if there is any -> Connection
+    accept -> at the limit? evict the longest idle -> TLS handshake, if enabled -> Connection
 
-A server of the event loop would go on accepting until the node cannot open its own files. It would also stay with the
-certificate that it began with.
+An asyncio server would keep accepting until the node could not open its own files, and could not switch to a renewed
+certificate.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from themis_server.api.connection import Server
 from themis_server.observability.log import get_logger
 
 _BACKLOG: Final = 1024
-_ACCEPTS_A_TURN: Final = 32
+_ACCEPTS_PER_ITERATION: Final = 32
 _PAUSE_S: Final = 0.1
 _log = get_logger(__name__).limited()
 
 
 class Listener:
-    """Accepts connections from `start` on. Belongs to the event loop."""
+    """Accepts connections once started. Event loop only."""
 
     def __init__(
         self,
@@ -35,29 +35,29 @@ class Listener:
         *,
         connections_max: int,
         handshake_timeout_s: float,
-        refuse: Callable[[socket.socket], None],
+        reject: Callable[[socket.socket], None],
     ) -> None:
-        """Prepare.
+        """Prepare to listen.
 
         Args:
-            sock: bound, and not blocking.
-            server: makes the connections, and knows which are idle.
-            tls: for the connections to come; may be replaced at any time.
-            connections_max: how many connections there may be at once.
-            handshake_timeout_s: how long a client may take for TLS.
-            refuse: tells a client that there are too many.
+            sock: bound and non-blocking.
+            server: creates the connections and knows which are idle.
+            tls: for future connections; may be replaced at any time.
+            connections_max: the maximum number of open connections.
+            handshake_timeout_s: the timeout of the TLS handshake.
+            reject: notifies a client that the limit is reached.
         """
         self.tls = tls
         self._sock = sock
         self._server = server
         self._connections_max = connections_max
         self._handshake_timeout_s = None if tls is None else handshake_timeout_s
-        self._refuse = refuse
+        self._reject = reject
         self._loop = asyncio.get_running_loop()
-        self._arriving: set[asyncio.Task[None]] = set()
+        self._connecting: set[asyncio.Task[None]] = set()
         self._paused: asyncio.TimerHandle | None = None
-        self._leaving = 0
-        """Of the connections that are being closed, so many have no newcomer in their place yet."""
+        self._evicted = 0
+        """The number of evicted connections whose slots have not been reused yet."""
 
     def start(self) -> None:
         """Listen; raises `OSError`."""
@@ -72,18 +72,18 @@ class Listener:
         self._sock.close()
 
     def abandon(self) -> None:
-        """Give up on those who are still about TLS; the others have their connections, or get them at once."""
+        """Cancel pending TLS handshakes; plain connections are established immediately anyway."""
         if self.tls is not None:
-            for arriving in self._arriving:
-                arriving.cancel()
+            for task in self._connecting:
+                task.cancel()
 
     def _accept(self) -> None:
-        for _ in range(_ACCEPTS_A_TURN):
+        for _ in range(_ACCEPTS_PER_ITERATION):
             try:
                 sock, _address = self._sock.accept()
             except (BlockingIOError, InterruptedError, ConnectionAbortedError):
                 return
-            except OSError as error:  # no descriptor or no memory: whoever waits there is taken a moment later
+            except OSError as error:  # out of descriptors or memory: retry shortly
                 _log.error("http.accept.failed", why=str(error))
                 self._server.close_idle()
                 self._loop.remove_reader(self._sock)
@@ -94,32 +94,32 @@ class Listener:
                 self.serve(sock, self.tls)
             else:
                 with suppress(OSError):
-                    self._refuse(sock)
+                    self._reject(sock)
                 sock.close()
 
     def serve(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
-        """Make a connection of a socket that does not block."""
-        task = self._loop.create_task(self._take(sock, tls))
-        self._arriving.add(task)
-        task.add_done_callback(self._arriving.discard)
+        """Serve a non-blocking socket as a connection."""
+        task = self._loop.create_task(self._connect(sock, tls))
+        self._connecting.add(task)
+        task.add_done_callback(self._connecting.discard)
 
     def _resume(self) -> None:
         self._paused = None
         self._loop.add_reader(self._sock, self._accept)
 
     def _has_room(self) -> bool:
-        if self._server.size + len(self._arriving) < self._connections_max:
-            self._leaving = 0
+        if self._server.size + len(self._connecting) < self._connections_max:
+            self._evicted = 0
             return True
-        if not self._leaving:
-            self._leaving = self._server.close_idle()
-            if not self._leaving:
+        if not self._evicted:
+            self._evicted = self._server.close_idle()
+            if not self._evicted:
                 return False
-            _log.warning("http.connections.closed", idle=self._leaving, limit=self._connections_max)
-        self._leaving -= 1
+            _log.warning("http.connections.closed", idle=self._evicted, limit=self._connections_max)
+        self._evicted -= 1
         return True
 
-    async def _take(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
+    async def _connect(self, sock: socket.socket, tls: ssl.SSLContext | None) -> None:
         try:
             await self._loop.connect_accepted_socket(
                 self._server, sock, ssl=tls, ssl_handshake_timeout=self._handshake_timeout_s if tls else None

@@ -1,4 +1,4 @@
-"""Names of entities on the wire."""
+"""Validates entity names in requests and formats the Themis-Name header."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from themis_server.storage import values
 
 
 def checked_name(text: str, uuid: str) -> str:
-    """Return a name in NFC; raise invalid_name if it is none, or not the one that a uuid (lower case) stands for."""
+    """Return a name in NFC; raise invalid_name if it is invalid or does not hash to `uuid` (lower case)."""
     name = normalized(text)
     try:
         found = uuid_of_name(name)
     except InvalidName as error:
         raise ThemisServerError(ErrorCode.INVALID_NAME, str(error)) from None
     if found != uuid:
-        raise ThemisServerError(ErrorCode.INVALID_NAME, f"{name!r} stands for another uuid than the one of the URN")
+        raise ThemisServerError(ErrorCode.INVALID_NAME, f"{name!r} does not match the uuid in the URN")
     return name
 
 

@@ -1,4 +1,4 @@
-"""The bodies of requests about points, typed as far as they can be: most of a request is read here, and once."""
+"""Typed request bodies of the time series operations, so that most of a request is parsed in a single pass."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ T = TypeVar("T")
 
 
 class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=False):
-    """`SeriesToAppend` of the specification; tags are mostly those of a series that is known, and not read again."""
+    """The spec's `SeriesToAppend`. Tags usually belong to a known series and then need no parsing."""
 
     time: list[Any]
     values: dict[str, list[Any]]
@@ -25,7 +25,7 @@ class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=Fal
 
 
 class ToAppend(msgspec.Struct, Generic[T], forbid_unknown_fields=True):
-    """`PointsToAppend`, with its series as far as they are read."""
+    """The spec's `PointsToAppend`; the type parameter determines how deeply the series are parsed."""
 
     collection: _Name
     series: T

@@ -1,4 +1,4 @@
-"""Documents as one looks through many: long texts are shortened, and other long values left out."""
+"""Shortens documents for browsing: long strings are truncated and other large values omitted."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _text: Final = msgspec.json.Decoder(str).decode
 
 
 def preview(document: bytes) -> tuple[dict[str, Any], dict[str, int]]:
-    """Return a document without what is long, and the sizes of the members that are not whole."""
+    """Return the shortened document, and the original sizes of the truncated or omitted members."""
     shown: dict[str, Any] = {}
     cut: dict[str, int] = {}
     for name, raw in _members(document).items():

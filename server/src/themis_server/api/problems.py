@@ -1,4 +1,4 @@
-"""Errors as problem+json (RFC 9457): translated once, here."""
+"""Converts errors to problem+json responses (RFC 9457)."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _CLOSES_CONNECTION: Final = {
 
 
 def problem(error: ThemisServerError, *, instance: str, request_id: str, with_key: bool = False) -> Answer:
-    """Return the answer that reports `error` on a request to `instance` (its path)."""
+    """Return the response that reports `error` for a request to `instance` (its path)."""
     info = ERRORS[error.code]
     members: dict[str, object] = {
         "type": TYPE_BASE + error.code,
@@ -41,10 +41,10 @@ def problem(error: ThemisServerError, *, instance: str, request_id: str, with_ke
         "request_id": request_id,
         **error.fields,
     }
-    answer = Answer(info.status, orjson.dumps(members), _head(error), PROBLEM_JSON)
+    response = Answer(info.status, orjson.dumps(members), _head(error), PROBLEM_JSON)
     if error.code in _CLOSES_CONNECTION:
-        answer.closes = True
-    return answer
+        response.closes = True
+    return response
 
 
 def item_error(error: ThemisServerError, *, with_key: bool) -> ItemError:
@@ -65,7 +65,7 @@ def _item_fields(error: ThemisServerError) -> dict[str, Any]:
 
 
 def _head(error: ThemisServerError) -> str:
-    # Beside the body, because an answer to HEAD has none.
+    # Also in a header, because a response to HEAD has no body.
     head = f"Themis-Error: {error.code}\r\n"
     if error.replayed:
         head += "Idempotency-Replayed: true\r\n"

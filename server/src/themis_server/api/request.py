@@ -1,4 +1,4 @@
-"""A request as it came: its head and its body."""
+"""A lightweight HTTP request object on top of aiohttp's parser."""
 
 from __future__ import annotations
 
@@ -19,28 +19,28 @@ if TYPE_CHECKING:
 class Request:
     """One request on a connection. Its parts are those that aiohttp's parser made."""
 
-    __slots__ = ("content", "headers", "keep_alive", "method", "target", "transport", "version", "when_gone")
+    __slots__ = ("content", "headers", "keep_alive", "method", "on_disconnect", "target", "transport", "version")
 
     def __init__(
         self, message: RawRequestMessage, content: StreamReader, transport: asyncio.Transport | None = None
     ) -> None:
         self.method: str = message.method
         self.target: str = message.path
-        """What stands between method and version: path and query, as they were sent."""
+        """The request target: path and query, undecoded."""
         self.version: HttpVersion = message.version
         self.headers: CIMultiDictProxy[str] = message.headers
-        # HTTP/1.0 has no chunks: who sends them may mean another end of the message (RFC 9112, section 6.1).
+        # HTTP/1.0 has no chunked encoding, so the framing of such a request is ambiguous (RFC 9112, section 6.1).
         self.keep_alive: bool = not (message.should_close or (message.chunked and message.version < HttpVersion11))
         """Whether the connection may stay open after this request."""
         self.content = content
         self.transport = transport
-        self.when_gone: Callable[[], object] | None = None
-        """Called when the connection is lost before the request is answered."""
+        self.on_disconnect: Callable[[], object] | None = None
+        """Called if the connection is lost before the response is sent."""
 
-    def arrived(self) -> bytes | None:
-        """Return the body if all of it is here and nobody has begun to read it; None: await it from `content`.
+    def buffered_body(self) -> bytes | None:
+        """Return the body if it is fully buffered and unread; otherwise None, and it must be awaited from `content`.
 
-        `StreamReader.read_nowait` would go through the parser once more, to see whether more may come.
+        `StreamReader.read_nowait` would go through the parser again to see whether more is coming.
         """
         content = self.content
         if content is EMPTY_PAYLOAD:
@@ -51,7 +51,7 @@ class Request:
         return chunks[0] if len(chunks) == 1 else b"".join(chunks)
 
     def _cancel(self, error: BaseException) -> None:
-        """Break off the body: the connection is gone. Called by aiohttp, by this name."""
+        """Fail the body because the connection is lost. aiohttp calls this method by name."""
         set_exception(self.content, error)
-        if self.when_gone is not None:
-            self.when_gone()
+        if self.on_disconnect is not None:
+            self.on_disconnect()

@@ -1,6 +1,6 @@
-"""Paths to operations, and every operation of the spec to its handler.
+"""The router: maps paths to the operations of the spec, and each operation to its handler.
 
-One too few or too many and the server does not start.
+The server refuses to start if a handler is missing or has no operation.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ class BindingError(Exception):
 
 
 class Route(NamedTuple):
-    """An operation, what serves it, and what counts it."""
+    """An operation with its handler and metrics."""
 
     operation: Operation
     handler: Handler
@@ -64,14 +64,11 @@ class Routes:
             route = node.routes[operation.method] = Route(
                 operation, handlers[operation.operation_id], metrics, defaults
             )
-            if operation.method == "GET":  # its answer without the body, unless the spec has more to say of HEAD
+            if operation.method == "GET":  # HEAD defaults to GET without the body
                 node.routes.setdefault("HEAD", route)
 
     def find(self, method: str, path: str) -> tuple[Route, list[str]]:
-        """Return the route of a request, and its path parameters as they stand in the path.
-
-        Or raise the matching error.
-        """
+        """Return the route of a request and its undecoded path parameters; raises `ThemisServerError`."""
         node = self._root
         parameters: list[str] = []
         for segment in path.split("/")[1:]:

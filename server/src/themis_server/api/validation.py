@@ -1,4 +1,4 @@
-"""Why a body does not fit its model, in the caller's terms: the member and the rule, not msgspec's types."""
+"""Rewrites msgspec's validation errors in API terms: the member and the rule it violates."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _CHOICE: Final = re.compile(r"Invalid enum value (.+)", re.DOTALL)
 _SHOWN_CHARS: Final = 80
 
 
-def explained(message: str, path: str) -> str:
+def explain_validation_error(message: str, path: str) -> str:
     """Return a validation message of msgspec as a sentence; `path` leads to the member, as `.items[3].if_match`."""
     member = path.removeprefix(".") or "the body"
     if found := _WRONG_TYPE.fullmatch(message):
@@ -44,5 +44,5 @@ def explained(message: str, path: str) -> str:
         problem = "lacks the required member" if found[1] == "missing required" else "has the unknown member"
         return f"{member} {problem} {found[2][:_SHOWN_CHARS]!r}"
     if found := _CHOICE.fullmatch(message):
-        return f"{member} cannot be {found[1][:_SHOWN_CHARS]}: it is none of the allowed values"
+        return f"{member} cannot be {found[1][:_SHOWN_CHARS]}: it is not one of the allowed values"
     return f"{member}: {message}"

@@ -253,7 +253,7 @@ async def test_a_body_that_trickles_in_is_put_together() -> None:
     content.feed_eof()
 
     assert await reading == b'{"a":1}'
-    budget.take(1 << 20)  # everything that was reserved is free again
+    budget.reserve(1 << 20)  # everything that was reserved is free again
 
 
 async def test_a_body_that_does_not_come_is_timed_out_and_gives_its_room_back() -> None:
@@ -266,7 +266,7 @@ async def test_a_body_that_does_not_come_is_timed_out_and_gives_its_room_back() 
         ).body()
 
     assert code(raised) == ErrorCode.REQUEST_TIMEOUT
-    budget.take(10)
+    budget.reserve(10)
 
 
 @pytest.mark.parametrize("announced", [True, False])
@@ -303,7 +303,7 @@ async def test_bodies_on_their_way_share_a_budget() -> None:
     assert code(raised) == ErrorCode.TOO_MANY_REQUESTS
     reading.cancel()
     await asyncio.gather(reading, return_exceptions=True)
-    budget.take(1 << 20)
+    budget.reserve(1 << 20)
 
 
 @pytest.mark.parametrize(

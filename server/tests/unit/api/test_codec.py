@@ -18,7 +18,7 @@ from themis_server.api.codec import (
     decode_cursor,
     encode_cursor,
     etag,
-    names_tag,
+    matches_etag,
     parse_if_match,
     parse_if_none_match,
 )
@@ -110,7 +110,7 @@ def test_what_is_no_object_is_called_by_its_name(raw: bytes, what: str) -> None:
 
     assert (error.code, error.detail) == (
         ErrorCode.DOCUMENT_NOT_OBJECT,
-        f"a document is a JSON object, this is {what}",
+        f"a document must be a JSON object, not {what}",
     )
     assert refusal(raw, patch=True).detail.startswith("a merge patch")
 
@@ -264,7 +264,7 @@ def test_conditions_are_read_as_the_vectors_say(vector: dict[str, Any]) -> None:
 def test_a_tag_that_cannot_match_is_refused_on_writes_only() -> None:
     for tag in ('W/"5"', '"5-gzip"'):
         assert parse_if_match(tag, of_write=False) == (0,)
-        with pytest.raises(ThemisServerError, match="no strong ETag"):
+        with pytest.raises(ThemisServerError, match="not a strong ETag"):
             parse_if_match(tag)
 
 
@@ -279,7 +279,7 @@ def test_a_refusal_can_be_answered_whatever_the_header_held() -> None:
     [('"4-a"', True), ('"1", W/"4-a"', True), ("*", True), ('"4-b"', False), ('"4"', False), ("4-a", False)],
 )
 def test_tags_that_are_no_versions_are_compared_whole(condition: str, named: bool) -> None:
-    assert names_tag(condition, '"4-a"') is named
+    assert matches_etag(condition, '"4-a"') is named
 
 
 # Cursors
@@ -294,7 +294,7 @@ def test_a_cursor_goes_on_where_it_was_made_and_fits_into_a_query(scope: str, po
 
 
 def test_a_cursor_of_another_listing_is_refused() -> None:
-    with pytest.raises(ThemisServerError, match="made for another listing"):
+    with pytest.raises(ThemisServerError, match="belongs to another listing"):
         decode_cursor(encode_cursor("namespaces", "a"), "collections/a")
 
 

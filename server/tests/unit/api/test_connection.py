@@ -71,7 +71,7 @@ class Handling:
 
     def __init__(self) -> None:
         self.targets: list[str] = []
-        self.ended: Callable[[Answer | None], object] = lambda answer: None
+        self.finish: Callable[[Answer | None], object] = lambda answer: None
         self.answer: Callable[[Request], Awaitable[Answer]] = self._at_once
 
     async def _at_once(self, request: Request) -> Answer:
@@ -81,7 +81,7 @@ class Handling:
         self.targets.append(request.target)
         return await self.answer(request)
 
-    def refuse(self, error: ThemisServerError) -> Answer:
+    def reject_malformed(self, error: ThemisServerError) -> Answer:
         return Answer(400, str(error.code).encode())
 
     def connection_opened(self, address: str) -> bool:
@@ -230,7 +230,7 @@ async def test_behind_an_upgrade_whose_head_came_in_pieces_the_connection_ends(c
 
 async def test_a_request_has_ended_when_the_client_has_its_answer(client: Client) -> None:
     ended: list[Answer | None] = []
-    client.edge.ended = ended.append
+    client.edge.finish = ended.append
     client.edge.answer = mock.AsyncMock(return_value=Answer(200, b"x" * 100_000))
     client.wire.reads = False
     client.send(GET)

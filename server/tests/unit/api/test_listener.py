@@ -44,7 +44,7 @@ def test_who_has_just_been_accepted_is_answered_though_the_port_closes() -> None
         sock.setblocking(False)
         server = _Server()
         listener = server.listener = Listener(
-            sock, cast(Server, server), None, connections_max=10, handshake_timeout_s=1.0, refuse=lambda _: None
+            sock, cast(Server, server), None, connections_max=10, handshake_timeout_s=1.0, reject=lambda _: None
         )
         listener.start()
         reader, writer = await asyncio.open_connection(*sock.getsockname())

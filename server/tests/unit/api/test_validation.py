@@ -25,7 +25,7 @@ from themis_server.storage.references import canonical_reference
         ({"fields": [""]}, "fields[0] must have at least 1 character"),
         ({"sparse": None}, "sparse must be true or false, not null"),
         ({"expire_after_s": -1}, "expire_after_s must be at least 0"),
-        ({"type": "hash"}, "type cannot be 'hash': it is none of the allowed values"),
+        ({"type": "hash"}, "type cannot be 'hash': it is not one of the allowed values"),
         ({"uniq": True}, "the body has the unknown member 'uniq'"),
         ({"fields": msgspec.UNSET}, "the body lacks the required member 'fields'"),
     ],

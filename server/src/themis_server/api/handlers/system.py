@@ -14,7 +14,7 @@ from themis_server._generated import models
 from themis_server._generated.operations import API_VERSION
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.codec import names_tag
+from themis_server.api.codec import matches_etag
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.cluster_health import Standing
@@ -85,7 +85,7 @@ class SystemHandlers:
         # The tag first: a leader that moves meanwhile is then in the body and not in the tag, and is told again.
         etag = self._etag()
         condition = call.header_list("If-None-Match")
-        if condition is not None and names_tag(condition, etag):
+        if condition is not None and matches_etag(condition, etag):
             return Answer(304, head=_etag_head(etag))
         return Answer(200, _encode(self._wire(self._topology.current)), _etag_head(etag))
 
