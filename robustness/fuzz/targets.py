@@ -31,14 +31,14 @@ from themis_server.errors import ThemisServerError
 from themis_server.peer.frames import FrameReader, MalformedFrame
 from themis_server.peer.frames import header as frame_header
 from themis_server.peer.hello import (
-    REFUSAL_CODES,
-    Greeted,
-    Greeting,
+    REJECTION_CODES,
+    AdmittedPeer,
+    HandshakeValidator,
     Hello,
-    Refusal,
-    decode_greeting,
+    Rejection,
+    decode_handshake,
     encode_hello,
-    encode_refusal,
+    encode_rejection,
 )
 from themis_server.peer.identity import Identity
 from themis_server.peer.messages import (
@@ -46,13 +46,13 @@ from themis_server.peer.messages import (
     Cancel,
     Error,
     decode_from_acceptor,
-    decode_from_dialler,
-    encode_answer,
+    decode_from_dialer,
     encode_busy,
     encode_call,
     encode_cancel,
     encode_error,
     encode_failure,
+    encode_response,
 )
 from themis_server.replication.envelope import NODE_HEARTBEAT, Envelope, MalformedEnvelope, kind_of
 from themis_server.replication.envelope import decode as decode_envelope
@@ -269,34 +269,34 @@ def _frames(pieces: list[bytes]) -> tuple[list[bytes], bool]:
             found += reader.feed(piece)
         except MalformedFrame:
             return found, True
-        assert reader.kept_bytes < _FRAME_BYTES_MAX + 4
+        assert reader.buffered_bytes < _FRAME_BYTES_MAX + 4
     return found, False
 
 
 def hello(data: bytes) -> None:
     """Nobody is greeted but who the certificate names; the rest is refused by name, or is no greeting."""
     try:
-        said = decode_greeting(data)
+        said = decode_handshake(data)
     except MalformedFrame:
         return
-    greeting = Greeting(
+    greeting = HandshakeValidator(
         _NODE, certificate=CertificateName("prod", "node", "b"), secured=True, expected=None, admit=lambda _: None
     )
-    verdict = greeting.judge(data)
-    if isinstance(verdict, Greeted):
+    verdict = greeting.validate(data)
+    if isinstance(verdict, AdmittedPeer):
         assert isinstance(said, Hello)
         assert (verdict.identity.node_id, verdict.identity.raft_id) == ("b", ids.raft_id("b"))
         assert verdict.identity.cluster == "prod"
     else:
-        assert verdict.refusal.code in REFUSAL_CODES
-        assert verdict.by_peer == isinstance(said, Refusal)
-        assert decode_greeting(encode_refusal(verdict.refusal)) == verdict.refusal
+        assert verdict.rejection.code in REJECTION_CODES
+        assert verdict.by_peer == isinstance(said, Rejection)
+        assert decode_handshake(encode_rejection(verdict.rejection)) == verdict.rejection
 
 
 def message(data: bytes) -> None:
     """What a connection for calls carries is read, and then says the same again, or it is malformed."""
     try:
-        asked = decode_from_dialler(data)
+        asked = decode_from_dialer(data)
     except MalformedFrame:
         pass
     else:
@@ -383,12 +383,12 @@ SEEDS: dict[str, list[bytes]] = {
     "hello": [
         encode_hello(_OTHER),
         encode_hello(_NODE),
-        *(encode_refusal(Refusal(code, "because")) for code in REFUSAL_CODES),
+        *(encode_rejection(Rejection(code, "because")) for code in REJECTION_CODES),
     ],
     "message": [
         encode_call(1, 2.5, "shard.read", b"payload"),
         encode_cancel(1),
-        encode_answer(1, b"payload"),
+        encode_response(1, b"payload"),
         encode_error(1, "no_leader", "wait", {"retry_after_s": 1, "allowed": ["a", None, 1.5]}),
         encode_failure(1, "who knows"),
         encode_busy(1, "full"),

@@ -32,7 +32,7 @@ from themis import ThemisClient
 from themis.errors import ThemisError
 from themis_server import __version__
 from themis_server.ids import raft_id
-from themis_server.peer.hello import SPOKEN, Hello, Refusal, Versions, decode_greeting, encode_hello
+from themis_server.peer.hello import SUPPORTED_VERSIONS, Hello, Rejection, Versions, decode_handshake, encode_hello
 from themis_server.peer.identity import Identity
 from themis_server.peer.sockets import KIND_RAFT, preamble
 from themis_server.storage.directory import FORMAT
@@ -353,7 +353,7 @@ def _installed(node: NodeState) -> int:
 # What is refused by name
 
 
-def _greeting(to: NodeState, of: NodeState, versions: Versions, release: str) -> Hello | Refusal:
+def _greeting(to: NodeState, of: NodeState, versions: Versions, release: str) -> Hello | Rejection:
     """Greet a node as another one, of a release and with the versions of the protocol that it would speak."""
     context = ssl.create_default_context(ssl.Purpose.SERVER_AUTH, cafile=of.settings["peer.tls_ca"])
     context.check_hostname = False
@@ -366,7 +366,7 @@ def _greeting(to: NodeState, of: NodeState, versions: Versions, release: str) ->
         plain.sendall(preamble(KIND_RAFT))
         with context.wrap_socket(plain, server_hostname=host) as stream, stream.makefile("rb") as answers:
             stream.sendall(struct.pack(">I", len(payload)) + payload)
-            return decode_greeting(answers.read(int.from_bytes(answers.read(4))))
+            return decode_handshake(answers.read(int.from_bytes(answers.read(4))))
 
 
 def _refusals(cluster: Cluster, node: NodeState) -> float:
@@ -381,9 +381,9 @@ def _refusals(cluster: Cluster, node: NodeState) -> float:
     ("versions", "release", "named"),
     [
         (Versions(71, 72), __version__, "71 to 72"),
-        (SPOKEN, f"{MAJOR}.{MINOR + 2}.0", f"{MAJOR}.{MINOR + 2}.0"),
-        (SPOKEN, f"{MAJOR + 1}.0.0", f"{MAJOR + 1}.0.0"),
-        (SPOKEN, "0.0.1", "0.0.1"),
+        (SUPPORTED_VERSIONS, f"{MAJOR}.{MINOR + 2}.0", f"{MAJOR}.{MINOR + 2}.0"),
+        (SUPPORTED_VERSIONS, f"{MAJOR + 1}.0.0", f"{MAJOR + 1}.0.0"),
+        (SUPPORTED_VERSIONS, "0.0.1", "0.0.1"),
     ],
     ids=["versions that nobody speaks", "too new a release", "another major release", "a release that all have left"],
 )
@@ -395,7 +395,7 @@ def test_who_greets_out_of_range_is_refused_by_name_and_counted(
 
     answer = _greeting(node, other, versions, release)
 
-    assert isinstance(answer, Refusal)
+    assert isinstance(answer, Rejection)
     assert answer.code == "version_unsupported"
     assert named in answer.detail
     assert other.id in answer.detail

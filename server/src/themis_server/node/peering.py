@@ -33,7 +33,7 @@ from themis_server.peer import (
     PeerListener,
     PeerService,
     RaftStreams,
-    Refusal,
+    Rejection,
     Roster,
     Route,
 )
@@ -89,29 +89,29 @@ class Doorman:
         known = self.topology
         return known is not None and known.cluster == topology.cluster and known.epoch > topology.epoch
 
-    def admit(self, other: Identity) -> Refusal | None:
+    def admit(self, other: Identity) -> Rejection | None:
         """Return why `other` is not spoken to; None if it is."""
         known = self.topology
         if known is None:
             return None  # this node is about to join: it knows nobody, and its certificate tells the cluster
         if other.instance in known.removed:
-            return Refusal("removed_node", f"node {other.node_id!r} was removed from the cluster")
+            return Rejection("removed_node", f"node {other.node_id!r} was removed from the cluster")
         reached = known.release
         why = releases.downgrade_error(reached, other.release) or releases.skew_error(
             reached, __version__, other.release
         )
         if why:
-            return Refusal("version_unsupported", f"node {other.node_id!r} is not spoken to: {why}")
+            return Rejection("version_unsupported", f"node {other.node_id!r} is not spoken to: {why}")
         entry = known.node(other.node_id)
         if entry is None:
             if other.epoch > known.epoch:
                 # It may well be in a newer topology; that is learnt from the members that are known (see
                 # `metadata.topology_gossip`), not believed on its word.
                 self._claimed = max(self._claimed, other.epoch)
-                return Refusal("stale_epoch", f"epoch {known.epoch} has no node {other.node_id!r}; a newer one may")
-            return Refusal("unknown_node", f"epoch {known.epoch} has no node {other.node_id!r}; it must join first")
+                return Rejection("stale_epoch", f"epoch {known.epoch} has no node {other.node_id!r}; a newer one may")
+            return Rejection("unknown_node", f"epoch {known.epoch} has no node {other.node_id!r}; it must join first")
         if entry.instance and entry.instance != other.instance:
-            return Refusal(
+            return Rejection(
                 "duplicate_node",
                 f"node {other.node_id!r} has another data directory (instance {entry.instance[:8]}..., not "
                 f"{other.instance[:8]}...): give the new node a name of its own",

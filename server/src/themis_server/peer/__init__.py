@@ -1,18 +1,18 @@
-"""What nodes say to each other, as far as it is not what it means: connections, who is at the other end, calls.
+"""The node-to-node transport: authenticated connections that carry Raft streams and RPC calls.
 
-Its one job is to carry opaque payloads between nodes that have proved who they are. Invariant: nothing arrives twice,
-out of order within a stream, or from anybody but a node with a certificate of the cluster's CA; whatever a peer sends
-or fails to read costs this node a bounded amount of memory and at most that connection. Must not know: Raft, shards,
-the topology (it is handed a function that looks a node up).
+Payloads are opaque. Invariants: nothing arrives twice, out of order within a stream, or from anyone but a node with a
+certificate from the cluster's CA; a misbehaving or slow peer costs this node a bounded amount of memory and at most
+that connection. The package knows nothing about Raft, shards or the topology (it is given a function that admits a
+node).
 
-    frames, hello, messages   what is on the wire: bytes in, values out; pure
-    outbox                    what waits to be written; pure
-    identity, roster          who a node is, and that there is one of each name
-    link                      one connection: TLS, greeting, frames, signs of life
-    listener, gate, sockets   the port; how many may stand at the door
-    streams                   Raft's envelopes, on the Raft loop
-    calls, service            calls and their handlers, on the main loop
-    watch, backoff            silence, and when to try again
+    frames, hello, messages      the wire formats: framing, handshake, RPC messages; no I/O
+    outbox                       the send buffer; no I/O
+    identity, roster             node identity, and detection of duplicate node names
+    link                         one connection: TLS, handshake, frames, keepalive
+    listener, admission, sockets the peer port, limits on unauthenticated connections, socket options
+    streams                      Raft envelopes, on the Raft loop
+    calls, service               the RPC client and server, on the main loop
+    keepalive, backoff           pings and idle timeouts; reconnect delays
     errors, counters, limits
 """
 
@@ -20,7 +20,7 @@ from themis_server.peer.calls import Lane, PeerCalls
 from themis_server.peer.counters import Counters
 from themis_server.peer.errors import PeerBusy, PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.frames import MalformedFrame
-from themis_server.peer.hello import SPOKEN, Admit, Refusal, RefusalCode, Versions
+from themis_server.peer.hello import SUPPORTED_VERSIONS, Admit, Rejection, RejectionCode, Versions
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.peer.limits import PeerLimits
 from themis_server.peer.link import Peering
@@ -34,7 +34,7 @@ __all__ = [
     "KIND_BULK",
     "KIND_CALLS",
     "KIND_RAFT",
-    "SPOKEN",
+    "SUPPORTED_VERSIONS",
     "Admit",
     "Counters",
     "Handler",
@@ -53,8 +53,8 @@ __all__ = [
     "PeerUnreachable",
     "Peering",
     "RaftStreams",
-    "Refusal",
-    "RefusalCode",
+    "Rejection",
+    "RejectionCode",
     "Roster",
     "Route",
     "Versions",

@@ -1,4 +1,4 @@
-"""How long to wait before the next try to connect. Pure but for the dice, which are handed in."""
+"""Exponential backoff with jitter for reconnecting. The random source is injected."""
 
 from __future__ import annotations
 
@@ -8,40 +8,40 @@ from typing import Final
 __all__ = ["Backoff"]
 
 _DOUBLINGS_MAX: Final = 30
-_BROKEN_MOST: Final = 3
+_BROKEN_FAILURES_MAX: Final = 3
 
 
 class Backoff:
-    """The first retry comes at once, then the wait doubles from `first_s` to `most_s`, less up to half by chance."""
+    """The first retry is immediate; then the delay doubles from `first_s` to `max_s`, reduced by up to 50% jitter."""
 
-    __slots__ = ("_failures", "_first_s", "_most_s", "_random")
+    __slots__ = ("_failures", "_first_s", "_max_s", "_random")
 
-    def __init__(self, first_s: float, most_s: float, random: Callable[[], float]) -> None:
+    def __init__(self, first_s: float, max_s: float, random: Callable[[], float]) -> None:
         """Start without a failure; `random` returns numbers in [0, 1)."""
         self._first_s = first_s
-        self._most_s = most_s
+        self._max_s = max_s
         self._random = random
         self._failures = 0
 
     def succeeded(self) -> None:
-        """Begin anew: the connection has held for a while."""
+        """Reset the delay after a connection has been stable."""
         self._failures = 0
 
     def failed(self) -> float:
-        """Note a failure, and return the seconds to wait before the next try."""
+        """Record a failed attempt, and return the seconds to wait before the next."""
         return self._wait_s(min(self._failures + 1, _DOUBLINGS_MAX))
 
     def broke(self) -> float:
-        """Note that a connection which stood has ended soon; return the seconds to wait before the next try.
+        """Record that an established connection ended early; return the seconds to wait before the next attempt.
 
-        The other side is there, so the wait stays short: twice `first_s` at most. Where a network resets what it
-        carries again and again, nothing but the time between two resets gets messages through.
+        The peer is reachable, so the delay stays at most twice `first_s`. On a network that keeps resetting
+        connections, messages only get through between two resets.
         """
-        return self._wait_s(min(self._failures + 1, _BROKEN_MOST))
+        return self._wait_s(min(self._failures + 1, _BROKEN_FAILURES_MAX))
 
     def _wait_s(self, failures: int) -> float:
         self._failures = failures
         if failures == 1:
             return 0.0
-        wait_s = min(self._first_s * 2.0 ** (failures - 2), self._most_s)
+        wait_s = min(self._first_s * 2.0 ** (failures - 2), self._max_s)
         return wait_s * (1 - self._random() / 2)

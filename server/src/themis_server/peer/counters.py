@@ -1,4 +1,4 @@
-"""What the peer port counts: plain numbers, for metrics and tests."""
+"""Counters of the peer port, for metrics and tests."""
 
 from __future__ import annotations
 
@@ -8,39 +8,39 @@ __all__ = ["Counters"]
 
 
 class Counters(Struct):
-    """Numbers that one loop writes and anybody reads.
+    """Counters that one event loop writes and any thread may read.
 
-    Every counter but `connections` and `unauthenticated` only grows.
+    All are monotonic except `connections`.
     """
 
     connections: int = 0
-    """Connections that are greeted and open."""
+    """Open connections that have completed the handshake."""
     connected: int = 0
-    """Connections that were ever greeted."""
+    """Connections that ever completed the handshake."""
     connect_failed: int = 0
-    """Outgoing connections that came to nothing: no answer, TLS failed, no greeting in time."""
+    """Outgoing connections that failed: no response, a TLS failure or a handshake timeout."""
     tls_failed: int = 0
-    """Connections whose TLS handshake failed: no certificate, one of another CA, or no TLS at all."""
+    """Connections whose TLS handshake failed: no certificate, one from another CA, or no TLS at all."""
     refused: dict[str, int] = field(default_factory=dict)
-    """Greetings that this node refused, by code."""
+    """Handshakes that this node rejected, by code."""
     refused_by_peers: dict[str, int] = field(default_factory=dict)
-    """Greetings of this node that others refused, by code."""
+    """Handshakes of this node that peers rejected, by code."""
     crowded_out: int = 0
-    """Connections closed at once because too many were not greeted yet."""
+    """Connections closed immediately because too many were unauthenticated."""
     too_fast: int = 0
-    """Connections closed at once because an address, or all strangers together, made too many a second."""
+    """Connections closed immediately by the per-address rate limit, or the one for all unknown addresses."""
     greeting_late: int = 0
-    """Connections closed because the preamble, TLS or the greeting did not come in time."""
+    """Connections closed because the preamble, TLS or the handshake timed out."""
     bad_preambles: int = 0
-    """Connections that began with something else than the preamble."""
+    """Connections that did not start with a valid preamble."""
     bad_frames: int = 0
-    """Connections closed over a frame that breaks the protocol."""
+    """Connections closed because a frame violated the protocol."""
     silent: int = 0
-    """Connections closed because nothing was heard for too long."""
+    """Connections closed because the peer was silent for too long."""
     frames_in: int = 0
     frames_out: int = 0
     bytes_in: int = 0
-    """Bytes that arrived, without what TLS adds."""
+    """Bytes received, excluding TLS overhead."""
     bytes_out: int = 0
     envelopes_dropped: int = 0
     """Raft envelopes not sent: no stream, or its queue is full."""
@@ -48,19 +48,19 @@ class Counters(Struct):
     calls: int = 0
     """Calls made to other nodes."""
     calls_busy: int = 0
-    """Calls that were not sent because too many or too much was under way."""
+    """Calls that were not sent because too many calls or bytes were in flight."""
     calls_unreachable: int = 0
     calls_lost: int = 0
     """Calls whose outcome is unknown."""
     calls_served: int = 0
-    """Calls of other nodes that were answered, errors included."""
+    """Incoming calls that got a response, errors included."""
     handlers_crashed: int = 0
-    """Calls of other nodes whose handler failed with something else than a proper error."""
+    """Incoming calls whose handler raised an unexpected exception."""
 
-    def refuse(self, code: str) -> None:
-        """Count a greeting that this node refused."""
+    def count_rejection(self, code: str) -> None:
+        """Count a handshake that this node rejected."""
         self.refused[code] = self.refused.get(code, 0) + 1
 
-    def refused_by_peer(self, code: str) -> None:
-        """Count a greeting of this node that was refused."""
+    def count_rejection_by_peer(self, code: str) -> None:
+        """Count a handshake of this node that a peer rejected."""
         self.refused_by_peers[code] = self.refused_by_peers.get(code, 0) + 1

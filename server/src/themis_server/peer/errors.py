@@ -1,10 +1,10 @@
-"""What can become of a call to another node, exactly.
+"""The ways in which a call to another node can fail.
 
 PeerFailed
-├── PeerUnreachable   surely not delivered: nothing happened
-│   └── PeerBusy      not taken: too much is under way
-└── PeerLost          delivered or not, carried out or not: unknown
-PeerRefused           delivered, and the other node's handler said no
+├── PeerUnreachable   definitely not delivered: no effect
+│   └── PeerBusy      not accepted: too much is in flight
+└── PeerLost          unknown whether it was delivered or executed
+PeerRefused           delivered, and the other node's handler returned an error
 """
 
 from __future__ import annotations
@@ -12,43 +12,43 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.peer.hello import Refusal
+from themis_server.peer.hello import Rejection
 
 __all__ = ["PeerBusy", "PeerFailed", "PeerLost", "PeerRefused", "PeerUnreachable"]
 
 
 class PeerFailed(Exception):
-    """A call got no answer; the subclass says whether it can have been carried out."""
+    """A call got no response; the subclass tells whether it may have been executed."""
 
 
 class PeerUnreachable(PeerFailed):
-    """The call was surely not delivered, so it may be sent anywhere again.
+    """The call was definitely not delivered, so it is safe to retry anywhere.
 
     Args:
-        detail: why, for a person.
-        refusal: what the other node said if it refused the connection (or this node refused it); None otherwise.
+        detail: a human-readable reason.
+        rejection: set if either node rejected the handshake.
     """
 
-    def __init__(self, detail: str, refusal: Refusal | None = None) -> None:
+    def __init__(self, detail: str, rejection: Rejection | None = None) -> None:
         super().__init__(detail)
-        self.refusal = refusal
+        self.rejection = rejection
 
 
 class PeerBusy(PeerUnreachable):
-    """The call was not taken: as many as may be are under way, here or there. Nothing happened."""
+    """The call was not accepted, because this node or the peer is at its in-flight limit. It had no effect."""
 
 
 class PeerLost(PeerFailed):
-    """No answer came, and whether the call was carried out is unknown."""
+    """No response arrived, and it is unknown whether the call was executed."""
 
 
 class PeerRefused(Exception):
-    """The other node's handler answered with an error.
+    """The other node's handler returned an error.
 
     Args:
-        code: of spec/errors.yaml, or of a newer release of it.
-        detail: a sentence for a person.
-        fields: what the error carries beside it.
+        code: an error code from spec/errors.yaml, possibly of a newer release.
+        detail: a human-readable message.
+        fields: the error's additional fields.
     """
 
     def __init__(self, code: str, detail: str, fields: Mapping[str, object]) -> None:

@@ -1,9 +1,9 @@
-"""Frames: how a stream of bytes is cut into messages. Pure.
+"""Length-prefixed framing of a byte stream. No I/O.
 
     u32 length, big endian | payload
 
-A frame without payload is the ping: it says that the sender is there, and nothing else. A frame longer than the
-reader's limit is refused by its header, before any of it is kept.
+An empty frame is a keepalive ping. A frame above the reader's limit is rejected by its header, before any of it is
+buffered.
 """
 
 from __future__ import annotations
@@ -16,56 +16,56 @@ __all__ = ["HEADER_BYTES", "PING", "FrameReader", "MalformedFrame", "header"]
 _HEADER: Final = struct.Struct(">I")
 HEADER_BYTES: Final = _HEADER.size
 PING: Final = _HEADER.pack(0)
-"""A whole ping on the wire."""
+"""An encoded ping."""
 
 
 class MalformedFrame(ValueError):
-    """What arrived breaks the protocol: the stream is closed and the case counted, nothing else happens.
+    """The received data violates the protocol. The stream is closed and the event counted; nothing else happens.
 
-    Those who interpret payloads raise it, or a subclass, from where they are handed one.
+    Payload handlers also raise it, or a subclass, for a payload that they cannot interpret.
     """
 
 
 def header(payload_bytes: int) -> bytes:
-    """Return what goes before a payload of so many bytes (below 2^32)."""
+    """Return the header for a payload of this size (below 2^32)."""
     return _HEADER.pack(payload_bytes)
 
 
 class FrameReader:
-    """Cuts what arrives into payloads; keeps at most one incomplete frame."""
+    """Splits received bytes into payloads; buffers at most one incomplete frame."""
 
-    __slots__ = ("_kept", "_wanted", "limit_bytes")
+    __slots__ = ("_buffer", "_wanted", "limit_bytes")
 
     def __init__(self, limit_bytes: int) -> None:
-        """Make a reader that takes payloads of up to `limit_bytes`; the limit may be changed between two calls."""
+        """Create a reader for payloads of up to `limit_bytes`; the limit may be changed between calls."""
         self.limit_bytes = limit_bytes
-        self._kept = bytearray()
+        self._buffer = bytearray()
         self._wanted = HEADER_BYTES
-        """What must be here before it is worth to look again: the frame's end, or the header's."""
+        """The buffer size at which parsing can continue: the end of the frame, or of its header."""
 
     @property
-    def kept_bytes(self) -> int:
-        """How much of an incomplete frame is here."""
-        return len(self._kept)
+    def buffered_bytes(self) -> int:
+        """How many bytes of an incomplete frame are buffered."""
+        return len(self._buffer)
 
     def feed(self, data: bytes) -> list[bytes]:
-        """Take what arrived, and return the payloads that are now complete, in order.
+        """Add received bytes, and return the payloads that are now complete, in order.
 
-        Raises MalformedFrame for a frame beyond the limit; the reader must not be used after that.
+        Raises MalformedFrame for a frame above the limit; the reader must not be used after that.
         """
-        kept = self._kept
-        if kept:
-            kept += data
-            if len(kept) < self._wanted:
+        buffer = self._buffer
+        if buffer:
+            buffer += data
+            if len(buffer) < self._wanted:
                 return []
-            data = bytes(kept)
-            kept.clear()
+            data = bytes(buffer)
+            buffer.clear()
         payloads = []
         at, length = 0, len(data)
         while length - at >= HEADER_BYTES:
             (size,) = _HEADER.unpack_from(data, at)
             if size > self.limit_bytes:
-                raise MalformedFrame(f"a frame of {size} bytes, at most {self.limit_bytes} are accepted")
+                raise MalformedFrame(f"frame of {size} bytes is too large (limit {self.limit_bytes})")
             end = at + HEADER_BYTES + size
             if end > length:
                 self._wanted = end - at
@@ -75,5 +75,5 @@ class FrameReader:
         else:
             self._wanted = HEADER_BYTES
         if at < length:
-            kept += data[at:] if at else data
+            buffer += data[at:] if at else data
         return payloads

@@ -1,12 +1,11 @@
-"""The greeting: each side says who it is, and one may be refused by name. Pure.
+"""The handshake between nodes: each side states its identity, and either may reject the other. No I/O.
 
-    dialler  -> Hello
-    acceptor -> Hello, or Refusal and the end
+    dialer   -> Hello
+    acceptor -> Hello, or Rejection and close
 
-The first byte of a frame tells which: `H` and `R`, and MessagePack follows. The versions of the protocol that a node
-speaks are a range; both take the highest that they share, and nothing of a higher one is said on that connection
-(docs/internals/versions.md has the rules). What a greeting says counts only as far as the certificate of the connection
-says it too.
+The first byte of a frame is `H` or `R`, followed by MessagePack. Each node supports a range of protocol versions; both
+use the highest common one, and send nothing newer on that connection (see docs/internals/versions.md). A claimed
+identity is trusted only as far as the connection's certificate confirms it.
 """
 
 from __future__ import annotations
@@ -22,33 +21,33 @@ from themis_server.peer.identity import Identity
 from themis_server.security.names import CertificateName
 
 __all__ = [
-    "REFUSAL_CODES",
-    "SPOKEN",
+    "REJECTION_CODES",
+    "SUPPORTED_VERSIONS",
     "VERSION_MAX",
     "VERSION_MIN",
     "Admit",
-    "Greeted",
-    "Greeting",
+    "AdmittedPeer",
+    "FailedHandshake",
+    "HandshakeValidator",
     "Hello",
-    "Refusal",
-    "RefusalCode",
-    "Refused",
+    "Rejection",
+    "RejectionCode",
     "Versions",
-    "decode_greeting",
+    "decode_handshake",
     "encode_hello",
-    "encode_refusal",
+    "encode_rejection",
 ]
 
 VERSION_MIN: Final = 1
 VERSION_MAX: Final = 1
-"""The versions of the protocol between nodes that this release speaks.
+"""The peer protocol versions that this release supports.
 
-1: the first. Raised by one, with a line here, for whatever an older peer would misread or not answer.
+1: the first. Increment it, and add a line here, for anything that an older peer would misread or not respond to.
 """
 
 
 class Versions(NamedTuple):
-    """A range of versions of the protocol, both ends included."""
+    """An inclusive range of protocol versions."""
 
     lowest: int
     highest: int
@@ -59,9 +58,9 @@ class Versions(NamedTuple):
         return highest if highest >= max(self.lowest, other.lowest) else None
 
 
-SPOKEN: Final = Versions(VERSION_MIN, VERSION_MAX)
+SUPPORTED_VERSIONS: Final = Versions(VERSION_MIN, VERSION_MAX)
 
-RefusalCode: TypeAlias = Literal[
+RejectionCode: TypeAlias = Literal[
     "wrong_cluster",
     "wrong_cluster_id",
     "unknown_node",
@@ -71,85 +70,85 @@ RefusalCode: TypeAlias = Literal[
     "version_unsupported",
     "certificate_mismatch",
 ]
-REFUSAL_CODES: Final[tuple[RefusalCode, ...]] = get_args(RefusalCode)
+REJECTION_CODES: Final[tuple[RejectionCode, ...]] = get_args(RejectionCode)
 
 _HELLO: Final = b"H"
-_REFUSAL: Final = b"R"
+_REJECTION: Final = b"R"
 _DETAIL_MAX: Final = 500
 
 
 class Hello(Struct, frozen=True, array_like=True):
-    """Who I am and which versions I speak. Fields may be added at the end, with defaults."""
+    """A node's identity and supported versions. Fields may be appended, with defaults."""
 
     version_min: int
     version_max: int
     identity: Identity
 
 
-class Refusal(Struct, frozen=True, array_like=True):
-    """Why a connection is not taken: a name that programs go by, and a sentence for a person."""
+class Rejection(Struct, frozen=True, array_like=True):
+    """Why a connection is rejected: a machine-readable code and a human-readable message."""
 
-    code: RefusalCode
+    code: RejectionCode
     detail: str
 
 
-Admit: TypeAlias = Callable[[Identity], Refusal | None]
-"""Looks a node up in the topology: None, or why it is not spoken to. Called by several threads: must only read."""
+Admit: TypeAlias = Callable[[Identity], Rejection | None]
+"""Checks a node against the topology: None, or why it is rejected. Called from several threads: must only read."""
 
 _hello_decoder: Final = msgspec.msgpack.Decoder(Hello)
-_refusal_decoder: Final = msgspec.msgpack.Decoder(Refusal)
+_rejection_decoder: Final = msgspec.msgpack.Decoder(Rejection)
 _encoder: Final = msgspec.msgpack.Encoder()
 
 
-def encode_hello(identity: Identity, versions: Versions = SPOKEN) -> bytes:
-    """Return the payload of a greeting."""
+def encode_hello(identity: Identity, versions: Versions = SUPPORTED_VERSIONS) -> bytes:
+    """Encode a `Hello` frame."""
     return _HELLO + _encoder.encode(Hello(versions.lowest, versions.highest, identity))
 
 
-def encode_refusal(refusal: Refusal) -> bytes:
-    """Return the payload of a refusal."""
-    return _REFUSAL + _encoder.encode(refusal)
+def encode_rejection(rejection: Rejection) -> bytes:
+    """Encode a `Rejection` frame."""
+    return _REJECTION + _encoder.encode(rejection)
 
 
-def decode_greeting(payload: bytes) -> Hello | Refusal:
-    """Read the first payload of a connection; raises MalformedFrame if it is neither."""
+def decode_handshake(payload: bytes) -> Hello | Rejection:
+    """Decode the first payload of a connection; raises MalformedFrame if it is neither kind."""
     kind = payload[:1]
     try:
         if kind == _HELLO:
             hello = _hello_decoder.decode(payload[1:])
-            if not 0 < hello.version_min <= hello.version_max or not hello.identity.sound():
-                raise MalformedFrame("a greeting with impossible values")
+            if not 0 < hello.version_min <= hello.version_max or not hello.identity.is_valid():
+                raise MalformedFrame("handshake with invalid values")
             return hello
-        if kind == _REFUSAL:
-            refusal = _refusal_decoder.decode(payload[1:])
-            return Refusal(refusal.code, refusal.detail[:_DETAIL_MAX])
+        if kind == _REJECTION:
+            rejection = _rejection_decoder.decode(payload[1:])
+            return Rejection(rejection.code, rejection.detail[:_DETAIL_MAX])
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise MalformedFrame("a greeting that cannot be read") from error
-    raise MalformedFrame("the first frame is no greeting")
+        raise MalformedFrame("cannot decode the handshake") from error
+    raise MalformedFrame("the first frame is not a handshake")
 
 
-class Greeted(NamedTuple):
-    """The other side is who it says, and may be spoken to."""
+class AdmittedPeer(NamedTuple):
+    """The peer is authenticated and admitted."""
 
     identity: Identity
     version: int
-    """Of the protocol: the highest that both sides speak."""
-    stranger: Refusal | None
-    """Why it is not a member (`unknown_node`), where the connection takes nodes that want to become one."""
+    """The highest protocol version that both sides support."""
+    non_member: Rejection | None
+    """Set (to `unknown_node`) if the peer is not a member and was admitted only so that it can join."""
 
 
-class Refused(NamedTuple):
-    """The connection comes to nothing."""
+class FailedHandshake(NamedTuple):
+    """The handshake was rejected."""
 
-    refusal: Refusal
+    rejection: Rejection
     by_peer: bool
-    """Whether the other side said so, and not this one."""
+    """Whether the peer rejected it, rather than this node."""
 
 
-class Greeting:
-    """Judges the other side's greeting, once per connection."""
+class HandshakeValidator:
+    """Validates the peer's handshake, once per connection."""
 
-    __slots__ = ("_admit", "_certificate", "_expected", "_own", "_secured", "_strangers", "_versions")
+    __slots__ = ("_admit", "_allow_joining", "_certificate", "_expected", "_own", "_secured", "_versions")
 
     def __init__(
         self,
@@ -159,100 +158,104 @@ class Greeting:
         secured: bool,
         expected: str | None,
         admit: Admit | None,
-        strangers: bool = False,
-        versions: Versions = SPOKEN,
+        allow_joining: bool = False,
+        versions: Versions = SUPPORTED_VERSIONS,
     ) -> None:
-        """Prepare for a greeting.
+        """Prepare to validate a handshake.
 
         Args:
             own: this node.
-            certificate: whose certificate the other side showed; None if it names nobody, or there is no TLS.
-            secured: whether the connection has TLS: then a certificate must be there.
-            expected: the node id that was dialled; None when the other side dialled, or anybody will do.
-            admit: looks up the other side; None skips that (the address of a seed was dialled).
-            strangers: take a node that is unknown so far.
-            versions: of the protocol that this node speaks.
+            certificate: the name in the peer's certificate; None if it has none, or without TLS.
+            secured: whether the connection uses TLS, which makes a certificate mandatory.
+            expected: the node id that was dialed; None for an incoming connection, or if any node will do.
+            admit: checks the peer against the topology; None skips that (when a seed address was dialed).
+            allow_joining: accept a node that is not a member yet.
+            versions: the protocol versions that this node supports.
         """
         self._own = own
         self._certificate = certificate
         self._secured = secured
         self._expected = expected
         self._admit = admit
-        self._strangers = strangers
+        self._allow_joining = allow_joining
         self._versions = versions
 
-    def judge(self, payload: bytes) -> Greeted | Refused:
-        """Read the other side's greeting, and say who it is or why the connection comes to nothing.
+    def validate(self, payload: bytes) -> AdmittedPeer | FailedHandshake:
+        """Validate the peer's first frame, and return its identity or the reason for rejection.
 
-        Raises MalformedFrame if it is no greeting.
+        Raises MalformedFrame if the frame is not a handshake.
         """
-        hello = decode_greeting(payload)
-        if isinstance(hello, Refusal):
-            return self._heard(hello)
+        hello = decode_handshake(payload)
+        if isinstance(hello, Rejection):
+            return self._check_rejection(hello)
         theirs = Versions(hello.version_min, hello.version_max)
         version = self._versions.shared(theirs)
         if version is None:
-            return Refused(self._unsupported(hello.identity, theirs), by_peer=False)
-        refusal = self._refusal(hello.identity)
-        stranger = None
-        if refusal is None and self._admit is not None:
-            refusal = self._admit(hello.identity)
-            if refusal is not None and refusal.code == "unknown_node" and self._strangers:
-                stranger, refusal = refusal, None
-        if refusal is not None:
-            return Refused(refusal, by_peer=False)
-        return Greeted(hello.identity, version, stranger)
+            return FailedHandshake(self._unsupported(hello.identity, theirs), by_peer=False)
+        rejection = self._check_identity(hello.identity)
+        non_member = None
+        if rejection is None and self._admit is not None:
+            rejection = self._admit(hello.identity)
+            if rejection is not None and rejection.code == "unknown_node" and self._allow_joining:
+                non_member, rejection = rejection, None
+        if rejection is not None:
+            return FailedHandshake(rejection, by_peer=False)
+        return AdmittedPeer(hello.identity, version, non_member)
 
-    def _heard(self, refusal: Refusal) -> Refused:
-        """Take a refusal for what it says, unless it is not for the other side to say.
+    def _check_rejection(self, rejection: Rejection) -> FailedHandshake:
+        """Accept the peer's rejection, unless the peer lacks the authority for it.
 
-        `removed_node` makes this node stop for good, so only the node that was dialled is believed. At the address of a
-        seed that is any node of the cluster.
+        `removed_node` stops this node permanently, so it is accepted only from the node that was dialed. At a seed
+        address that is any node of the cluster.
         """
-        if refusal.code != "removed_node" or not self._secured:
-            return Refused(refusal, by_peer=True)
-        shown = self._certificate
-        node_id = self._expected or (shown.name if shown else "")
-        if shown == CertificateName(self._own.cluster, "node", node_id):
-            return Refused(refusal, by_peer=True)
-        who = shown.uri if shown else "a certificate without a name"
-        detail = f"{who} answers for {node_id or 'a seed'}, and says that {self._own.node_id} was removed"
-        return Refused(Refusal("certificate_mismatch", detail), by_peer=False)
+        if rejection.code != "removed_node" or not self._secured:
+            return FailedHandshake(rejection, by_peer=True)
+        presented = self._certificate
+        node_id = self._expected or (presented.name if presented else "")
+        if presented == CertificateName(self._own.cluster, "node", node_id):
+            return FailedHandshake(rejection, by_peer=True)
+        issued_to = presented.uri if presented else "a certificate without a name"
+        detail = (
+            f"{issued_to} responded in place of {node_id or 'a seed'} and claims that {self._own.node_id} was removed"
+        )
+        return FailedHandshake(Rejection("certificate_mismatch", detail), by_peer=False)
 
-    def _unsupported(self, other: Identity, theirs: Versions) -> Refusal:
+    def _unsupported(self, other: Identity, theirs: Versions) -> Rejection:
         ours = self._versions
-        return Refusal(
+        return Rejection(
             "version_unsupported",
-            f"{self._own.node_id} ({self._own.release}) speaks versions {ours.lowest} to {ours.highest} of the "
-            f"protocol between nodes, {other.node_id} ({other.release}) {theirs.lowest} to {theirs.highest}",
+            f"{self._own.node_id} ({self._own.release}) supports peer protocol versions {ours.lowest} to "
+            f"{ours.highest}, but {other.node_id} ({other.release}) supports {theirs.lowest} to {theirs.highest}",
         )
 
-    def _refusal(self, other: Identity) -> Refusal | None:
+    def _check_identity(self, other: Identity) -> Rejection | None:
         own = self._own
         if other.cluster != own.cluster:
-            return Refusal("wrong_cluster", f"{own.node_id} is of cluster {own.cluster}, not of {other.cluster}")
+            return Rejection("wrong_cluster", f"{own.node_id} belongs to cluster {own.cluster}, not {other.cluster}")
         if self._secured:
             mismatch = self._mismatch(other)
             if mismatch:
-                return Refusal("certificate_mismatch", mismatch)
+                return Rejection("certificate_mismatch", mismatch)
         if other.cluster_id and own.cluster_id and other.cluster_id != own.cluster_id:
-            return Refusal("wrong_cluster_id", f"{own.node_id} is of another cluster that is called {own.cluster} too")
+            return Rejection(
+                "wrong_cluster_id", f"{own.node_id} belongs to a different cluster also named {own.cluster}"
+            )
         if other.node_id == own.node_id:
             if other.instance == own.instance:
-                return Refusal("duplicate_node", f"{own.node_id} was connected to itself")
-            return Refusal("duplicate_node", f"there are two nodes that are called {own.node_id}")
+                return Rejection("duplicate_node", f"{own.node_id} connected to itself")
+            return Rejection("duplicate_node", f"two nodes are named {own.node_id}")
         if self._expected is not None and other.node_id != self._expected:
-            return Refusal("unknown_node", f"{self._expected} was dialled, and {other.node_id} answered")
+            return Rejection("unknown_node", f"dialed {self._expected}, but {other.node_id} responded")
         return None
 
     def _mismatch(self, other: Identity) -> str:
-        shown = self._certificate
-        if shown is None:
-            return "the certificate does not say of which node it is"
-        if shown.kind != "node":
-            return f"the certificate is of a {shown.kind}, {shown.name}, not of a node"
-        if shown.cluster != other.cluster:
-            return f"the certificate is of cluster {shown.cluster}"
-        if shown.name != other.node_id:
-            return f"the certificate is of {shown.name}, and {other.node_id} greets with it"
+        presented = self._certificate
+        if presented is None:
+            return "the certificate does not name a node"
+        if presented.kind != "node":
+            return f"the certificate was issued to a {presented.kind}, {presented.name}, not to a node"
+        if presented.cluster != other.cluster:
+            return f"the certificate was issued for cluster {presented.cluster}"
+        if presented.name != other.node_id:
+            return f"the certificate was issued to {presented.name}, but {other.node_id} presented it"
         return ""

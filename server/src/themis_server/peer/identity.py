@@ -1,4 +1,4 @@
-"""Who a node says it is, and where one is found."""
+"""A node's identity and its peer address."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ _EPOCH_MAX: Final = 1 << 63
 
 
 class Identity(Struct, frozen=True, array_like=True):
-    """What a node says of itself when it greets another.
+    """The identity that a node presents in the handshake.
 
-    Fields may be added at the end, with defaults: older nodes skip what they do not know.
+    Fields may be appended, with defaults: older nodes skip those they do not know.
     """
 
     cluster: str
@@ -31,16 +31,16 @@ class Identity(Struct, frozen=True, array_like=True):
     raft_id: int
     """`ids.raft_id(node_id)`."""
     instance: str
-    """32 hex digits, drawn once for a data directory: two of one name are two nodes."""
+    """32 random hex digits, generated once per data directory; distinguishes two nodes with the same name."""
     epoch: int
-    """Newest topology it knows, 0 for none."""
+    """The newest topology epoch that it knows, 0 for none."""
     release: str
-    """Version of its program, for a person."""
+    """Its release version, for display."""
     cluster_id: str = ""
-    """What the cluster drew when it was founded; empty while the node does not know it."""
+    """The random id generated when the cluster was founded; empty until the node learns it."""
 
-    def sound(self) -> bool:
-        """Tell whether every field is of the form that it must have."""
+    def is_valid(self) -> bool:
+        """Whether every field is well-formed."""
         return (
             _NAME.fullmatch(self.cluster) is not None
             and _NAME.fullmatch(self.node_id) is not None
@@ -53,9 +53,9 @@ class Identity(Struct, frozen=True, array_like=True):
 
 
 class PeerAddress(NamedTuple):
-    """Where a node's peer port is.
+    """The address of a node's peer port.
 
-    With an empty `node_id` (and raft id 0) it means whichever node of the cluster answers there: the address of a seed.
+    An empty `node_id` (with Raft id 0) denotes a seed address, at which any node of the cluster is accepted.
     """
 
     node_id: str
@@ -65,7 +65,7 @@ class PeerAddress(NamedTuple):
 
     @classmethod
     def of(cls, node_id: str, peer: str) -> PeerAddress:
-        """Make the address of a node from its `HOST:PORT`; raises ValueError if it is none."""
+        """Parse a node's `HOST:PORT`; raises ValueError if it is invalid."""
         host, port = parse_host_port(peer)
         return cls(node_id, ids.raft_id(node_id) if node_id else 0, host, port)
 

@@ -1,4 +1,4 @@
-"""The limits of the peer port: what `[peer]` sets, and what nobody needs to set."""
+"""The limits of the peer port: the `[peer]` settings and fixed defaults."""
 
 from __future__ import annotations
 
@@ -14,40 +14,40 @@ _MIB: Final = 1 << 20
 
 
 class PeerLimits(Struct, frozen=True, kw_only=True):
-    """Bounds on what other nodes, and those who only claim to be nodes, can cost this one."""
+    """Bounds on the resources that peers, authenticated or not, can consume on this node."""
 
     frame_bytes_max: int = 64 * _MIB
     """Largest frame accepted."""
     queue_bytes_max: int = 64 * _MIB
-    """Most bytes that wait to be sent on one connection."""
+    """Maximum bytes queued for sending on one connection."""
     connect_timeout_s: float = 2.0
-    """Time for a connection to be greeted, from its first packet."""
+    """Time limit for a connection's handshake, from its first packet."""
     call_timeout_s: float = 10.0
-    """Time for a call whose caller grants none."""
+    """Default timeout of a call."""
     serve_s_max: float = 600.0
-    """Longest time a call of another node is worked on, whatever its caller grants."""
-    greeting_bytes_max: int = 4096
-    """Largest frame of somebody who has not been greeted."""
+    """Maximum time spent on an incoming call, regardless of the caller's timeout."""
+    handshake_bytes_max: int = 4096
+    """Largest frame accepted before the handshake."""
     ping_s: float = 1.0
-    """A connection on which nothing was sent for so long sends a ping."""
+    """A connection that has sent nothing for this long sends a ping."""
     silence_s: float = 5.0
-    """A connection on which nothing was heard for so long is closed."""
+    """A connection that has received nothing for this long is closed."""
     calls_in_flight_max: int = 1024
-    """Most calls under way on one connection."""
+    """Maximum calls in flight on one connection."""
     lane_idle_s: float = 300.0
-    """A connection for calls is closed when none was made for so long."""
+    """An RPC connection is closed after this long without a call."""
     unauthenticated_max: int = 256
-    """Most connections that are not greeted yet."""
+    """Maximum connections that have not completed the handshake."""
     unauthenticated_per_address_max: int = 64
-    """Most of them from one address."""
-    newcomers_per_address_per_s: float = 50.0
-    """How many connections a second one address may make, in the long run; a node makes a handful."""
-    newcomers_per_address_burst: int = 200
-    """How many at once, after it made none for a while."""
-    strangers_per_s: float = 100.0
-    """How many a second all addresses together may make from which no node was greeted."""
-    strangers_burst: int = 400
-    """How many of these at once."""
+    """Maximum such connections from one address."""
+    connects_per_address_per_s: float = 50.0
+    """Sustained rate of new connections from one address; a node needs only a handful."""
+    connects_per_address_burst: int = 200
+    """Burst size of that limit."""
+    unknown_connects_per_s: float = 100.0
+    """Sustained rate of new connections from all addresses from which no node has authenticated."""
+    unknown_connects_burst: int = 400
+    """Burst size of that limit."""
 
     @classmethod
     def of(cls, peer: Peer) -> PeerLimits:

@@ -1,10 +1,10 @@
-"""One connection between two nodes: TLS, the greeting, frames both ways, signs of life.
+"""One connection between two nodes: TLS, the peer handshake, frames in both directions, and keepalive.
 
-    handshake -> greeting -> open -> closed
-                    `-> refused (lingers until the other side has read why)
+    TLS handshake -> hello -> open -> closed
+                       `-> rejected (lingers until the peer has read the reason)
 
-A link reads and writes its socket itself. `send` has tried to write before it returns; what the socket does not take
-waits in the outbox, whose size the owner bounds by looking at it. All methods belong to the thread of the loop.
+A link reads and writes its socket directly. `send` attempts the write before it returns; whatever the socket does not
+accept waits in the outbox, whose size the owner must bound. All methods must be called on the loop's thread.
 """
 
 from __future__ import annotations
@@ -20,19 +20,19 @@ from enum import Enum
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.observability import log
+from themis_server.peer.admission import Permit
 from themis_server.peer.counters import Counters
 from themis_server.peer.frames import FrameReader, MalformedFrame
-from themis_server.peer.gate import Permit
 from themis_server.peer.hello import (
-    SPOKEN,
+    SUPPORTED_VERSIONS,
     Admit,
-    Greeted,
-    Greeting,
-    Refusal,
-    Refused,
+    AdmittedPeer,
+    FailedHandshake,
+    HandshakeValidator,
+    Rejection,
     Versions,
     encode_hello,
-    encode_refusal,
+    encode_rejection,
 )
 from themis_server.peer.identity import Identity
 from themis_server.peer.limits import PeerLimits
@@ -41,46 +41,46 @@ from themis_server.peer.roster import Roster
 from themis_server.security.names import InvalidName, certificate_name
 from themis_server.security.tls import PeerTls
 
-__all__ = ["Closed", "Link", "LinkOwner", "Peering"]
+__all__ = ["CloseReason", "Link", "LinkOwner", "Peering"]
 
 _log = log.get_logger(__name__).limited()
 
 _TLS_RECORD_BYTES: Final = 16 << 10
 _READ_BYTES: Final = 64 << 10
-_READ_TURN_BYTES: Final = 1 << 20
-"""After so much the loop's other callbacks have their turn."""
-_WRITE_TURN_BYTES: Final = 4 << 20
+_READ_BUDGET_BYTES: Final = 1 << 20
+"""After this many bytes, yield to the loop's other callbacks."""
+_WRITE_BUDGET_BYTES: Final = 4 << 20
 _LINGER_S: Final = 1.0
 _NO_BYTES: Final = bytes(4)
 
 
 class Peering(NamedTuple):
-    """What all connections of a node share; made once, used by both loops."""
+    """The settings shared by all connections of a node; created once, used by both loops."""
 
     identity: Callable[[], Identity]
-    """Who this node is now. Called by both loops: must only read."""
+    """Returns this node's current identity. Called from both loops: must only read."""
     admit: Admit
     tls: PeerTls | None
     """None only with `peer.allow_insecure`."""
     limits: PeerLimits
     roster: Roster
-    versions: Versions = SPOKEN
-    """Of the protocol between nodes, which this one speaks."""
+    versions: Versions = SUPPORTED_VERSIONS
+    """The protocol versions that this node supports."""
 
 
-class Closed(NamedTuple):
+class CloseReason(NamedTuple):
     """Why a link ended."""
 
     detail: str
-    refusal: Refusal | None = None
-    """Set if one side refused the other's greeting."""
+    rejection: Rejection | None = None
+    """Set if either side rejected the handshake."""
 
 
 class LinkOwner(Protocol):
-    """Whom a link tells what happens. It may close the link in any of these."""
+    """Receives a link's events. It may close the link in any callback."""
 
-    def greeted(self, link: Link, greeted: Greeted) -> Refusal | None:
-        """Take the link, or refuse it; on the accepting side the own greeting has not been sent yet."""
+    def authenticated(self, link: Link, peer: AdmittedPeer) -> Rejection | None:
+        """Accept or reject an authenticated peer. On the accepting side, this node's hello has not been sent yet."""
         ...
 
     def opened(self, link: Link) -> None:
@@ -88,31 +88,32 @@ class LinkOwner(Protocol):
         ...
 
     def received(self, link: Link, payload: bytes) -> None:
-        """A frame, never an empty one. Raises MalformedFrame if it breaks the protocol, which closes the link."""
+        """Handle a non-empty frame. Raising MalformedFrame closes the link."""
         ...
 
-    def closed(self, link: Link, why: Closed) -> None:
+    def closed(self, link: Link, reason: CloseReason) -> None:
         """The link is gone; called once, whatever state it was in."""
         ...
 
 
 class _State(Enum):
-    HANDSHAKE = "handshake"
-    GREETING = "greeting"
+    TLS = "tls"
+    HELLO = "hello"
     OPEN = "open"
-    REFUSED = "refused"
+    REJECTED = "rejected"
     CLOSED = "closed"
 
 
 class Link:
-    """A connection that was made or accepted."""
+    """An outgoing or incoming connection."""
 
     __slots__ = (
+        "_allow_joining",
         "_blocked",
         "_counters",
         "_deadline",
         "_descriptor",
-        "_dialled",
+        "_dialed",
         "_expected",
         "_flushing",
         "_heard",
@@ -130,10 +131,9 @@ class Link:
         "_sent_s",
         "_sock",
         "_state",
-        "_strangers",
         "identity",
+        "non_member",
         "outbox",
-        "stranger",
         "version",
         "where",
     )
@@ -147,22 +147,22 @@ class Link:
         counters: Counters,
         *,
         where: str,
-        dialled: str | None = None,
+        dialed: str | None = None,
         permit: Permit | None = None,
-        strangers: bool = False,
+        allow_joining: bool = False,
     ) -> None:
-        """Take over a connected, non-blocking socket whose preamble is through; call `start` next.
+        """Take over a connected, non-blocking socket after its preamble; call `start` next.
 
         Args:
-            loop: the loop of this thread.
-            sock: the socket; closed by the link.
-            owner: is told what happens.
-            peering: what this node's connections share.
-            counters: of this loop.
-            where: the other side's address, for logs.
-            dialled: the node id that was dialled, "" for anybody; None if the other side dialled.
-            permit: the connection's place among those not greeted yet.
-            strangers: take a node that is not known yet.
+            loop: the event loop of this thread.
+            sock: the socket; the link closes it.
+            owner: receives the link's events.
+            peering: the settings shared by this node's connections.
+            counters: the counters of this loop.
+            where: the peer's address, for logs.
+            dialed: the node id that was dialed, "" for any node; None for an incoming connection.
+            permit: the connection's slot among the unauthenticated ones.
+            allow_joining: accept a node that is not a member yet.
         """
         self._loop = loop
         self._sock = sock
@@ -171,44 +171,44 @@ class Link:
         self._peering = peering
         self._counters = counters
         self._limits = peering.limits
-        self._dialled = dialled is not None
-        self._expected = dialled or None
+        self._dialed = dialed is not None
+        self._expected = dialed or None
         self._permit = permit
-        self._strangers = strangers
+        self._allow_joining = allow_joining
         self._secured = peering.tls is not None
         self._read_bytes = _TLS_RECORD_BYTES if self._secured else _READ_BYTES
-        self._reader = FrameReader(self._limits.greeting_bytes_max)
-        self._state = _State.HANDSHAKE
+        self._reader = FrameReader(self._limits.handshake_bytes_max)
+        self._state = _State.TLS
         self._blocked = False
-        """Whether the loop tells when the socket takes more."""
+        """Whether the link is waiting for the socket to become writable."""
         self._read_blocked = False
-        """Whether TLS has to write before it can read on."""
+        """Whether TLS must write before it can continue reading."""
         self._flushing = False
         self._deadline: asyncio.TimerHandle | None = None
         self._heard = self._sent = True
         self._heard_s = self._sent_s = loop.time()
         self.where = where
         self.identity: Identity | None = None
-        """Who the other side is, once it is greeted."""
-        self.stranger: Refusal | None = None
-        """Why the other side is no member of the cluster, if it is none."""
+        """The peer's identity, after the handshake."""
+        self.non_member: Rejection | None = None
+        """Set if the peer is not a member of the cluster."""
         self.version = 0
-        """Of the protocol: the highest that both sides speak, 0 before the greeting."""
+        """The negotiated protocol version; 0 before the handshake."""
         self.outbox = Outbox()
-        """What waits for the socket; for its owner to look at, not to fill."""
+        """The send buffer. The owner may inspect it, but not add to it."""
 
     def start(self) -> None:
-        """Begin the handshake. The owner may be told of the end before this returns."""
-        self._deadline = self._loop.call_later(self._limits.connect_timeout_s, self._late)
+        """Start the handshake. The owner may be notified of a failure before this returns."""
+        self._deadline = self._loop.call_later(self._limits.connect_timeout_s, self._on_handshake_timeout)
         self._loop.add_reader(self._descriptor, self._readable)
         tls = self._peering.tls
         if tls is None:
-            self._greet()
+            self._start_hello()
             return
-        context = tls.client if self._dialled else tls.server
+        context = tls.client if self._dialed else tls.server
         plain = self._sock
         try:
-            self._sock = context.wrap_socket(plain, server_side=not self._dialled, do_handshake_on_connect=False)
+            self._sock = context.wrap_socket(plain, server_side=not self._dialed, do_handshake_on_connect=False)
         except (OSError, ValueError) as error:
             self._tls_failed(error)
             return
@@ -220,21 +220,21 @@ class Link:
         return self._state is _State.OPEN
 
     def send(self, payload: bytes) -> None:
-        """Send a frame: what the socket takes now is sent when this returns. Dropped if the link is not open."""
+        """Send a frame, writing as much as the socket accepts before returning. Dropped if the link is not open."""
         if self._state is _State.OPEN:
             self._enqueue(payload)
             if not self._blocked:
                 self._flush()
 
     def send_soon(self, payload: bytes) -> None:
-        """Send a frame together with others of this iteration of the loop."""
+        """Send a frame, batched with others from this event loop iteration."""
         if self._state is _State.OPEN:
             self._enqueue(payload)
             if not self._blocked and not self._flushing:
                 self._flushing = True
                 self._loop.call_soon(self._flush)
 
-    def close(self, detail: str, refusal: Refusal | None = None) -> None:
+    def close(self, detail: str, rejection: Rejection | None = None) -> None:
         """End the link now; what is queued is lost."""
         if self._state is _State.CLOSED:
             return
@@ -250,21 +250,21 @@ class Link:
         self._leave()
         if was_open:
             self._counters.connections -= 1
-        self._owner.closed(self, Closed(detail, refusal))
+        self._owner.closed(self, CloseReason(detail, rejection))
 
     def malformed(self, detail: str) -> None:
-        """End the link because what arrived breaks the protocol, and count it."""
+        """Close the link because of a protocol violation, and count it."""
         if self._state is not _State.CLOSED:
             self._counters.bad_frames += 1
             _log.warning("peer.malformed", peer=self._name(), address=self.where, reason=detail)
             self.close(f"malformed: {detail}")
 
-    def watch(self, now_s: float, *, late: bool) -> None:
-        """Look for signs of life; called every now and then.
+    def check_liveness(self, now_s: float, *, late: bool) -> None:
+        """Send a ping if one is due, and close the link if the peer is silent. Called periodically.
 
         Args:
             now_s: the loop's time.
-            late: this loop was blocked itself, so that silence says nothing.
+            late: this loop was blocked, so silence does not indicate a dead peer.
         """
         if self._state is not _State.OPEN:
             return
@@ -273,7 +273,7 @@ class Link:
             self._heard_s = now_s
         elif now_s - self._heard_s >= self._limits.silence_s:
             self._counters.silent += 1
-            self.close(f"nothing was heard for {self._limits.silence_s:g} s")
+            self.close(f"nothing received for {self._limits.silence_s:g} s")
             return
         if self._sent:
             self._sent = False
@@ -285,7 +285,7 @@ class Link:
     # --- reading
 
     def _readable(self) -> None:
-        if self._state is _State.HANDSHAKE:
+        if self._state is _State.TLS:
             self._handshake()
             return
         taken = 0
@@ -306,38 +306,38 @@ class Link:
                 self._lost(None)
                 return
             self._heard = True
-            self._take(data)
+            self._on_data(data)
             taken += len(data)
-            if len(data) < wanted and not self._pending() and not self._waiting():
+            if len(data) < wanted and not self._pending() and not self._has_unread_bytes():
                 return
-            if taken >= _READ_TURN_BYTES:
+            if taken >= _READ_BUDGET_BYTES:
                 if self._pending():
-                    self._loop.call_soon(self._read_on)
+                    self._loop.call_soon(self._continue_reading)
                 return
 
-    def _read_on(self) -> None:
+    def _continue_reading(self) -> None:
         if self._state is not _State.CLOSED:
             self._readable()
 
     def _pending(self) -> bool:
-        """Whether TLS holds decrypted bytes, of which the loop cannot know."""
+        """Whether TLS has buffered decrypted bytes, which the event loop cannot see."""
         sock = self._sock
         return isinstance(sock, ssl.SSLSocket) and self._state is not _State.CLOSED and sock.pending() > 0
 
-    def _waiting(self) -> bool:
-        """Whether the socket has more, after less was read than was wanted.
+    def _has_unread_bytes(self) -> bool:
+        """Whether the socket has more data after a short read.
 
-        TLS gives out one record at a time, which is about one frame. The loop would call the reader again for the next
-        one, but what is taken in the same turn shares a sync: on a slow disk a node would fall ever further behind.
+        TLS returns one record, roughly one frame, at a time. The loop would call the reader again for the next, but
+        only frames read in the same iteration share a log sync: on a slow disk the node would fall ever further behind.
         """
         if not self._secured or self._state is _State.CLOSED:
             return False
         return fcntl.ioctl(self._descriptor, termios.FIONREAD, _NO_BYTES) != _NO_BYTES
 
-    def _take(self, data: bytes) -> None:
+    def _on_data(self, data: bytes) -> None:
         counters = self._counters
         counters.bytes_in += len(data)
-        if self._state is _State.REFUSED:
+        if self._state is _State.REJECTED:
             return
         try:
             for payload in self._reader.feed(data):
@@ -345,18 +345,18 @@ class Link:
                     if payload:
                         counters.frames_in += 1
                         self._owner.received(self, payload)
-                elif self._state is _State.GREETING:
-                    self._judge(payload)
+                elif self._state is _State.HELLO:
+                    self._on_hello(payload)
                 else:
                     return
         except MalformedFrame as error:
             self.malformed(str(error))
         except BaseException:
-            # A fault of this node: frames behind this one would be out of order, so none of them is taken.
+            # A local bug. Later frames would be out of order, so close the link.
             self.close("a frame could not be processed")
             raise
 
-    # --- handshake and greeting
+    # --- TLS and peer handshake
 
     def _handshake(self) -> None:
         assert isinstance(self._sock, ssl.SSLSocket)
@@ -370,46 +370,46 @@ class Link:
             self._tls_failed(error)
         else:
             self._unblock()
-            self._greet()
+            self._start_hello()
 
-    def _greet(self) -> None:
-        self._state = _State.GREETING
-        if self._dialled:
+    def _start_hello(self) -> None:
+        self._state = _State.HELLO
+        if self._dialed:
             self._enqueue(encode_hello(self._peering.identity(), self._peering.versions))
             self._flush()
 
-    def _judge(self, payload: bytes) -> None:
+    def _on_hello(self, payload: bytes) -> None:
         own = self._peering.identity()
         certificate = None
         if isinstance(self._sock, ssl.SSLSocket):
             with suppress(InvalidName):
                 certificate = certificate_name(self._sock.getpeercert() or {})
-        verdict = Greeting(
+        verdict = HandshakeValidator(
             own,
             certificate=certificate,
             secured=self._secured,
             expected=self._expected,
-            admit=None if self._dialled and self._expected is None else self._peering.admit,
-            strangers=self._strangers,
+            admit=None if self._dialed and self._expected is None else self._peering.admit,
+            allow_joining=self._allow_joining,
             versions=self._peering.versions,
-        ).judge(payload)
-        if isinstance(verdict, Greeted):
-            refusal = self._peering.roster.enter(verdict.identity, self)
-            if refusal is None:
-                self.identity, self.version, self.stranger = verdict
-                refusal = self._owner.greeted(self, verdict)
+        ).validate(payload)
+        if isinstance(verdict, AdmittedPeer):
+            rejection = self._peering.roster.enter(verdict.identity, self)
+            if rejection is None:
+                self.identity, self.version, self.non_member = verdict
+                rejection = self._owner.authenticated(self, verdict)
                 if self._state is _State.CLOSED:
                     return
-                if refusal is None:
+                if rejection is None:
                     self._open(own)
                     return
                 self._peering.roster.leave(verdict.identity, self)
                 self.identity = None
-            verdict = Refused(refusal, by_peer=False)
-        self._refused(verdict)
+            verdict = FailedHandshake(rejection, by_peer=False)
+        self._on_rejected(verdict)
 
     def _open(self, own: Identity) -> None:
-        if not self._dialled:
+        if not self._dialed:
             self._enqueue(encode_hello(own, self._peering.versions))
             self._flush()
             if self._state is _State.CLOSED:
@@ -420,46 +420,46 @@ class Link:
             self._deadline.cancel()
             self._deadline = None
         if self._permit is not None:
-            self._permit.greeted()
+            self._permit.authenticated()
         self._heard_s = self._sent_s = self._loop.time()
         self._counters.connections += 1
         self._counters.connected += 1
         self._owner.opened(self)
 
-    def _refused(self, verdict: Refused) -> None:
-        refusal, by_peer = verdict
+    def _on_rejected(self, verdict: FailedHandshake) -> None:
+        rejection, by_peer = verdict
         if by_peer:
-            if not self._dialled:
-                raise MalformedFrame("a refusal instead of a greeting")
-            self._counters.refused_by_peer(refusal.code)
+            if not self._dialed:
+                raise MalformedFrame("received a rejection instead of a hello")
+            self._counters.count_rejection_by_peer(rejection.code)
         else:
-            self._counters.refuse(refusal.code)
+            self._counters.count_rejection(rejection.code)
         _log.warning(
             "peer.refused",
             address=self.where,
-            code=refusal.code,
-            detail=refusal.detail,
+            code=rejection.code,
+            detail=rejection.detail,
             by="peer" if by_peer else "this node",
         )
-        if self._dialled:
-            self.close(refusal.detail, refusal)
+        if self._dialed:
+            self.close(rejection.detail, rejection)
             return
-        self._enqueue(encode_refusal(refusal))
+        self._enqueue(encode_rejection(rejection))
         self._flush()
         if self._state is _State.CLOSED:
             return
-        # To close now, with bytes unread, would reset the connection and take the refusal with it. So only the sending
-        # half is closed, past TLS, which could not read afterwards.
-        self._state = _State.REFUSED
+        # Closing with unread bytes would reset the connection and lose the rejection. So shut down only the sending
+        # half, bypassing TLS, which could not read afterwards.
+        self._state = _State.REJECTED
         with suppress(OSError):
             socket.socket.shutdown(self._sock, socket.SHUT_WR)
         if self._deadline is not None:
             self._deadline.cancel()
-        self._deadline = self._loop.call_later(_LINGER_S, self.close, refusal.detail, refusal)
+        self._deadline = self._loop.call_later(_LINGER_S, self.close, rejection.detail, rejection)
 
-    def _late(self) -> None:
+    def _on_handshake_timeout(self) -> None:
         self._counters.greeting_late += 1
-        self.close(f"no greeting in {self._limits.connect_timeout_s:g} s")
+        self.close(f"handshake timed out after {self._limits.connect_timeout_s:g} s")
 
     def _tls_failed(self, error: Exception) -> None:
         self._counters.tls_failed += 1
@@ -468,11 +468,11 @@ class Link:
         self.close(f"TLS: {reason}")
 
     def _lost(self, error: Exception | None) -> None:
-        self.close("closed by the other side" if error is None else f"connection lost: {error}")
+        self.close("closed by the peer" if error is None else f"connection lost: {error}")
 
     def _leave(self) -> None:
         if self._permit is not None:
-            self._permit.leave()
+            self._permit.release()
         if self.identity is not None:
             self._peering.roster.leave(self.identity, self)
 
@@ -493,7 +493,7 @@ class Link:
             return
         outbox = self.outbox
         written = 0
-        while written < _WRITE_TURN_BYTES:
+        while written < _WRITE_BUDGET_BYTES:
             chunk = outbox.chunk()
             if chunk is None:
                 self._unblock()
@@ -506,10 +506,10 @@ class Link:
             except (OSError, ValueError) as error:
                 self._lost(error)
                 return
-            outbox.took(sent)
+            outbox.consume(sent)
             written += sent
             self._counters.bytes_out += sent
-        self._block()  # goes on in the next iteration
+        self._block()  # continues in the next iteration
 
     def _block(self) -> None:
         if not self._blocked:
@@ -522,10 +522,10 @@ class Link:
             self._loop.remove_writer(self._descriptor)
 
     def _writable(self) -> None:
-        if self._state is _State.HANDSHAKE:
+        if self._state is _State.TLS:
             self._handshake()
             return
         self._flush()
         if self._read_blocked:
             self._read_blocked = False
-            self._read_on()
+            self._continue_reading()

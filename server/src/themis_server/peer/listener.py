@@ -1,8 +1,9 @@
-"""The peer port: accepts, reads who wants what, and hands the socket to the loop that it belongs to.
+"""The peer port's listener: accepts connections, reads their preamble, and hands each to its event loop.
 
-    accept -> 8 bytes of preamble -> Route.take(Accepted) on Route.loop
+    accept -> 8 bytes of preamble -> Route.take(AcceptedSocket) on Route.loop
 
-Nothing is believed here: until a connection is greeted it holds one of a bounded number of places, and only so long.
+Nothing is trusted here: until its handshake completes, a connection holds one of a bounded number of slots, for a
+bounded time.
 """
 
 from __future__ import annotations
@@ -17,40 +18,40 @@ from typing import Final, NamedTuple
 from themis_server.config.addresses import format_host_port
 from themis_server.errors import StartRefusedError
 from themis_server.observability import log
+from themis_server.peer.admission import ConnectionLimiter, Permit
 from themis_server.peer.counters import Counters
-from themis_server.peer.gate import Gate, Permit
 from themis_server.peer.limits import PeerLimits
 from themis_server.peer.sockets import PREAMBLE_BYTES, kind_of, tune
 
-__all__ = ["Accepted", "PeerListener", "Route"]
+__all__ = ["AcceptedSocket", "PeerListener", "Route"]
 
 _log = log.get_logger(__name__).limited()
 
 _BACKLOG: Final = 512
-_ACCEPTS_A_TURN: Final = 16
+_ACCEPTS_PER_ITERATION: Final = 16
 _NO_DESCRIPTORS_WAIT_S: Final = 0.1
 
 
-class Accepted(NamedTuple):
-    """A connection whose preamble is through; its taker owns the socket."""
+class AcceptedSocket(NamedTuple):
+    """A connection whose preamble has been read; the recipient owns the socket."""
 
     sock: socket.socket
     where: str
-    """The other side's address."""
+    """The peer's address."""
     permit: Permit
 
     def close(self) -> None:
-        """Take nothing from it."""
-        self.permit.leave()
+        """Close the socket and release its permit."""
+        self.permit.release()
         with suppress(OSError):
             self.sock.close()
 
 
 class Route(NamedTuple):
-    """Who takes connections of one kind, and on which loop."""
+    """The handler and event loop for one kind of connection."""
 
     loop: asyncio.AbstractEventLoop
-    take: Callable[[Accepted], None]
+    take: Callable[[AcceptedSocket], None]
 
 
 class PeerListener:
@@ -63,20 +64,20 @@ class PeerListener:
 
         Args:
             host: address or name to bind.
-            port: 0 takes a free one.
+            port: 0 picks a free port.
             routes: by kind of connection (`sockets.KIND_*`); other kinds are closed.
-            limits: the time for a preamble, and how many may be without a greeting.
-            counters: of the listener's loop.
+            limits: the preamble timeout and the limits on unauthenticated connections.
+            counters: the counters of the listener's loop.
         """
         self.port = port
-        self.gate = Gate(limits)
+        self.limiter = ConnectionLimiter(limits)
         self._host = host
         self._routes = routes
         self._limits = limits
         self._counters = counters
         self._loop: asyncio.AbstractEventLoop | None = None
         self._sock: socket.socket | None = None
-        self._newcomers: set[_Newcomer] = set()
+        self._pending: set[_PendingConnection] = set()
         self._paused: asyncio.TimerHandle | None = None
 
     async def start(self) -> None:
@@ -101,20 +102,20 @@ class PeerListener:
         loop.add_reader(self._sock.fileno(), self._accept)
 
     def stop(self) -> None:
-        """Accept no more; connections that were handed on are not touched."""
+        """Stop accepting. Connections that were already handed over stay open."""
         if self._paused is not None:
             self._paused.cancel()
         if self._sock is not None and self._loop is not None:
             self._loop.remove_reader(self._sock.fileno())
             self._sock.close()
             self._sock = None
-        for newcomer in list(self._newcomers):
-            newcomer.close()
+        for connection in list(self._pending):
+            connection.close()
 
     def _accept(self) -> None:
         assert self._sock is not None
         assert self._loop is not None
-        for _ in range(_ACCEPTS_A_TURN):
+        for _ in range(_ACCEPTS_PER_ITERATION):
             try:
                 sock, address = self._sock.accept()
             except (BlockingIOError, InterruptedError, ConnectionAbortedError):
@@ -124,7 +125,7 @@ class PeerListener:
                 self._loop.remove_reader(self._sock.fileno())
                 self._paused = self._loop.call_later(_NO_DESCRIPTORS_WAIT_S, self._resume)
                 return
-            permit = self.gate.enter(address[0], self._loop.time())
+            permit = self.limiter.enter(address[0], self._loop.time())
             if not isinstance(permit, Permit):
                 if permit == "too_fast":
                     self._counters.too_fast += 1
@@ -134,24 +135,26 @@ class PeerListener:
                 continue
             try:
                 tune(sock)
-            except OSError:  # it is gone already
-                permit.leave()
+            except OSError:  # already closed by the peer
+                permit.release()
                 sock.close()
                 continue
-            newcomer = _Newcomer(self, self._loop, Accepted(sock, format_host_port(address[0], address[1]), permit))
-            self._newcomers.add(newcomer)
-            newcomer.start(self._limits.connect_timeout_s)
+            connection = _PendingConnection(
+                self, self._loop, AcceptedSocket(sock, format_host_port(address[0], address[1]), permit)
+            )
+            self._pending.add(connection)
+            connection.start(self._limits.connect_timeout_s)
 
     def _resume(self) -> None:
         self._paused = None
         if self._sock is not None and self._loop is not None:
             self._loop.add_reader(self._sock.fileno(), self._accept)
 
-    # --- what newcomers tell
+    # --- callbacks of pending connections
 
-    def introduced(self, newcomer: _Newcomer, accepted: Accepted, preamble: bytes) -> None:
-        """Hand a connection on, or close it if the preamble is none."""
-        self._newcomers.discard(newcomer)
+    def on_preamble(self, connection: _PendingConnection, accepted: AcceptedSocket, preamble: bytes) -> None:
+        """Hand a connection to its route, or close it if the preamble is invalid."""
+        self._pending.discard(connection)
         kind = kind_of(preamble)
         route = None if kind is None else self._routes.get(kind)
         if route is None:
@@ -163,22 +166,22 @@ class PeerListener:
         else:
             try:
                 route.loop.call_soon_threadsafe(route.take, accepted)
-            except RuntimeError:  # that loop is closed: the node stops
+            except RuntimeError:  # that loop is closed: the node is stopping
                 accepted.close()
 
-    def gone(self, newcomer: _Newcomer, *, late: bool) -> None:
-        """Forget a connection that ended before its preamble did."""
-        self._newcomers.discard(newcomer)
+    def on_closed(self, connection: _PendingConnection, *, late: bool) -> None:
+        """Drop a connection that ended before its preamble was complete."""
+        self._pending.discard(connection)
         if late:
             self._counters.greeting_late += 1
 
 
-class _Newcomer:
+class _PendingConnection:
     """A connection whose preamble has not arrived."""
 
     __slots__ = ("_accepted", "_descriptor", "_listener", "_loop", "_preamble", "_timer")
 
-    def __init__(self, listener: PeerListener, loop: asyncio.AbstractEventLoop, accepted: Accepted) -> None:
+    def __init__(self, listener: PeerListener, loop: asyncio.AbstractEventLoop, accepted: AcceptedSocket) -> None:
         self._listener = listener
         self._loop = loop
         self._accepted = accepted
@@ -187,15 +190,15 @@ class _Newcomer:
         self._timer: asyncio.TimerHandle | None = None
 
     def start(self, timeout_s: float) -> None:
-        self._timer = self._loop.call_later(timeout_s, self._late)
+        self._timer = self._loop.call_later(timeout_s, self._on_timeout)
         self._loop.add_reader(self._descriptor, self._readable)
 
     def close(self, *, late: bool = False) -> None:
-        self._let_go()
+        self._detach()
         self._accepted.close()
-        self._listener.gone(self, late=late)
+        self._listener.on_closed(self, late=late)
 
-    def _late(self) -> None:
+    def _on_timeout(self) -> None:
         self.close(late=True)
 
     def _readable(self) -> None:
@@ -210,10 +213,10 @@ class _Newcomer:
             return
         self._preamble += data
         if len(self._preamble) == PREAMBLE_BYTES:
-            self._let_go()
-            self._listener.introduced(self, self._accepted, self._preamble)
+            self._detach()
+            self._listener.on_preamble(self, self._accepted, self._preamble)
 
-    def _let_go(self) -> None:
+    def _detach(self) -> None:
         self._loop.remove_reader(self._descriptor)
         if self._timer is not None:
             self._timer.cancel()

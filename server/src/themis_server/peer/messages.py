@@ -1,14 +1,14 @@
-"""What the frames of a connection for calls say. Pure.
+"""The wire format of RPC messages. No I/O.
 
-    dialler  -> Q call id | timeout in ms | length of the method | method | payload      a call
-                X call id                                                                its caller waits no more
-    acceptor -> A call id | payload                                                      the answer
-                E call id | [code, detail, fields] as MessagePack                        the handler refused
-                F call id | a sentence                                                   the handler failed: who knows
-                B call id | a sentence                                                   not taken, nothing happened
+    dialer   -> Q call id | timeout in ms | method length | method | payload     call
+                X call id                                                        cancel
+    acceptor -> A call id | payload                                              response
+                E call id | [code, detail, fields] as MessagePack                the handler returned an error
+                F call id | message                                              the handler failed; outcome unknown
+                B call id | message                                              busy; no effect
 
-Numbers are u32, big endian; the method's length is a u8. Call ids are counted up by the dialler, from 1 and after
-2^32 - 1 from 1 again.
+Numbers are big-endian u32; the method length is a u8. The dialer counts call ids up from 1, wrapping to 1 after 2^32 -
+1.
 """
 
 from __future__ import annotations
@@ -22,22 +22,22 @@ import msgspec
 from themis_server.peer.frames import MalformedFrame
 
 __all__ = [
-    "Answer",
     "Busy",
     "Call",
     "Cancel",
     "Error",
     "Failure",
     "FromAcceptor",
-    "FromDialler",
+    "FromDialer",
+    "Response",
     "decode_from_acceptor",
-    "decode_from_dialler",
-    "encode_answer",
+    "decode_from_dialer",
     "encode_busy",
     "encode_call",
     "encode_cancel",
     "encode_error",
     "encode_failure",
+    "encode_response",
 ]
 
 _CALL: Final = struct.Struct(">cIIB")
@@ -58,12 +58,12 @@ class Call(NamedTuple):
 
 
 class Cancel(NamedTuple):
-    """The caller waits no more."""
+    """The caller has stopped waiting."""
 
     id: int
 
 
-class Answer(NamedTuple):
+class Response(NamedTuple):
     """What the handler returned."""
 
     id: int
@@ -80,7 +80,7 @@ class Error(NamedTuple):
 
 
 class Failure(NamedTuple):
-    """The handler failed in a way that says nothing about what it did before."""
+    """The handler failed unexpectedly; its effects are unknown."""
 
     id: int
     detail: str
@@ -93,72 +93,72 @@ class Busy(NamedTuple):
     detail: str
 
 
-FromDialler: TypeAlias = Call | Cancel
-FromAcceptor: TypeAlias = Answer | Error | Failure | Busy
+FromDialer: TypeAlias = Call | Cancel
+FromAcceptor: TypeAlias = Response | Error | Failure | Busy
 
 _errors: Final = msgspec.msgpack.Decoder(tuple[str, str, dict[str, Any]])
 _encoder: Final = msgspec.msgpack.Encoder(enc_hook=str)
 
 
 def encode_call(call_id: int, timeout_s: float, method: str, payload: bytes) -> bytes:
-    """Return the frame of a call; raises ValueError for a name that no method has."""
+    """Encode a call; raises ValueError for an invalid method name."""
     name = method.encode()
     if len(name) > _METHOD_MAX or not _METHOD.fullmatch(name):
-        raise ValueError(f"no method is called {method!r}")
+        raise ValueError(f"invalid method name {method!r}")
     timeout_ms = min(max(round(timeout_s * 1000), 1), _TIMEOUT_MAX_MS)
     return _CALL.pack(b"Q", call_id, timeout_ms, len(name)) + name + payload
 
 
 def encode_cancel(call_id: int) -> bytes:
-    """Return the frame that says that nobody waits for a call any more."""
+    """Encode the cancellation of a call."""
     return _HEAD.pack(b"X", call_id)
 
 
-def encode_answer(call_id: int, payload: bytes) -> bytes:
-    """Return the frame of an answer."""
+def encode_response(call_id: int, payload: bytes) -> bytes:
+    """Encode a response."""
     return _HEAD.pack(b"A", call_id) + payload
 
 
 def encode_error(call_id: int, code: str, detail: str, fields: dict[str, object]) -> bytes:
-    """Return the frame of an error; a field that MessagePack cannot say is sent as its text."""
+    """Encode an error; a field that MessagePack cannot represent is sent as a string."""
     return _HEAD.pack(b"E", call_id) + _encoder.encode((code, detail, fields))
 
 
 def encode_failure(call_id: int, detail: str) -> bytes:
-    """Return the frame of a failure."""
+    """Encode a failure."""
     return _HEAD.pack(b"F", call_id) + _text(detail)
 
 
 def encode_busy(call_id: int, detail: str) -> bytes:
-    """Return the frame that refuses a call before anything happened."""
+    """Encode the rejection of a call that had no effect."""
     return _HEAD.pack(b"B", call_id) + _text(detail)
 
 
-def decode_from_dialler(frame: bytes) -> FromDialler:
-    """Read what a dialler sent; raises MalformedFrame."""
+def decode_from_dialer(frame: bytes) -> FromDialer:
+    """Decode a frame from the dialer; raises MalformedFrame."""
     kind = frame[:1]
     if kind == b"Q":
         if len(frame) < _CALL.size:
-            raise MalformedFrame("a call that ends too soon")
+            raise MalformedFrame("truncated call")
         _, call_id, timeout_ms, length = _CALL.unpack_from(frame)
         end = _CALL.size + length
         name = frame[_CALL.size : end]
         if len(name) < length or not _METHOD.fullmatch(name) or not timeout_ms or not call_id:
-            raise MalformedFrame("a call with impossible values")
+            raise MalformedFrame("call with invalid values")
         return Call(call_id, timeout_ms, name.decode(), frame[end:])
     if kind == b"X" and len(frame) == _HEAD.size:
         return Cancel(_id(frame))
-    raise MalformedFrame("neither a call nor the end of one")
+    raise MalformedFrame("the frame is neither a call nor a cancellation")
 
 
 def decode_from_acceptor(frame: bytes) -> FromAcceptor:
-    """Read what an acceptor sent; raises MalformedFrame."""
+    """Decode a frame from the acceptor; raises MalformedFrame."""
     if len(frame) < _HEAD.size:
-        raise MalformedFrame("an answer that ends too soon")
+        raise MalformedFrame("truncated response")
     kind, call_id, rest = frame[:1], _id(frame), frame[_HEAD.size :]
     try:
         if kind == b"A":
-            return Answer(call_id, rest)
+            return Response(call_id, rest)
         if kind == b"E":
             return Error(call_id, *_errors.decode(rest))
         if kind == b"F":
@@ -166,14 +166,14 @@ def decode_from_acceptor(frame: bytes) -> FromAcceptor:
         if kind == b"B":
             return Busy(call_id, rest.decode())
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise MalformedFrame("an answer that cannot be read") from error
-    raise MalformedFrame("no kind of answer")
+        raise MalformedFrame("cannot decode the response") from error
+    raise MalformedFrame("unknown response type")
 
 
 def _id(frame: bytes) -> int:
     call_id = int.from_bytes(frame[1:5])
     if not call_id:
-        raise MalformedFrame("calls are counted from 1")
+        raise MalformedFrame("invalid call id 0")
     return call_id
 
 

@@ -1,4 +1,4 @@
-"""What waits to be written to a socket: frames in, chunks of a good size out. Pure."""
+"""The send buffer of a connection: turns frames into chunks sized for one write. No I/O."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from themis_server.peer.frames import HEADER_BYTES, PING, header
 __all__ = ["CHUNK_BYTES", "Outbox"]
 
 CHUNK_BYTES: Final = 64 << 10
-"""Up to here frames are put together, and larger ones are cut: what one write takes."""
+"""The size of one write: smaller frames are coalesced up to it, larger ones are split."""
 
 
 class Outbox:
-    """A queue of frames on their way out.
+    """A queue of outgoing frames.
 
-    `chunk` says what to write now and keeps saying it until `took` says how much of it was written: TLS wants the same
-    bytes again after it could not write them.
+    `chunk` keeps returning the same bytes until `consume` reports progress, because TLS must be given the same bytes
+    again after a blocked write.
     """
 
     __slots__ = ("_chunk", "_queue", "_waiting_bytes", "attempted_bytes", "enqueued_bytes")
@@ -27,9 +27,9 @@ class Outbox:
         self._waiting_bytes = 0
         self._chunk: memoryview | None = None
         self.enqueued_bytes = 0
-        """Bytes that were ever put in, frame headers included."""
+        """Total bytes ever enqueued, frame headers included."""
         self.attempted_bytes = 0
-        """Up to where bytes were ever given out to be written: what lies beyond was surely not sent."""
+        """Total bytes ever handed out for writing; anything beyond was definitely not sent."""
 
     @property
     def queued_bytes(self) -> int:
@@ -57,10 +57,10 @@ class Outbox:
             self._chunk = memoryview(self._next())
         return self._chunk
 
-    def took(self, written_bytes: int) -> None:
-        """Note that so many bytes of the chunk were written."""
+    def consume(self, written_bytes: int) -> None:
+        """Record that `written_bytes` of the current chunk were written."""
         chunk = self._chunk
-        assert chunk is not None, "only a chunk that was given out is written"
+        assert chunk is not None, "consume() requires a chunk from chunk()"
         self._chunk = chunk[written_bytes:] if written_bytes < len(chunk) else None
 
     def clear(self) -> None:

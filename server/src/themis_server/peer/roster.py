@@ -1,10 +1,10 @@
-"""Which instance of each node is connected: two nodes of one name are noticed here."""
+"""Tracks which instance of each node is connected, to detect two nodes with the same name."""
 
 from __future__ import annotations
 
 import threading
 
-from themis_server.peer.hello import Refusal
+from themis_server.peer.hello import Rejection
 from themis_server.peer.identity import Identity
 
 __all__ = ["Roster"]
@@ -20,21 +20,21 @@ class Roster:
         self._present: dict[str, tuple[str, set[object]]] = {}
         """Node id -> its instance, and its connections."""
 
-    def enter(self, identity: Identity, connection: object) -> Refusal | None:
-        """Note a connection; refused while another instance of the same name has one."""
+    def enter(self, identity: Identity, connection: object) -> Rejection | None:
+        """Register a connection; rejected while another instance with the same name has one."""
         with self._lock:
             instance, connections = self._present.setdefault(identity.node_id, (identity.instance, set()))
             if instance != identity.instance:
-                return Refusal(
+                return Rejection(
                     "duplicate_node",
-                    f"a node that is called {identity.node_id} is connected, and this is another one "
+                    f"another node named {identity.node_id} is already connected "
                     f"(instances {instance} and {identity.instance})",
                 )
             connections.add(connection)
             return None
 
     def leave(self, identity: Identity, connection: object) -> None:
-        """Forget a connection; harmless if it is not noted."""
+        """Unregister a connection, if it is registered."""
         with self._lock:
             present = self._present.get(identity.node_id)
             if present is not None:

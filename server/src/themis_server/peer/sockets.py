@@ -1,7 +1,7 @@
-"""TCP sockets of the peer port: their options, and how one is connected without a loop's own transports.
+"""TCP sockets of the peer port: socket options, the preamble, and connecting without asyncio transports.
 
-Nodes read and write sockets themselves (`link`): what is sent must be on the wire before the caller goes on to wait for
-a disk, and uvloop's transports only write at the end of a loop's iteration.
+Nodes read and write sockets directly (`link`): sent data must be on the wire before the caller blocks on a disk sync,
+and uvloop's transports write only at the end of a loop iteration.
 """
 
 from __future__ import annotations
@@ -18,32 +18,32 @@ from themis_server.peer.identity import PeerAddress
 __all__ = ["KIND_BULK", "KIND_CALLS", "KIND_RAFT", "PREAMBLE_BYTES", "connect", "kind_of", "preamble", "tune"]
 
 KIND_RAFT: Final = b"R"
-"""A stream of Raft envelopes, from the one who dials."""
+"""A stream of Raft envelopes from the dialer."""
 KIND_CALLS: Final = b"C"
-"""Calls of the one who dials."""
+"""RPC calls from the dialer."""
 KIND_BULK: Final = b"B"
-"""Calls that carry much: they do not hold up the others."""
+"""Large RPC calls, on their own connection so that they do not delay the others."""
 
 _MAGIC: Final = b"THEMIS"
 _WIRE_VERSION: Final = b"\x01"
 PREAMBLE_BYTES: Final = len(_MAGIC) + 2
 
 _HEAD_START_S: Final = 0.25
-"""How long an address of a host is waited for before the next one is tried too."""
+"""How long to wait for one address of a host before also trying the next."""
 _KEEPALIVE_IDLE_S: Final = 2
 _KEEPALIVE_EVERY_S: Final = 1
 _KEEPALIVE_PROBES: Final = 3
-# It overrides the number of probes (tcp(7)): with less time than they take, one that is lost would end a connection.
+# This overrides the probe count (tcp(7)): if it were shorter than the probes, one lost probe would end a connection.
 _USER_TIMEOUT_MS: Final = 1000 * (_KEEPALIVE_IDLE_S + _KEEPALIVE_EVERY_S * _KEEPALIVE_PROBES)
 
 
 def preamble(kind: bytes) -> bytes:
-    """Return what the one who dials sends before TLS."""
+    """Return the bytes that the dialer sends before TLS."""
     return _MAGIC + _WIRE_VERSION + kind
 
 
 def kind_of(data: bytes) -> bytes | None:
-    """Return the kind of connection that a preamble of 8 bytes asks for; None if it is none."""
+    """Return the connection kind in an 8-byte preamble; None if it is invalid."""
     if len(data) != PREAMBLE_BYTES or not data.startswith(_MAGIC + _WIRE_VERSION):
         return None
     kind = data[-1:]
@@ -51,10 +51,10 @@ def kind_of(data: bytes) -> bytes | None:
 
 
 def tune(sock: socket.socket) -> None:
-    """Set what all connections between nodes have: no delay of small writes, and a dead peer is noticed.
+    """Set the options of all peer connections: TCP_NODELAY and dead-peer detection.
 
-    The kernel gives up after 5 seconds without an acknowledgement of what was sent, or in which the other side reads
-    nothing of it. Where nothing is sent, which pings make rare, it gives up after 5 seconds, too, and three probes.
+    The kernel gives up after 5 seconds in which sent data is not acknowledged or not read. On an idle connection, which
+    pings make rare, it also gives up after 5 seconds, following three keepalive probes.
     """
     sock.setblocking(False)
     sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -71,10 +71,10 @@ def tune(sock: socket.socket) -> None:
 
 
 async def connect(loop: asyncio.AbstractEventLoop, address: PeerAddress, kind: bytes) -> socket.socket:
-    """Connect to a peer port and send the preamble; the caller sets the time it may take.
+    """Connect to a peer port and send the preamble; the caller applies the timeout.
 
-    A host may have several addresses. The next one is tried beside those that have not answered yet, so that one that
-    drops packets does not use up the time of the others (RFC 8305).
+    If a host has several addresses, the next is tried in parallel with those still pending, so that one that drops
+    packets does not use up the timeout (Happy Eyeballs, RFC 8305).
 
     Raises OSError if no address of the host accepts.
     """
@@ -143,6 +143,6 @@ def _set(future: asyncio.Future[None]) -> None:
 
 
 def _close(task: asyncio.Task[socket.socket]) -> None:
-    """Close the connection that was made although another one was faster."""
+    """Close a connection that lost the race."""
     if not task.cancelled() and task.exception() is None:
         task.result().close()

@@ -1,8 +1,7 @@
-"""Raft's streams: one connection to each peer for what is sent, one from each for what is received.
+"""Raft message streams: one outgoing and one incoming connection per peer.
 
-Everything here belongs to the Raft loop. Sending never waits: an envelope that finds no stream, or a queue that is
-full, is dropped and counted, and Raft sends its messages again. Envelopes of one stream arrive in the order they were
-sent.
+Everything here runs on the Raft loop. Sending never blocks: an envelope is dropped and counted if there is no stream or
+its queue is full, and Raft retransmits. The envelopes of one stream arrive in order.
 """
 
 from __future__ import annotations
@@ -16,35 +15,35 @@ from themis_server.observability import log
 from themis_server.peer.backoff import Backoff
 from themis_server.peer.counters import Counters
 from themis_server.peer.frames import HEADER_BYTES
-from themis_server.peer.hello import Greeted, Refusal
+from themis_server.peer.hello import AdmittedPeer, Rejection
 from themis_server.peer.identity import PeerAddress
-from themis_server.peer.link import Closed, Link, Peering
-from themis_server.peer.listener import Accepted
+from themis_server.peer.keepalive import KeepaliveTimer
+from themis_server.peer.link import CloseReason, Link, Peering
+from themis_server.peer.listener import AcceptedSocket
 from themis_server.peer.sockets import KIND_RAFT, connect
-from themis_server.peer.watch import Watch
 
 __all__ = ["RaftStreams"]
 
 _log = log.get_logger(__name__).limited()
 
 _RETRY_FIRST_S: Final = 0.05
-_RETRY_MOST_S: Final = 1.0
-_HELD_S: Final = 1.0
-"""A stream that held for less counts as a failed try: otherwise one that is closed at once would be retried at once."""
+_RETRY_MAX_S: Final = 1.0
+_STABLE_S: Final = 1.0
+"""A stream that lasted less than this counts as a failed attempt, which prevents a tight reconnect loop."""
 
 
 class RaftStreams:
     """Sends and receives opaque envelopes.
 
     Args:
-        peering: what this node's connections share.
-        counters: of the Raft loop.
-        on_envelope: takes an envelope and the raft id of its sender. Raises MalformedFrame (or a subclass) if it is not
-            one; the stream is then closed and the case counted.
-        on_connected: what is sent to this peer from now on can arrive; what was sent before may be lost. Told with the
-            raft id the version of the protocol that both speak, which holds until this is called again.
-        on_disconnected: a stream to or from this peer broke. Both usually break together, so this may come twice, and
-            it is not paired with `on_connected`.
+        peering: the settings shared by this node's connections.
+        counters: the counters of the Raft loop.
+        on_envelope: receives the sender's Raft id and an envelope. If it raises MalformedFrame (or a subclass), the
+            stream is closed and the event counted.
+        on_connected: receives the peer's Raft id and the negotiated protocol version, which holds until the next call.
+            Envelopes sent from now on can arrive; earlier ones may be lost.
+        on_disconnected: a stream to or from this peer broke. Both usually break together, so it may be called twice,
+            and it is not paired with `on_connected`.
         jitter: returns numbers in [0, 1) that spread retries.
     """
 
@@ -65,27 +64,27 @@ class RaftStreams:
         self._on_disconnected = on_disconnected
         self._jitter = jitter
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._watch = Watch(peering.limits)
+        self._keepalive = KeepaliveTimer(peering.limits)
         self._outgoing: dict[int, _Outgoing] = {}
         self._incoming: dict[int, Link] = {}
         self._accepting: set[Link] = set()
         self._running = False
 
     def start(self) -> None:
-        """Begin; called on the Raft loop before anything else here."""
+        """Start the streams. Call on the Raft loop before any other method."""
         self._loop = asyncio.get_running_loop()
         self._running = True
-        self._watch.start(self._loop)
+        self._keepalive.start(self._loop)
 
     def stop(self) -> None:
-        """Close all streams; nobody is told of these ends any more."""
+        """Close all streams, without calling `on_disconnected`."""
         self._running = False
-        self._watch.stop()
+        self._keepalive.stop()
         for outgoing in self._outgoing.values():
             outgoing.stop()
         self._outgoing.clear()
         for link in [*self._accepting, *self._incoming.values()]:
-            link.close("this node stops")
+            link.close("this node is stopping")
 
     def set_peers(self, peers: Mapping[int, PeerAddress]) -> None:
         """Keep streams to these peers (by raft id) and to no others; streams of nodes no longer admitted are closed."""
@@ -100,14 +99,14 @@ class RaftStreams:
                 outgoing.dial()
         for link in list(self._incoming.values()):
             if link.identity is not None:
-                refusal = self._peering.admit(link.identity)
-                if refusal is not None:
-                    link.close(refusal.detail, refusal)
+                rejection = self._peering.admit(link.identity)
+                if rejection is not None:
+                    link.close(rejection.detail, rejection)
 
     def send(self, to: int, envelope: bytes) -> None:
-        """Send an envelope (at least one byte) to a peer, or drop it.
+        """Send a non-empty envelope to a peer, or drop it.
 
-        What the socket takes is on its way when this returns, even if the caller then blocks the loop.
+        Whatever the socket accepts is sent before this returns, even if the caller then blocks the loop.
         """
         outgoing = self._outgoing.get(to)
         link = None if outgoing is None else outgoing.link
@@ -129,7 +128,7 @@ class RaftStreams:
         outgoing = self._outgoing.get(to)
         return outgoing is not None and outgoing.link is not None and outgoing.link.open
 
-    def accept(self, accepted: Accepted) -> None:
+    def accept(self, accepted: AcceptedSocket) -> None:
         """Take a connection of kind R from the listener."""
         if not self._running or self._loop is None:
             accepted.close()
@@ -146,35 +145,35 @@ class RaftStreams:
         self._accepting.add(link)
         link.start()
 
-    # --- what the links tell
+    # --- callbacks of links
 
     def incoming_opened(self, link: Link, raft_id: int) -> None:
-        """Take a greeted stream; an older one of the same node is over."""
+        """Register an authenticated stream, and close an older one of the same node."""
         self._accepting.discard(link)
         old = self._incoming.get(raft_id)
         self._incoming[raft_id] = link
-        self._watch.links.add(link)
+        self._keepalive.links.add(link)
         if old is not None:
             old.close("replaced by a newer connection of the same node")
 
-    def incoming_closed(self, link: Link, why: Closed) -> None:
-        """Forget a stream that was accepted, and say so unless a newer one took its place."""
+    def incoming_closed(self, link: Link, reason: CloseReason) -> None:
+        """Unregister an incoming stream, and report the disconnect unless a newer stream replaced it."""
         self._accepting.discard(link)
-        self._watch.links.discard(link)
+        self._keepalive.links.discard(link)
         if link.identity is None:
             return
         raft_id = link.identity.raft_id
         if self._incoming.get(raft_id) is link:
             del self._incoming[raft_id]
-            self._say_disconnected(raft_id, link.identity.node_id, why)
+            self._report_disconnected(raft_id, link.identity.node_id, reason)
 
     def deliver(self, raft_id: int, payload: bytes) -> None:
-        """Hand on what a stream received."""
+        """Pass a received envelope to `on_envelope`."""
         self._on_envelope(raft_id, payload)
 
     def outgoing_opened(self, outgoing: _Outgoing, link: Link) -> None:
-        """Tell that a peer can be sent to."""
-        self._watch.links.add(link)
+        """Report that the stream to a peer is open."""
+        self._keepalive.links.add(link)
         release = link.identity.release if link.identity else ""
         _log.info(
             "peer.connected",
@@ -185,24 +184,24 @@ class RaftStreams:
         )
         self._on_connected(outgoing.address.raft_id, link.version)
 
-    def outgoing_closed(self, outgoing: _Outgoing, link: Link, why: Closed, *, was_open: bool) -> None:
-        """Tell that a peer cannot be sent to any more."""
-        self._watch.links.discard(link)
+    def outgoing_closed(self, outgoing: _Outgoing, link: Link, reason: CloseReason, *, was_open: bool) -> None:
+        """Report that the stream to a peer is closed."""
+        self._keepalive.links.discard(link)
         if was_open:
-            self._say_disconnected(outgoing.address.raft_id, outgoing.address.node_id, why)
+            self._report_disconnected(outgoing.address.raft_id, outgoing.address.node_id, reason)
 
     def new_backoff(self) -> Backoff:
-        """Return how retries to one peer are spread."""
-        return Backoff(_RETRY_FIRST_S, _RETRY_MOST_S, self._jitter)
+        """Create the reconnect backoff for one peer."""
+        return Backoff(_RETRY_FIRST_S, _RETRY_MAX_S, self._jitter)
 
     @property
     def peering(self) -> Peering:
-        """What this node's connections share."""
+        """The settings shared by this node's connections."""
         return self._peering
 
-    def _say_disconnected(self, raft_id: int, node_id: str, why: Closed) -> None:
+    def _report_disconnected(self, raft_id: int, node_id: str, reason: CloseReason) -> None:
         if self._running:
-            _log.info("peer.disconnected", peer=node_id, reason=why.detail)
+            _log.info("peer.disconnected", peer=node_id, reason=reason.detail)
             self._on_disconnected(raft_id)
 
 
@@ -215,8 +214,8 @@ class _Incoming:
         self._streams = streams
         self._raft_id = 0
 
-    def greeted(self, link: Link, greeted: Greeted) -> Refusal | None:
-        self._raft_id = greeted.identity.raft_id
+    def authenticated(self, link: Link, peer: AdmittedPeer) -> Rejection | None:
+        self._raft_id = peer.identity.raft_id
         return None
 
     def opened(self, link: Link) -> None:
@@ -225,12 +224,12 @@ class _Incoming:
     def received(self, link: Link, payload: bytes) -> None:
         self._streams.deliver(self._raft_id, payload)
 
-    def closed(self, link: Link, why: Closed) -> None:
-        self._streams.incoming_closed(link, why)
+    def closed(self, link: Link, reason: CloseReason) -> None:
+        self._streams.incoming_closed(link, reason)
 
 
 class _Outgoing:
-    """Keeps one peer dialled."""
+    """Maintains the outgoing stream to one peer, reconnecting as needed."""
 
     def __init__(self, streams: RaftStreams, loop: asyncio.AbstractEventLoop, address: PeerAddress) -> None:
         self.address = address
@@ -238,34 +237,34 @@ class _Outgoing:
         self._streams = streams
         self._loop = loop
         self._backoff = streams.new_backoff()
-        self._dialling: asyncio.Task[None] | None = None
+        self._dialing: asyncio.Task[None] | None = None
         self._retry: asyncio.TimerHandle | None = None
         self._opened_s: float | None = None
         self._stopped = False
 
     def dial(self) -> None:
         self._retry = None
-        self._dialling = self._loop.create_task(self._dial())
+        self._dialing = self._loop.create_task(self._dial())
 
     def stop(self) -> None:
         self._stopped = True
         if self._retry is not None:
             self._retry.cancel()
-        if self._dialling is not None:
-            self._dialling.cancel()
+        if self._dialing is not None:
+            self._dialing.cancel()
         if self.link is not None:
-            self.link.close("not a peer any more")
+            self.link.close("the node is no longer a peer")
 
     async def _dial(self) -> None:
         peering = self._streams.peering
         try:
             async with asyncio.timeout(peering.limits.connect_timeout_s):
                 sock = await connect(self._loop, self.address, KIND_RAFT)
-        except OSError as error:  # TimeoutError is one
-            self._failed(str(error) or "no answer in time")
+        except OSError as error:  # includes TimeoutError
+            self._failed(str(error) or "connection timed out")
             return
         finally:
-            self._dialling = None
+            self._dialing = None
         self.link = Link(
             self._loop,
             sock,
@@ -273,7 +272,7 @@ class _Outgoing:
             peering,
             self._streams.counters,
             where=self.address.where,
-            dialled=self.address.node_id,
+            dialed=self.address.node_id,
         )
         self.link.start()
 
@@ -286,7 +285,7 @@ class _Outgoing:
         if not self._stopped:
             self._retry = self._loop.call_later(wait_s(), self.dial)
 
-    def greeted(self, link: Link, greeted: Greeted) -> Refusal | None:
+    def authenticated(self, link: Link, peer: AdmittedPeer) -> Rejection | None:
         return None
 
     def opened(self, link: Link) -> None:
@@ -294,16 +293,16 @@ class _Outgoing:
         self._streams.outgoing_opened(self, link)
 
     def received(self, link: Link, payload: bytes) -> None:
-        """Ignore what an accepting side sends: this release sends nothing, and a newer one may say more."""
+        """Ignore frames from the acceptor: this release sends none, but a newer one may."""
 
-    def closed(self, link: Link, why: Closed) -> None:
+    def closed(self, link: Link, reason: CloseReason) -> None:
         opened_s, self._opened_s = self._opened_s, None
         self.link = None
         if opened_s is None:
             if not self._stopped:
-                self._failed(why.detail)
+                self._failed(reason.detail)
         else:
-            if self._loop.time() - opened_s >= _HELD_S:
+            if self._loop.time() - opened_s >= _STABLE_S:
                 self._backoff.succeeded()
             self._dial_later(self._backoff.broke)
-        self._streams.outgoing_closed(self, link, why, was_open=opened_s is not None)
+        self._streams.outgoing_closed(self, link, reason, was_open=opened_s is not None)

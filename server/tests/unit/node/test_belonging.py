@@ -14,7 +14,7 @@ from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.belonging import Belonging
 from themis_server.peer import Counters, Identity
-from themis_server.peer.hello import Greeting, Refused, encode_hello
+from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode_hello
 
 ME = Identity("prod", "a", 1, "1" * 32, 1, "0.1.0", "the id of this cluster")
 
@@ -31,10 +31,10 @@ class Alone:
     def second(self, *greetings: Identity) -> bool:
         """Let a second pass with these greetings; tell whether the node is estranged then."""
         for other in greetings:
-            greeting = Greeting(ME, certificate=None, secured=False, expected=None, admit=None)
-            verdict = greeting.judge(encode_hello(other))
-            assert isinstance(verdict, Refused)
-            self.counters.refuse(verdict.refusal.code)
+            greeting = HandshakeValidator(ME, certificate=None, secured=False, expected=None, admit=None)
+            verdict = greeting.validate(encode_hello(other))
+            assert isinstance(verdict, FailedHandshake)
+            self.counters.count_rejection(verdict.rejection.code)
         self.clock.advance(1)
         return self.belonging.estranged() is not None
 

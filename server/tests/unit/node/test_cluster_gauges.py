@@ -120,7 +120,7 @@ def test_every_metric_of_the_cluster_is_shown(world: World) -> None:
     world.views[0] = view(0, leader=2)
     world.views[0].fresh_at_s = 999.0
     world.survey = Survey(behind={2: 0}, unapplied={0: 0})
-    world.port.counters.refuse("unknown_node")
+    world.port.counters.count_rejection("unknown_node")
 
     shown = {name.partition("{")[0] for name in world.look()}
 
@@ -265,10 +265,10 @@ def test_learners_do_not_count_for_a_majority(world: World) -> None:
 def test_both_loops_of_the_peer_port_are_added_up(world: World) -> None:
     world.port.connected = {2, 99}
     for counters in (world.port.counters, world.port.stream_counters):
-        counters.refuse("unknown_node")
+        counters.count_rejection("unknown_node")
         counters.bad_frames += 1
         counters.bytes_in += 100
-    world.port.stream_counters.refused_by_peer("removed_node")
+    world.port.stream_counters.count_rejection_by_peer("removed_node")
 
     shown = world.look()
 

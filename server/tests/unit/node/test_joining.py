@@ -14,9 +14,9 @@ from themis_server.errors import StartRefusedError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.join import JoinResponse
 from themis_server.node import joining
-from themis_server.peer import PeerAddress, PeerCalls, PeerRefused, PeerUnreachable, Refusal
+from themis_server.peer import PeerAddress, PeerCalls, PeerRefused, PeerUnreachable, Rejection
 
-ITSELF = PeerUnreachable("refused", Refusal("duplicate_node", "node-4 was connected to itself"))
+ITSELF = PeerUnreachable("refused", Rejection("duplicate_node", "node-4 was connected to itself"))
 NO_TOKEN = PeerRefused("join_token_invalid", "the join token is not known", {})
 ADMITTED = JoinResponse(topologies.encode(topologies.initial(node(1), 1, 1)))
 

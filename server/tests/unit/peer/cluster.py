@@ -14,7 +14,7 @@ from themis_server.peer import (
     KIND_BULK,
     KIND_CALLS,
     KIND_RAFT,
-    SPOKEN,
+    SUPPORTED_VERSIONS,
     Counters,
     Identity,
     PeerAddress,
@@ -24,7 +24,7 @@ from themis_server.peer import (
     PeerListener,
     PeerService,
     RaftStreams,
-    Refusal,
+    Rejection,
     Roster,
     Route,
     Versions,
@@ -77,9 +77,9 @@ class PeerNode:
     cluster_id: str = ""
     instance: str = instance_of(1)
     epoch: int = 1
-    refusals: dict[str, Refusal] = field(default_factory=dict)
+    refusals: dict[str, Rejection] = field(default_factory=dict)
     """By node id: whom `admit` refuses."""
-    versions: Versions = SPOKEN
+    versions: Versions = SUPPORTED_VERSIONS
 
     def __post_init__(self) -> None:
         self.events: list[tuple[str, str]] = []
@@ -114,7 +114,7 @@ class PeerNode:
             self.cluster_id,
         )
 
-    def admit(self, other: Identity) -> Refusal | None:
+    def admit(self, other: Identity) -> Rejection | None:
         return self.refusals.get(other.node_id)
 
     def on_connected(self, peer: int, version: int) -> None:

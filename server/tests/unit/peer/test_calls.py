@@ -16,7 +16,7 @@ from themis_server.peer import (
     PeerLost,
     PeerRefused,
     PeerUnreachable,
-    Refusal,
+    Rejection,
 )
 
 
@@ -114,7 +114,7 @@ async def test_an_answer_that_does_not_come_is_lost_and_the_handler_is_told(cert
 
         b.handlers.update({"t.slow": slow, "t.echo": echo})
         await a.calls.call(b.address, "t.echo", b"")  # connected: the time of the next call is the handler's
-        with pytest.raises(PeerLost, match=r"in time|too long"):
+        with pytest.raises(PeerLost, match=r"in time|timed out"):
             await a.calls.call(b.address, "t.slow", b"", timeout_s=0.1)
         await asyncio.wait_for(cancelled.wait(), 5)
 
@@ -159,10 +159,10 @@ async def test_a_host_that_never_answers_is_unreachable_in_the_time_of_the_call(
     ):
         where = patient.address._replace(node_id="b", port=mute.getsockname()[1])
         began_s = time.monotonic()
-        with pytest.raises(PeerUnreachable, match="in time"):
+        with pytest.raises(PeerUnreachable, match="timed out connecting"):
             await patient.calls.call(where, "t.echo", b"", timeout_s=0.1)
         assert time.monotonic() - began_s < 30, "it took the time of a connection"
-        with pytest.raises(PeerUnreachable, match="no greeting in"):
+        with pytest.raises(PeerUnreachable, match="handshake timed out"):
             await hasty.calls.call(where, "t.echo", b"", timeout_s=60)
     mute.close()
 
@@ -174,7 +174,7 @@ async def test_a_connection_that_breaks_loses_what_was_sent(certs: Certificates)
         under_way = asyncio.create_task(a.calls.call(b.address, "t.slow", b""))
         await until(lambda: any(served.tasks for served in b.service._served.values()))
         await b.stop()
-        with pytest.raises(PeerLost, match="before it answered"):
+        with pytest.raises(PeerLost, match="before it responded"):
             await under_way
         assert a.call_counters.calls_lost == 1
 
@@ -282,8 +282,8 @@ async def test_an_answer_too_large_for_a_frame_is_a_failure(certs: Certificates)
 
 async def test_who_is_unknown_may_ask_to_join_and_nothing_else(certs: Certificates) -> None:
     async with PeerNode("new", certs.tls("new")) as new, PeerNode("b", certs.tls("b")) as b:
-        b.refusals["new"] = Refusal("unknown_node", "new is not in the topology")
-        new.refusals["b"] = Refusal("unknown_node", "this node knows nobody yet")
+        b.refusals["new"] = Rejection("unknown_node", "new is not in the topology")
+        new.refusals["b"] = Rejection("unknown_node", "this node knows nobody yet")
 
         async def join(identity: Identity, payload: bytes) -> bytes:
             del b.refusals[identity.node_id]
@@ -299,10 +299,10 @@ async def test_who_is_unknown_may_ask_to_join_and_nothing_else(certs: Certificat
 
 async def test_a_refused_greeting_says_why(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
-        b.refusals["a"] = Refusal("removed_node", "a was removed")
+        b.refusals["a"] = Rejection("removed_node", "a was removed")
         with pytest.raises(PeerUnreachable, match="a was removed") as caught:
             await a.calls.call(b.address, "t.echo", b"")
-        assert caught.value.refusal == Refusal("removed_node", "a was removed")
+        assert caught.value.rejection == Rejection("removed_node", "a was removed")
         assert a.call_counters.refused_by_peers == {"removed_node": 1}
         assert b.call_counters.refused == {"removed_node": 1}
 
@@ -313,7 +313,7 @@ async def test_nodes_that_are_removed_are_hung_up_on(certs: Certificates) -> Non
         await a.calls.call(b.address, "t.echo", b"")
         b.service.review()
         assert await a.calls.call(b.address, "t.echo", b"x") == b"x"
-        b.refusals["a"] = Refusal("removed_node", "a was removed")
+        b.refusals["a"] = Rejection("removed_node", "a was removed")
         b.service.review()
         await until(lambda: b.call_counters.connections == 0)
         with pytest.raises((PeerUnreachable, PeerLost)):
@@ -327,10 +327,10 @@ async def test_another_instance_is_noticed_whatever_it_connects_for(certs: Certi
         await until(lambda: a.streams.connected(b.raft_id))
         impostor = PeerNode("a", certs.tls("a"), instance=instance_of(2))
         async with impostor:
-            with pytest.raises(PeerUnreachable, match="is called a") as caught:
+            with pytest.raises(PeerUnreachable, match="node named a") as caught:
                 await impostor.calls.call(b.address, "t.echo", b"")
-        assert caught.value.refusal is not None
-        assert caught.value.refusal.code == "duplicate_node"
+        assert caught.value.rejection is not None
+        assert caught.value.rejection.code == "duplicate_node"
 
 
 async def test_a_stopping_node_ends_what_it_began_and_takes_nothing_new(certs: Certificates) -> None:

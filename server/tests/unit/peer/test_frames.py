@@ -19,12 +19,12 @@ def test_payloads_come_out_as_they_went_in_however_the_stream_is_cut(payloads: l
         at, turn = at + size, turn + 1
 
     assert found == payloads
-    assert reader.kept_bytes == 0
+    assert reader.buffered_bytes == 0
 
 
 def test_a_frame_beyond_the_limit_is_refused_by_its_header() -> None:
     assert FrameReader(10).feed(header(10) + bytes(10)) == [bytes(10)]
-    with pytest.raises(MalformedFrame, match="11 bytes, at most 10"):
+    with pytest.raises(MalformedFrame, match=r"11 bytes is too large \(limit 10"):
         FrameReader(10).feed(header(11))
     with pytest.raises(MalformedFrame):
         FrameReader(10).feed(b"\xff" * 4)
@@ -37,7 +37,7 @@ def test_what_is_kept_is_one_frame_at_most() -> None:
         reader.feed(header(999) + bytes(999) + header(1000) + bytes(3))
         reader.feed(bytes(997))
 
-    assert reader.kept_bytes == 0
+    assert reader.buffered_bytes == 0
 
 
 def test_frames_before_a_malformed_one_do_not_count() -> None:

@@ -7,14 +7,14 @@ from themis_server import ids
 from themis_server.peer.frames import MalformedFrame
 from themis_server.peer.hello import (
     Admit,
-    Greeted,
-    Greeting,
+    AdmittedPeer,
+    FailedHandshake,
+    HandshakeValidator,
     Hello,
-    Refusal,
-    Refused,
-    decode_greeting,
+    Rejection,
+    decode_handshake,
     encode_hello,
-    encode_refusal,
+    encode_rejection,
 )
 from themis_server.peer.identity import Identity
 from themis_server.security.names import CertificateName
@@ -46,20 +46,22 @@ def judge(
     expected: str | None = None,
     admit: Admit | None = lambda _: None,
     strangers: bool = False,
-) -> Greeted | Refused:
-    greeting = Greeting(own, certificate=certificate, secured=True, expected=expected, admit=admit, strangers=strangers)
-    return greeting.judge(payload)
+) -> AdmittedPeer | FailedHandshake:
+    greeting = HandshakeValidator(
+        own, certificate=certificate, secured=True, expected=expected, admit=admit, allow_joining=strangers
+    )
+    return greeting.validate(payload)
 
 
-def code_of(verdict: Greeted | Refused) -> str:
-    assert isinstance(verdict, Refused)
+def code_of(verdict: AdmittedPeer | FailedHandshake) -> str:
+    assert isinstance(verdict, FailedHandshake)
     assert not verdict.by_peer
-    return verdict.refusal.code
+    return verdict.rejection.code
 
 
 def test_a_node_of_the_cluster_is_greeted() -> None:
-    assert judge(encode_hello(identity())) == Greeted(identity(), 1, None)
-    assert isinstance(judge(encode_hello(identity()), expected="b"), Greeted)
+    assert judge(encode_hello(identity())) == AdmittedPeer(identity(), 1, None)
+    assert isinstance(judge(encode_hello(identity()), expected="b"), AdmittedPeer)
 
 
 @pytest.mark.parametrize(
@@ -83,7 +85,7 @@ def test_two_clusters_of_one_name_do_not_mix_once_both_know_who_they_are() -> No
 
     assert code_of(judge(encode_hello(identity(cluster_id="y")), own=own)) == "wrong_cluster_id"
     for known in ("", "x"):
-        assert isinstance(judge(encode_hello(identity(cluster_id=known)), own=own), Greeted)
+        assert isinstance(judge(encode_hello(identity(cluster_id=known)), own=own), AdmittedPeer)
 
 
 def test_the_node_that_was_dialled_must_answer() -> None:
@@ -96,7 +98,7 @@ def test_versions_must_overlap(low: int, high: int, fine: bool) -> None:
     verdict = judge(payload)
 
     if fine:
-        assert isinstance(verdict, Greeted)
+        assert isinstance(verdict, AdmittedPeer)
         assert verdict.version == 1
     else:
         assert code_of(verdict) == "version_unsupported"
@@ -106,30 +108,30 @@ def test_what_a_later_release_says_beside_it_is_passed_over() -> None:
     fields = [*msgspec.to_builtins(identity()), "later", 7]
     verdict = judge(b"H" + msgspec.msgpack.encode([1, 9, fields, {"later": True}]))
 
-    assert verdict == Greeted(identity(), 1, None)
+    assert verdict == AdmittedPeer(identity(), 1, None)
 
 
 @pytest.mark.parametrize("code", ["unknown_node", "stale_epoch", "removed_node"])
 def test_the_topology_has_the_last_word(code: str) -> None:
-    refusal = msgspec.convert([code, "because"], Refusal)
+    refusal = msgspec.convert([code, "because"], Rejection)
 
     assert code_of(judge(encode_hello(identity()), admit=lambda _: refusal)) == code
-    assert isinstance(judge(encode_hello(identity()), admit=None), Greeted)
+    assert isinstance(judge(encode_hello(identity()), admit=None), AdmittedPeer)
 
 
 def test_a_node_that_wants_to_join_is_let_in_as_a_stranger() -> None:
-    unknown, removed = Refusal("unknown_node", "who?"), Refusal("removed_node", "gone")
+    unknown, removed = Rejection("unknown_node", "who?"), Rejection("removed_node", "gone")
 
     verdict = judge(encode_hello(identity()), admit=lambda _: unknown, strangers=True)
-    assert isinstance(verdict, Greeted)
-    assert verdict.stranger == unknown
+    assert isinstance(verdict, AdmittedPeer)
+    assert verdict.non_member == unknown
     assert code_of(judge(encode_hello(identity()), admit=lambda _: removed, strangers=True)) == "removed_node"
 
 
 def test_a_refusal_reads_as_it_was_said() -> None:
-    refusal = Refusal("stale_epoch", "epoch 3, this node knows 9")
+    refusal = Rejection("stale_epoch", "epoch 3, this node knows 9")
 
-    assert judge(encode_refusal(refusal)) == Refused(refusal, by_peer=True)
+    assert judge(encode_rejection(refusal)) == FailedHandshake(refusal, by_peer=True)
 
 
 @pytest.mark.parametrize(
@@ -146,15 +148,17 @@ def test_a_refusal_reads_as_it_was_said() -> None:
 def test_only_the_node_that_was_dialled_can_say_that_this_one_was_removed(
     expected: str | None, certificate: CertificateName | None, believed: bool
 ) -> None:
-    removed, unknown = Refusal("removed_node", "a was removed"), Refusal("unknown_node", "who?")
+    removed, unknown = Rejection("removed_node", "a was removed"), Rejection("unknown_node", "who?")
 
-    verdict = judge(encode_refusal(removed), expected=expected, certificate=certificate)
+    verdict = judge(encode_rejection(removed), expected=expected, certificate=certificate)
 
     if believed:
-        assert verdict == Refused(removed, by_peer=True)
+        assert verdict == FailedHandshake(removed, by_peer=True)
     else:
         assert code_of(verdict) == "certificate_mismatch"
-    assert judge(encode_refusal(unknown), expected=expected, certificate=certificate) == Refused(unknown, by_peer=True)
+    assert judge(encode_rejection(unknown), expected=expected, certificate=certificate) == FailedHandshake(
+        unknown, by_peer=True
+    )
 
 
 @pytest.mark.parametrize(
@@ -180,13 +184,13 @@ def test_only_the_node_that_was_dialled_can_say_that_this_one_was_removed(
 )
 def test_what_is_no_greeting_is_malformed(payload: bytes) -> None:
     with pytest.raises(MalformedFrame):
-        decode_greeting(payload)
+        decode_handshake(payload)
 
 
 def test_a_newer_node_may_say_more() -> None:
     fields = [*msgspec.to_builtins(identity()), "something", 5]
 
-    read = decode_greeting(b"H" + msgspec.msgpack.encode([1, 2, fields, "more"]))
+    read = decode_handshake(b"H" + msgspec.msgpack.encode([1, 2, fields, "more"]))
 
     assert isinstance(read, Hello)
     assert read.identity == identity()

@@ -16,15 +16,15 @@ from server.tests.unit.peer.cluster import Certificates, PeerNode, connected, un
 from themis_server import ids
 from themis_server.peer import KIND_CALLS, KIND_RAFT, Identity, MalformedFrame, PeerLimits, link
 from themis_server.peer.frames import FrameReader, header
-from themis_server.peer.hello import Hello, Refusal, decode_greeting, encode_hello
+from themis_server.peer.hello import Hello, Rejection, decode_handshake, encode_hello
 from themis_server.peer.messages import (
-    Answer,
     Busy,
     Failure,
     FromAcceptor,
+    Response,
     decode_from_acceptor,
-    encode_answer,
     encode_call,
+    encode_response,
 )
 from themis_server.peer.sockets import preamble
 from themis_server.security import certificates
@@ -57,9 +57,9 @@ class Stranger:
             return cls(*await asyncio.open_connection(sock=sock))
         return cls(*await asyncio.open_connection(sock=sock, ssl=tls, server_hostname="anything"))
 
-    async def greeting(self) -> Hello | Refusal:
+    async def greeting(self) -> Hello | Rejection:
         size = int.from_bytes(await asyncio.wait_for(self.reader.readexactly(4), 10))
-        return decode_greeting(await asyncio.wait_for(self.reader.readexactly(size), 10))
+        return decode_handshake(await asyncio.wait_for(self.reader.readexactly(size), 10))
 
     async def answer(self) -> FromAcceptor:
         """Return what the node says to a call; pings are passed over."""
@@ -140,12 +140,12 @@ async def test_the_door_is_not_crowded(node: PeerNode, certs: Certificates) -> N
     idle = [await Stranger.dial(node, b"", None) for _ in range(20)]
     await until(lambda: node.counters.crowded_out == 14)
     assert node.listener is not None
-    assert node.listener.gate.waiting == 6
+    assert node.listener.limiter.waiting == 6
     for stranger in idle[6:]:
         assert await stranger.ended()
     for stranger in idle:
         stranger.close()
-    await until(lambda: node.listener is not None and node.listener.gate.waiting == 0)
+    await until(lambda: node.listener is not None and node.listener.limiter.waiting == 0)
 
 
 async def test_no_tls_and_no_certificate_and_one_of_another_authority_are_refused(
@@ -187,7 +187,7 @@ async def test_a_client_s_certificate_is_none_of_a_node(node: PeerNode, certs: C
     stranger.writer.write(framed(encode_hello(identity("ann"))))
 
     refusal = await stranger.greeting()
-    assert isinstance(refusal, Refusal)
+    assert isinstance(refusal, Rejection)
     assert refusal.code == "certificate_mismatch"
     assert node.counters.refused == {"certificate_mismatch": 1}
     stranger.close()
@@ -208,7 +208,7 @@ async def test_a_node_is_who_its_certificate_says(
     stranger.writer.write(framed(encode_hello(hello)))
 
     refusal = await stranger.greeting()
-    assert isinstance(refusal, Refusal)
+    assert isinstance(refusal, Rejection)
     assert refusal.code == code
     assert node.counters.refused == {code: 1}
     assert await stranger.ended()
@@ -226,7 +226,7 @@ async def test_a_certificate_of_another_cluster_is_refused(node: PeerNode, certs
         stranger = await Stranger.dial(node, preamble(KIND_CALLS), context)
         stranger.writer.write(framed(encode_hello(identity("x", cluster=cluster))))
         refusal = await stranger.greeting()
-        assert isinstance(refusal, Refusal)
+        assert isinstance(refusal, Rejection)
         assert refusal.code == code
         stranger.close()
 
@@ -236,17 +236,17 @@ async def test_a_refusal_can_be_read_to_its_end_before_the_node_hangs_up(monkeyp
     async with PeerNode("a", None, LIMITS) as node:
         stranger = await Stranger.dial(node, preamble(KIND_RAFT), None)
         stranger.writer.write(framed(encode_hello(identity("x", cluster="test"))) + bytes(100))
-        assert isinstance(await stranger.greeting(), Refusal)
+        assert isinstance(await stranger.greeting(), Rejection)
         assert await stranger.ended()
         assert node.listener is not None
-        assert node.listener.gate.waiting == 1, "it waits for the other side"
+        assert node.listener.limiter.waiting == 1, "it waits for the other side"
         stranger.close()
-        await until(lambda: node.listener is not None and node.listener.gate.waiting == 0)
+        await until(lambda: node.listener is not None and node.listener.limiter.waiting == 0)
 
 
 @pytest.mark.parametrize("code", ["unknown_node", "stale_epoch", "removed_node"])
 async def test_whom_the_topology_refuses_is_told_by_name(node: PeerNode, certs: Certificates, code: str) -> None:
-    node.refusals["x"] = msgspec.convert([code, "said the topology"], Refusal)
+    node.refusals["x"] = msgspec.convert([code, "said the topology"], Rejection)
     stranger = await Stranger.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
     stranger.writer.write(framed(encode_hello(identity("x"))))
 
@@ -284,7 +284,7 @@ CALL = encode_call(1, 60, "t.slow", b"")
         header((1 << 20) + 1),
         b"\xff\xff\xff\xff",
         framed(encode_hello(identity("x"))),
-        framed(encode_answer(1, b"")),
+        framed(encode_response(1, b"")),
         framed(CALL) + framed(CALL),
         framed(CALL[:5]),
     ],
@@ -351,10 +351,10 @@ async def test_who_reads_slowly_keeps_its_connection_and_nothing_more_is_begun_f
         answers = [await stranger.answer() for _ in range(asked)]
         stranger.writer.write(framed(encode_call(asked + 1, 60, "t.large", b"")))
 
-        assert {type(answer) for answer in answers[:-1]} == {Answer}
+        assert {type(answer) for answer in answers[:-1]} == {Response}
         assert answers[-1].id == asked
         assert isinstance(answers[-1], Busy)
-        assert await stranger.answer() == Answer(asked + 1, bytes(ANSWER_BYTES))
+        assert await stranger.answer() == Response(asked + 1, bytes(ANSWER_BYTES))
         stranger.close()
 
 
@@ -365,7 +365,7 @@ async def test_answers_that_come_all_at_once_are_no_more_than_may_wait(certs: Ce
         stranger.writer.write(b"".join(framed(encode_call(number, 60, "t.large", b"")) for number in range(1, 21)))
         answers = [await stranger.answer() for _ in range(20)]
 
-        assert [type(answer) for answer in answers] == [Answer] * 5 + [Failure] * 15
+        assert [type(answer) for answer in answers] == [Response] * 5 + [Failure] * 15
         stranger.close()
 
 
@@ -400,7 +400,7 @@ async def _answered(node: PeerNode, calls: int) -> None:
 
 async def test_an_acceptor_that_misbehaves_costs_the_dialler_a_connection(certs: Certificates) -> None:
     """The other way round: an answer to a call that was never made, an impossible greeting."""
-    answers = iter([framed(encode_answer(77, b"")), framed(b"A")])
+    answers = iter([framed(encode_response(77, b"")), framed(b"A")])
 
     async def serve(sock: socket.socket) -> None:
         reader, writer = await asyncio.open_connection(sock=sock)
@@ -476,12 +476,12 @@ async def test_mangled_streams_cost_a_connection_each_and_nothing_else() -> None
         async with PeerNode("good", None) as good:
             assert await good.calls.call(node.address, "t.echo", b"fine") == b"fine"
         await until(lambda: sum(each.connections for each in counted) == 0)
-        await until(lambda: node.listener is not None and node.listener.gate.waiting == 0)
+        await until(lambda: node.listener is not None and node.listener.limiter.waiting == 0)
         assert not node.roster._present
 
 
 async def test_a_flood_of_handshakes_is_closed_before_tls_begins_and_counted(certs: Certificates) -> None:
-    limits = PeerLimits(newcomers_per_address_burst=8, newcomers_per_address_per_s=0.001)
+    limits = PeerLimits(connects_per_address_burst=8, connects_per_address_per_s=0.001)
     async with PeerNode("a", certs.tls("a"), limits) as flooded:
         strangers = [await Stranger.dial(flooded, b"", None) for _ in range(30)]
         await until(lambda: flooded.counters.too_fast == 22)

@@ -5,27 +5,27 @@ import pytest
 from themis_server.peer.errors import PeerRefused
 from themis_server.peer.frames import MalformedFrame
 from themis_server.peer.messages import (
-    Answer,
     Busy,
     Call,
     Cancel,
     Error,
     Failure,
+    Response,
     decode_from_acceptor,
-    decode_from_dialler,
-    encode_answer,
+    decode_from_dialer,
     encode_busy,
     encode_call,
     encode_cancel,
     encode_error,
     encode_failure,
+    encode_response,
 )
 
 
 def test_messages_read_as_they_were_said() -> None:
-    assert decode_from_dialler(encode_call(7, 2.5, "shard.read", b"x")) == Call(7, 2500, "shard.read", b"x")
-    assert decode_from_dialler(encode_cancel(7)) == Cancel(7)
-    assert decode_from_acceptor(encode_answer(7, b"")) == Answer(7, b"")
+    assert decode_from_dialer(encode_call(7, 2.5, "shard.read", b"x")) == Call(7, 2500, "shard.read", b"x")
+    assert decode_from_dialer(encode_cancel(7)) == Cancel(7)
+    assert decode_from_acceptor(encode_response(7, b"")) == Response(7, b"")
     assert decode_from_acceptor(encode_failure(7, "ü" * 3000)) == Failure(7, "ü" * 2000)
     assert decode_from_acceptor(encode_busy(7, "full")) == Busy(7, "full")
     fields: dict[str, object] = {"version": 3, "allowed": ["a"], "owner": None}
@@ -41,14 +41,14 @@ def test_a_field_that_cannot_be_sent_goes_as_its_text() -> None:
 
 def test_a_time_out_is_a_positive_number_of_milliseconds() -> None:
     for timeout_s, expected_ms in ((-1.0, 1), (0.0001, 1), (1e9, (1 << 32) - 1)):
-        call = decode_from_dialler(encode_call(1, timeout_s, "a.b", b""))
+        call = decode_from_dialer(encode_call(1, timeout_s, "a.b", b""))
         assert isinstance(call, Call)
         assert call.timeout_ms == expected_ms
 
 
 @pytest.mark.parametrize("method", ["", "read", "Shard.read", "shard.", "shard.read ", "a." + "b" * 255, "a.ü"])
 def test_no_method_has_such_a_name(method: str) -> None:
-    with pytest.raises(ValueError, match="no method"):
+    with pytest.raises(ValueError, match="invalid method name"):
         encode_call(1, 1, method, b"")
 
 
@@ -73,7 +73,7 @@ GOOD = encode_call(7, 2.5, "shard.read", b"")
 )
 def test_malformed_calls(frame: bytes) -> None:
     with pytest.raises(MalformedFrame):
-        decode_from_dialler(frame)
+        decode_from_dialer(frame)
 
 
 @pytest.mark.parametrize(

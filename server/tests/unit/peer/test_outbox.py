@@ -24,7 +24,7 @@ def test_what_goes_in_comes_out_in_order_and_is_counted(sizes: list[int], takes:
         taken = min(takes[turn % len(takes)], len(chunk))
         assert written + len(chunk) == outbox.attempted_bytes
         found += reader.feed(bytes(chunk[:taken]))
-        outbox.took(taken)
+        outbox.consume(taken)
         written, turn = written + taken, turn + 1
         assert outbox.queued_bytes == outbox.enqueued_bytes - written
 

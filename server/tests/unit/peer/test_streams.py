@@ -12,7 +12,7 @@ import uvloop
 
 from server.tests.unit.peer.cluster import WAIT_S, Certificates, PeerNode, connected, instance_of, until
 from themis_server.ids import raft_id
-from themis_server.peer import MalformedFrame, PeerAddress, PeerLimits, Refusal, watch
+from themis_server.peer import MalformedFrame, PeerAddress, PeerLimits, Rejection, keepalive
 
 
 @pytest.fixture(params=["tls", "plain"])
@@ -23,7 +23,7 @@ def secured(request: pytest.FixtureRequest) -> bool:
 @pytest.fixture
 def quick(monkeypatch: pytest.MonkeyPatch) -> PeerLimits:
     """Limits that are a tenth of a node's; so is the time after which a loop counts as blocked."""
-    monkeypatch.setattr(watch, "_LATE_S", watch._LATE_S / 10)
+    monkeypatch.setattr(keepalive, "_LATE_S", keepalive._LATE_S / 10)
     limits = PeerLimits()
     return PeerLimits(ping_s=limits.ping_s / 10, silence_s=limits.silence_s / 10)
 
@@ -248,7 +248,7 @@ async def test_a_node_does_not_talk_to_itself(certs: Certificates) -> None:
 async def test_peers_that_are_none_any_more_are_dropped(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
         await connected(a, b)
-        a.refusals["b"] = Refusal("removed_node", "b was removed")
+        a.refusals["b"] = Rejection("removed_node", "b was removed")
         a.streams.set_peers({})
         await until(lambda: a.counters.connections == 0)
         await until(lambda: b.counters.refused_by_peers.get("removed_node", 0) >= 1, "the refusal")
@@ -259,7 +259,7 @@ async def test_peers_that_are_none_any_more_are_dropped(certs: Certificates) -> 
 
 async def test_another_node_at_a_member_s_address_cannot_say_that_this_one_was_removed(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("c", certs.tls("c")) as c:
-        c.refusals["a"] = Refusal("removed_node", "a was removed")
+        c.refusals["a"] = Rejection("removed_node", "a was removed")
         a.streams.set_peers({raft_id("b"): PeerAddress("b", raft_id("b"), "127.0.0.1", c.port)})
         await until(lambda: a.counters.refused.get("certificate_mismatch", 0) >= 1)
 

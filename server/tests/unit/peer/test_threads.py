@@ -13,7 +13,7 @@ import uvloop
 
 from server.tests.unit.peer.cluster import WAIT_S, Certificates, PeerNode, until
 from themis_server.errors import StartRefusedError
-from themis_server.peer import KIND_BULK, KIND_CALLS, KIND_RAFT, Identity, PeerListener, Refusal, Route
+from themis_server.peer import KIND_BULK, KIND_CALLS, KIND_RAFT, Identity, PeerListener, Rejection, Route
 
 T = TypeVar("T")
 
@@ -85,7 +85,7 @@ async def test_each_kind_of_connection_is_served_on_its_loop(certs: Certificates
         assert served_by[:2] == [here, here]
         assert served_by[2] != here
         assert (node.counters.connections, node.call_counters.connections) == (1, 2)
-        assert listener.gate.waiting == 0
+        assert listener.limiter.waiting == 0
 
         await raft.run(listener.stop)
         await raft.run(node.streams.stop)
@@ -104,7 +104,7 @@ async def test_a_port_in_use_refuses_the_start(certs: Certificates) -> None:
 async def test_a_node_that_was_admitted_late_is_admitted(certs: Certificates) -> None:
     """Its streams are refused until the topology has it, and it keeps trying."""
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
-        b.refusals["a"] = Refusal("unknown_node", "not yet")
+        b.refusals["a"] = Rejection("unknown_node", "not yet")
         a.knows(b)
         await until(lambda: a.counters.refused_by_peers.get("unknown_node", 0) >= 2)
         b.refusals.clear()

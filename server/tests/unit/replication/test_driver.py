@@ -235,7 +235,7 @@ def test_a_state_that_lost_what_the_log_no_longer_holds_does_not_start() -> None
     compacted(node, sync_state=False)
     node.log.sync()
 
-    with pytest.raises(CorruptionError, match="the state has lost what the log no longer holds"):
+    with pytest.raises(CorruptionError, match="the entries in between are in neither the state nor the log"):
         node.crash()
 
 
@@ -243,7 +243,7 @@ def test_a_state_without_its_log_does_not_start() -> None:
     node = Turned()
     node.put(1)
 
-    with pytest.raises(CorruptionError, match=r"has applied entry \d+, but its log is gone"):
+    with pytest.raises(CorruptionError, match=r"has applied entry \d+, but its log is missing"):
         Turned(state=node.state)
 
 

@@ -224,7 +224,7 @@ def test_a_note_that_cannot_be_read_stops_the_start() -> None:
     write.put(keys.pending_install(GROUP), b"\xc1")
     at.log.write(write)
 
-    with pytest.raises(CorruptionError, match="note of an installation of group 3"):
+    with pytest.raises(CorruptionError, match="install record of group 3"):
         recover(at.log, at.state)
 
 

@@ -199,7 +199,7 @@ def test_an_answer_that_makes_no_sense_is_a_failure() -> None:
 
     wires.sender.on_response(b"\xc1")
 
-    assert "does not decode" in wires.sender.failure
+    assert "cannot decode" in wires.sender.failure
 
 
 def test_a_receiver_that_claims_too_much_gets_an_end_that_does_not_fit() -> None:

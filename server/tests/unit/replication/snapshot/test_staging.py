@@ -76,7 +76,7 @@ def test_a_chunk_out_of_turn_is_refused() -> None:
     at = Fixture()
     at.staging.add(at.chunk(0))
 
-    with pytest.raises(CorruptSnapshot, match="chunk 2 came where chunk 1 is needed"):
+    with pytest.raises(CorruptSnapshot, match="received chunk 2, expected chunk 1"):
         at.staging.add(at.chunk(2))
 
 
@@ -137,7 +137,7 @@ def test_keys_of_another_group_are_refused_whoever_sends_them() -> None:
     for group in (GROUP - 1, GROUP + 1, 0):
         for key in (keys.entity_prefix(group, 1) + bytes(16), keys.machine_state(group), keys.event(group, 1)):
             at = Fixture()
-            with pytest.raises(CorruptSnapshot, match="none of group"):
+            with pytest.raises(CorruptSnapshot, match="does not belong to group"):
                 at.staging.add(sealed(at.chunk(0), [(key, b"")]))
     at = Fixture()
     for key in (keys.TOPOLOGY_KEY, keys.metadata("topology"), b"", b"\xff\xff"):
@@ -177,7 +177,7 @@ def test_a_state_of_another_entry_than_announced_is_refused() -> None:
     older = pinned(at.sending)
     at.source = Source(older.view, at.pin.manifest, 500)
 
-    with pytest.raises(CorruptSnapshot, match="the state is that of entry 39 in term 2, announced as that of entry 40"):
+    with pytest.raises(CorruptSnapshot, match="at entry 39 in term 2, but the manifest announced entry 40"):
         at.add_all()
 
 
@@ -192,7 +192,7 @@ def test_a_state_without_its_machine_is_refused() -> None:
     at.add_all(without)
     totals.append(at.staging.totals)
 
-    with pytest.raises(CorruptSnapshot, match="machine is missing"):
+    with pytest.raises(CorruptSnapshot, match="machine record is missing"):
         at.staging.end(totals[0])
 
 
