@@ -1,10 +1,10 @@
-"""themis-native: one replica of one Raft group, as a batch-shaped value machine.
+"""themis-native: the server's compiled parts: a Raft replica, JSON attribute readers and vector search kernels.
 
 The consensus core is the crate ``raft`` 0.7 (tikv/raft-rs). This binding owns no thread, no clock, no
 socket and no file: messages and ticks go in, a `Ready` comes out, and the caller persists, sends and applies.
 The log since the last compaction lives in Rust memory; what `Ready` hands out is what must be on disk.
 
-One turn of a driver::
+One iteration of a driver::
 
     group.propose(batch) / group.step(messages) / group.tick()
     if group.has_ready():
@@ -96,10 +96,10 @@ class RaftError(Exception):
     """Base of everything this module raises on purpose."""
 
 class StepError(RaftError):
-    """Bytes that do not decode, or decode into something that cannot be (names the offence)."""
+    """Bytes that do not decode, or decode into an invalid value (the message says which)."""
 
 class ProposalDropped(RaftError):
-    """The group did not take it; nothing was appended, so it is safe to try again elsewhere or later."""
+    """The proposal was rejected. Nothing was appended, so it is safe to retry elsewhere or later."""
 
     accepted: int
     """How many items of the batch were appended. Always 0: a batch is taken whole or not at all."""
@@ -163,7 +163,7 @@ class Snapshot:
 
 @final
 class Ready:
-    """What one turn asks of the caller (frozen).
+    """The work that the caller must persist, send and apply (frozen).
 
     Persist `snapshot`, then `entries`, then `hard_state`, atomically in that order; then call `Group.advance`.
     """
@@ -179,9 +179,9 @@ class Ready:
         """
     @property
     def messages(self) -> list[tuple[int, bytes]]:
-        """(to, encoded message) that may go out at once.
+        """(to, encoded message) that may be sent at once.
 
-        Drop what goes to a node that nobody knows: a forged sender was answered.
+        Drop messages to unknown nodes: they are responses to a forged sender.
         """
     @property
     def persisted_messages(self) -> list[tuple[int, bytes]]:
@@ -255,7 +255,7 @@ class Progress:
 
 @final
 class Status:
-    """A group seen from outside, for metrics and debugging (frozen)."""
+    """The status of a group, for metrics and debugging (frozen)."""
 
     @property
     def node_id(self) -> int: ...
@@ -299,7 +299,7 @@ class Status:
 
 @final
 class Group:
-    """One replica of one Raft group. Never blocks, never calls back, never panics across the border."""
+    """One replica of one Raft group. Never blocks, never calls back, never panics into Python."""
 
     def __new__(
         cls,
@@ -328,7 +328,7 @@ class Group:
         """Start a replica, new or from what was persisted.
 
         Membership comes as `voters` and `learners` (a new group: give every replica the same), or as `conf_state`
-        (encoded; a restart: the one in force at `applied`). Without any, the replica waits to be added, and starts
+        (encoded; a restart: the one active at `applied`). Without any, the replica waits to be added, and starts
         from a snapshot: the membership a group began with is not in its log, so it takes no entries before.
 
         So that there always is a snapshot to ask for, begin a new group after an index, on all its replicas alike:
@@ -358,7 +358,7 @@ class Group:
             pre_vote: Ask before raising the term, so that a replica that was cut off does not disturb.
             check_quorum: A leader that does not hear a quorum for an election timeout steps down.
             eager_commit: A leader sends every follower a message as soon as the log is committed further. Without it
-                they learn it from the next message that is sent anyway; call `tell_commit` for those it is too long to.
+                they learn it from the next message that is sent anyway; call `tell_commit` if that would take too long.
             election_timeout_ticks: See `set_election_timeout`.
 
         Raises:
@@ -369,11 +369,11 @@ class Group:
 
     # -- time and elections -------------------------------------------------------------------------------------
     def tick(self) -> bool:
-        """Let one tick pass. True: `has_ready` has probably become true."""
+        """Advance the logical clock by one tick. True: `has_ready` has probably become true."""
     def hear_leader(self) -> bool:
-        """Begin the wait for a sign of the leader anew, as its heartbeat would; false: this replica follows nobody.
+        """Reset the election timer as a leader heartbeat would; False if this replica has no leader.
 
-        From now on it takes part in no election for `election_ticks`, except one that the leader itself asks for.
+        The replica then takes part in no election for `election_ticks`, except for a leadership transfer.
         """
     def campaign(self) -> None:
         """Start an election now. A sole voter wins it at once, whatever `pre_vote` says.
@@ -382,7 +382,7 @@ class Group:
         persisted yet; (`not_member`) when this replica has no vote.
         """
     def set_election_timeout(self, ticks: int | None) -> None:
-        """Fix every coming wait for a leader, in [election_ticks, 2 * election_ticks); None: draw at random again."""
+        """Fix the election timeout, in [election_ticks, 2 * election_ticks); None restores randomized timeouts."""
     def transfer_leader(self, to: int) -> None:
         """Begin to hand leadership to voter `to`.
 
@@ -398,21 +398,21 @@ class Group:
         An empty batch appends nothing. Raises `ProposalDropped`; then nothing was appended.
         """
     def step(self, messages: Sequence[bytes]) -> list[str | None]:
-        """Take messages from peers, in order. For each: None, or why it was refused.
+        """Process messages from peers, in order. For each: None, or the reason why it was rejected.
 
-        Whatever the bytes are, this neither raises nor harms the group: what does not decode, is not addressed to
-        this replica, is no peer's business to send, or contradicts what Raft allows in the present state is refused.
+        No input raises or harms the group. A message is rejected if it does not decode, is not addressed to this
+        replica, is not one that a peer may send, or violates Raft's rules in the current state.
         """
     def tell_commit(self, index: int) -> bool:
-        """On the leader: have every follower told (by the next `ready`) that the log is committed up to `index`.
+        """On the leader: make the next `ready` inform every follower that the log is committed up to `index`.
 
-        Returns False, and does nothing, if messages that went out already told them all, or it does not lead. A
-        follower that a read is answered to is told by itself.
+        Returns False, and does nothing, if earlier messages already informed all of them or this replica does not lead.
+        A follower that is sent a read index is informed automatically.
         """
     def read_index(self, context: bytes) -> None:
         """Ask for a linearizable read; the answer comes as a `Ready.read_states` item with the same context.
 
-        Part of a general binding of Raft; the server proves its reads otherwise, for all groups at once (ADR 0029).
+        Part of a general binding of Raft; the server batches its own ReadIndex across all groups (ADR 0029).
 
         The context must be unique among the reads under way (at most 1 KiB). A request may get lost with a message
         or a leader: ask again after a while. Works on a follower too (one message to the leader).
@@ -422,13 +422,13 @@ class Group:
 
     # -- work out -----------------------------------------------------------------------------------------------
     def has_ready(self) -> bool:
-        """True when `ready` has something to say. False while a Ready is out (until `advance`)."""
+        """True when `ready` has work to return. False while a Ready is outstanding (until `advance`)."""
     def ready(self) -> Ready:
-        """Take the work of this turn. Raises `RaftError` while the last Ready is not advanced."""
+        """Take the outstanding work. Raises `RaftError` while the last Ready is not advanced."""
     def advance(self) -> Advanced:
-        """Say that the last Ready is durable (and its snapshot, if any, installed). Raises `RaftError` without one."""
+        """Report that the last Ready is durable and its snapshot, if any, installed. Raises `RaftError` without one."""
     def applied_to(self, index: int) -> None:
-        """Say that committed entries up to index are applied. Raises `StorageError` when it never was handed out."""
+        """Report that entries up to index are applied. Raises `StorageError` if they were never handed out."""
 
     # -- membership ---------------------------------------------------------------------------------------------
     def propose_conf_change(
@@ -448,14 +448,14 @@ class Group:
         `conf_change_invalid` when the group could not make it (no voter left, already joint, not joint).
         """
     def apply_conf_change(self, kind: int, data: bytes) -> bytes:
-        """Put a committed membership change into force.
+        """Apply a committed membership change.
 
         Returns the encoded `ConfState`, to be persisted with the applied index.
         A leader that is no voter any more becomes a follower. Raises `StepError` when the data does not decode or the
         group cannot make the change; then nothing changed (every replica decides alike: skip the entry).
         """
     def conf_state(self) -> ConfState:
-        """The membership in force."""
+        """The active membership."""
 
     # -- snapshots and compaction -------------------------------------------------------------------------------
     def snapshot_requests(self) -> list[tuple[int, int]]:
@@ -472,9 +472,9 @@ class Group:
     def discard_snapshot(self) -> None:
         """Forget the snapshot that was provided (its files are about to go away)."""
     def report_snapshot(self, to: int, ok: bool) -> None:
-        """Say how sending a snapshot ended; until then nothing else is sent to that node."""
+        """Report the outcome of sending a snapshot; until then nothing else is sent to that node."""
     def report_unreachable(self, to: int) -> None:
-        """Say that the last message did not get through: back to probing that node."""
+        """Report that the last message was not delivered: the node goes back to the probe state."""
     def compact(self, index: int) -> tuple[int, int]:
         """Forget the entries up to index (applied, and no more needed on disk). Returns the log's start: (index, term).
 
@@ -484,9 +484,9 @@ class Group:
     def term_at(self, index: int) -> int:
         """The term of an entry. Raises `StorageError` outside [first_index - 1, last_index]."""
 
-    # -- looking ------------------------------------------------------------------------------------------------
+    # -- status -------------------------------------------------------------------------------------------------
     def status(self) -> Status:
-        """Everything at once; costs some microseconds."""
+        """The full status; costs a few microseconds."""
     @property
     def node_id(self) -> int: ...
     @property
@@ -519,10 +519,10 @@ class Group:
 
 @final
 class AttributeReader:
-    """Reads some attributes of stored entities (`themis_server.storage.values` says what they look like).
+    """Reads selected attributes of stored entities (in the format of `themis_server.storage.values`).
 
-    A value is what `decode` makes of its JSON; of a name that is there more than once, the last one counts. Only the
-    top level of a document is looked at, and what is not asked for is not checked: it must have been before.
+    A value is the result of `decode` on its JSON; of duplicate names the last counts. Only the top level of a document
+    is examined, and other attributes are not validated: the document must be valid.
     """
 
     def __new__(
@@ -531,50 +531,49 @@ class AttributeReader:
         decode: Callable[[bytes], Any] | None,
         otherwise: Callable[[bytes], Sequence[Any]],
     ) -> AttributeReader:
-        """Prepare.
+        """Create a reader.
 
         Args:
             names: The attributes, each once.
-            decode: Makes a value of JSON. It is only called for what is nested, escaped, out of the ordinary, or no
-                JSON. None: values are given as the JSON that they are written in, and as `null` where there is none.
-            otherwise: Returns the values, in the order of the names, of a stored entity that this reader does not know
-                the form of, whose names have escapes, or that is damaged; what it raises goes on to the caller.
+            decode: Decodes JSON. Called only for nested, escaped, unusual or invalid values. With None, values are
+                returned as raw JSON, and as `null` if absent.
+            otherwise: The fallback: returns the values, in the order of `names`, of a stored entity that has an unknown
+                format or escaped names, or is damaged. Its exceptions propagate to the caller.
         """
     def row(self, stored: bytes) -> tuple[Any, ...]:
         """Read one entity: a value for each name, None where there is none."""
     def scan(
         self, tests: Sequence[tuple[int, Callable[[Any], Any]]] = (), among: Sequence[tuple[int, Container[Any]]] = ()
     ) -> AttributeScan:
-        """Begin to read many.
+        """Start a scan over many entities.
 
         Args:
-            tests: Numbers of attributes, each with a function of its value. Entities with a value for which that is not
-                true may be left out, and most are if the attribute has few values.
-            among: Numbers of attributes, each with a container: almost all entities with a value that is not in it are
-                left out.
+            tests: (attribute number, predicate). Entities that fail a predicate may be dropped, and most are if the
+                attribute has few distinct values.
+            among: (attribute number, container). Almost all entities whose value is not in the container are dropped.
         """
 
 @final
 class AttributeScan:
-    """Reads attributes of many entities; what came before is used again. Belongs to one thread at a time."""
+    """Reads attributes of many entities, caching recurring values. One thread at a time."""
 
     def columns(self, stored: Iterable[bytes]) -> tuple[list[Any], ...]:
-        """Read the next ones: for each name a list of values, in the order of the entities."""
+        """Read a batch of entities: one list of values per name, in the order of the entities."""
 
 @final
 class DocumentWriter:
     """Writes stored entities as the JSON of documents, with `_key`, `_id` and `_rev` before what was stored.
 
-    A key is the uuid of an entity, or anything that ends with it. Raises `ValueError` for a document that is no object.
+    A key is the uuid of an entity, or anything that ends with it. Raises `ValueError` for a non-object document.
     """
 
     def __new__(cls, collection: str, opened: Callable[[bytes], tuple[int, str, int]]) -> DocumentWriter:
-        """Prepare.
+        """Create a writer.
 
         Args:
-            collection: Its name, which `_id` begins with.
-            opened: Returns the version, the name, and where the JSON begins, of a stored entity that this writer does
-                not know the form of; what it raises goes on to the caller.
+            collection: The collection name, the prefix of `_id`.
+            opened: The fallback for an unknown stored format: returns the entity's version, its name and the offset of
+                its JSON. Its exceptions propagate to the caller.
         """
     def one(self, key: bytes, stored: bytes) -> bytes:
         """Write one entity."""
@@ -583,47 +582,47 @@ class DocumentWriter:
 
 @final
 class EntryWriter:
-    """Says what a write changes in indexes over attributes whose values are neither nested, escaped nor very large."""
+    """Computes the index entries that a write changes, for values that are not nested, escaped or very large."""
 
     def __new__(cls, reader: AttributeReader, indexes: Sequence[tuple[bytes, Sequence[int], bool]]) -> EntryWriter:
-        """Prepare; of each index: what its keys begin with, the numbers of its attributes, and whether it is sparse."""
+        """Create a writer; each index is (key prefix, attribute numbers, whether it is sparse)."""
     def write(self, uuid: bytes, before: bytes | None, after: bytes | None, pending: dict[bytes, bytes | None]) -> bool:
-        """Note the keys that go (None) and come (empty), given an entity's stored forms.
+        """Add the deleted (None) and inserted (empty) index keys to `pending`, given an entity's stored forms.
 
-        Returns False, having noted nothing, if one of these or a value in it is of another kind.
+        Returns False, having added nothing, if a stored form or a value is not supported.
         """
 
 @final
 class Measure:
-    """Compares vectors with one, as exactly as floats allow: by `cosine`, `product` or `distance`."""
+    """Compares vectors with a query vector in full precision: by `cosine`, `product` or `distance`."""
 
     def __new__(cls, metric: str, to: list[float]) -> Measure:
         """Prepare; raises `ValueError` if `to` has anything but ints and floats."""
     def of(self, vector: list[Any]) -> float | None:
-        """Measure a vector; None if it is none of that dimension. The cosine of one without a length is NaN."""
+        """Score a vector; None if it is not a vector of that dimension. The cosine of a zero vector is NaN."""
     def of_json(self, text: bytes) -> float | None:
-        """Do the same, given valid JSON."""
+        """Like `of`, for valid JSON."""
 
 @final
 class Ranking:
-    """Scores with their numbers, taken out page by page: the greatest first.
+    """Incremental top-k over approximate scores: returns vector numbers page by page, the greatest scores first.
 
-    Scores that may be in the wrong order are on the same page, and a page has no order of its own. A page is
-    its numbers as unsigned integers of 4 bytes, in the byte order of the machine.
+    Scores that may be in the wrong order share a page, and a page is unordered. A page is an array of 32-bit unsigned
+    integers in native byte order.
     """
 
     def __new__(cls, first: int) -> Ranking:
-        """Begin without any; the first page has about `first`, and each about twice as many as the one before."""
+        """Create an empty ranking; the first page has about `first` items, and each further one twice as many."""
     def add(self, scores: npt.NDArray[np.float64], doubt: float) -> None:
-        """Take scores, numbered from 0. Those that differ by no more than `doubt` may be in the wrong order."""
+        """Add scores, numbered from 0. `doubt` is the error bound: closer scores may be in the wrong order."""
     def page(self) -> bytes:
-        """Take out the next ones; none at the end. With infinite doubt they are all, also those without a score."""
+        """Remove the next page; empty at the end. An infinite error bound returns everything, even NaN scores."""
     def nulls(self) -> bytes:
-        """Take out those whose scores are NaN, unless the doubt is infinite."""
+        """Remove the vectors whose scores are NaN, unless the error bound is infinite."""
 
 @final
 class Sieve:
-    """Says which vectors of a matrix may be wanted, by the values of their entities."""
+    """The pre-filter of a vector search: excludes vectors by the attribute values of their entities."""
 
     def __new__(
         cls,
@@ -632,24 +631,24 @@ class Sieve:
         untested: Iterable[int],
         gone: Iterable[int],
     ) -> Sieve:
-        """Prepare.
+        """Create a pre-filter.
 
         Args:
-            count: How many vectors there are.
-            tests: For each test the number of each vector's value; and a byte for each such number, 0 if it
-                fails. A number that has none passes.
-            untested: Places of vectors that pass whatever the tests say.
-            gone: Places of vectors that never pass.
+            count: The number of vectors.
+            tests: For each predicate, the dictionary code of each vector's value, and one byte per code, 0 if it fails.
+                A code beyond those bytes passes.
+            untested: Positions of vectors that pass regardless of the predicates.
+            gone: Positions of vectors that never pass.
         """
     def part(self, tried: int) -> float:
-        """Estimate which part of the vectors passes, from about so many."""
+        """Estimate the selectivity from a sample of about `tried` vectors."""
 
 @final
 class Matrix:
     """Vectors of one dimension, as 4 byte floats. The arrays are not copied."""
 
     def __new__(cls, vectors: npt.NDArray[np.float32], lengths: npt.NDArray[np.float32]) -> Matrix:
-        """Prepare; a length is NaN where there is no vector, and infinite where one cannot be rounded."""
+        """Wrap the arrays. A norm is NaN where there is no vector, and infinite where float32 cannot hold one."""
     def rank(
         self,
         ranking: Ranking,
@@ -660,21 +659,21 @@ class Matrix:
         first: int = 0,
         count_max: int = ...,
     ) -> int | None:
-        """Add vectors to a ranking, the nearest with the greatest score; return how many.
+        """Score vectors and add them to a ranking, the nearest with the greatest score; return how many.
 
         Args:
-            ranking: Takes them.
-            measure: What they are compared with, and how.
-            spans: From which places up to which; None: all.
-            sieve: Leaves some of them out.
-            first: The number of a vector is this, and its place.
-            count_max: If there are more, none is added and None returned.
+            ranking: Receives the scores.
+            measure: The query vector and the metric.
+            spans: The position ranges to score; None for all.
+            sieve: The pre-filter.
+            first: The offset added to a position to give the vector's number.
+            count_max: If more vectors qualify, none is added and None is returned.
         """
 
 def read_samples(text: bytes, count_max: int) -> tuple[list[bytes], list[int], list[tuple[str, list[Any]]]] | None:
-    """Read the valid JSON of series with one point each: the JSON of their tags, their times, and each field's values.
+    """Parse valid JSON of time series with one point each: their tags as JSON, their times, and each field's values.
 
-    None if they are none or more than `count_max`, differ in their fields, or have anything that is not simple.
+    None if there are no series or more than `count_max`, their fields differ, or a value is not simple.
     """
 
 def describe_message(data: bytes) -> str:

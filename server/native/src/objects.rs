@@ -1,13 +1,13 @@
-//! Python objects, or MemoryError: a query may have used up what it is allowed, and PyO3 panics where it can.
+//! Constructors of Python objects that raise MemoryError where PyO3 would panic: a query may hit its memory limit.
 
 use pyo3::exceptions::PyMemoryError;
 use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList, PyString, PyTuple};
 
-/// Make room: a `Vec` that cannot grow ends the process.
-pub fn reserve<T>(some: &mut Vec<T>, more: usize) -> PyResult<()> {
-    some.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
+/// Reserve capacity, or raise MemoryError: a `Vec` that fails to grow aborts the process.
+pub fn reserve<T>(items: &mut Vec<T>, more: usize) -> PyResult<()> {
+    items.try_reserve(more).map_err(|_| PyMemoryError::new_err(()))
 }
 
 pub fn integer(py: Python<'_>, value: i64) -> PyResult<Py<PyAny>> {
@@ -26,7 +26,7 @@ pub fn list(py: Python<'_>) -> PyResult<Bound<'_, PyList>> {
 }
 
 pub fn tuple<T>(py: Python<'_>, members: Vec<Py<T>>) -> PyResult<Bound<'_, PyTuple>> {
-    // SAFETY: as above, and it is a tuple. Nobody else has it yet, and each of its places takes over one reference.
+    // SAFETY: as above, and it is a tuple. It is not shared yet, and each of its slots takes over one reference.
     unsafe {
         let tuple = Bound::from_owned_ptr_or_err(py, ffi::PyTuple_New(members.len() as ffi::Py_ssize_t))?;
         for (at, member) in (0..).zip(members) {

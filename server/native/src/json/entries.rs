@@ -1,6 +1,6 @@
-//! `EntryWriter`: what a write changes in indexes over attributes with simple values.
+//! `EntryWriter`: the fast path of secondary index maintenance, for attributes with scalar values.
 //!
-//! The bytes of a value are those of `themis_server.indexes.secondary.key_encoding`, which also has them for all other values.
+//! The key encoding must match `themis_server.indexes.secondary.key_encoding`, which handles all other values.
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
@@ -12,7 +12,7 @@ use super::{AttributeReader, Document};
 const BYTES_MAX: usize = 1024;
 const SIGN: u64 = 1 << 63;
 
-/// What its keys begin with, the numbers of its attributes, and whether it is sparse.
+/// An index: its key prefix, its attribute numbers, and whether it is sparse.
 type Index = (Vec<u8>, Vec<usize>, bool);
 
 /// Writes the entries of some indexes of one collection.
@@ -28,12 +28,14 @@ impl EntryWriter {
     fn new(reader: Py<AttributeReader>, indexes: Vec<Index>) -> PyResult<Self> {
         let mut used = indexes.iter().flat_map(|(_, attributes, _)| attributes);
         if used.any(|&attribute| attribute >= reader.get().names.count()) {
-            return Err(PyValueError::new_err("an index is of an attribute that is not read"));
+            return Err(PyValueError::new_err(
+                "an index refers to an attribute that the reader does not read",
+            ));
         }
         Ok(EntryWriter { reader, indexes })
     }
 
-    /// Note the keys that go and come; false, and nothing noted, if a value is not simple.
+    /// Add the deleted and inserted keys to `pending`. Returns false, adding nothing, if a value is not simple.
     fn write(
         &self,
         uuid: &[u8],
@@ -41,14 +43,14 @@ impl EntryWriter {
         after: Option<&[u8]>,
         pending: &Bound<'_, PyDict>,
     ) -> PyResult<bool> {
-        let (Some(had), Some(has)) = (self.values(before), self.values(after)) else {
+        let (Some(old_values), Some(new_values)) = (self.values(before), self.values(after)) else {
             return Ok(false);
         };
         let py = pending.py();
         let (mut old, mut new) = (Vec::with_capacity(64), Vec::with_capacity(64));
         for index in &self.indexes {
-            key(index, &had, uuid, &mut old);
-            key(index, &has, uuid, &mut new);
+            key(index, &old_values, uuid, &mut old);
+            key(index, &new_values, uuid, &mut new);
             if old != new && !old.is_empty() {
                 pending.set_item(PyBytes::new(py, &old), py.None())?;
             }
@@ -61,7 +63,7 @@ impl EntryWriter {
 }
 
 impl EntryWriter {
-    /// Return the attributes of an entity, none if there is no entity; None if one is not simple.
+    /// Return an entity's attribute values (empty if there is no entity); None if one is not simple.
     fn values<'s>(&self, stored: Option<&'s [u8]>) -> Option<Vec<Literal<'s>>> {
         let Some(stored) = stored else {
             return Some(Vec::new());
@@ -76,7 +78,7 @@ impl EntryWriter {
     }
 }
 
-/// Make the key that an entity has in an index; it is empty if there is none.
+/// Build an entity's key in an index; empty if it has no entry.
 fn key((prefix, attributes, is_sparse): &Index, values: &[Literal<'_>], uuid: &[u8], key: &mut Vec<u8>) {
     key.clear();
     if values.is_empty() || (*is_sparse && attributes.iter().any(|&at| values[at] == Literal::Null)) {

@@ -1,11 +1,11 @@
-//! Where the document begins in the stored form of an entity: storage/values.py draws the headers.
+//! Parses the header of a stored entity. The formats are described in storage/values.py.
 
 const HEADER_BYTES: usize = 12;
 const PLAIN: u8 = 1;
 const SECTIONED: u8 = 2;
 const NAMED: u8 = 1;
 
-/// Return the document; None for a form that is rare, or not known here.
+/// Return the document; None for a rare or unknown format.
 #[inline(always)]
 pub fn document_of(stored: &[u8]) -> Option<&[u8]> {
     match *stored.first_chunk()? {
@@ -18,7 +18,7 @@ pub fn document_of(stored: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// What the stored form of an entity has.
+/// The parts of a stored entity.
 #[derive(Debug, PartialEq)]
 pub struct Entity<'s> {
     pub version: u64,
@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn others_are_not_and_neither_is_what_is_cut_off() {
+    fn unknown_and_truncated_formats_are_rejected() {
         for stored in [
             &b""[..],
             b"\x01",

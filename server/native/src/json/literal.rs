@@ -1,4 +1,4 @@
-//! Values that are made without a whole decoder: texts without escapes, and numbers as most are.
+//! Parses scalar JSON values without a full decoder: strings without escapes, and ordinary numbers.
 
 use std::str::from_utf8;
 
@@ -7,14 +7,14 @@ use pyo3::types::PyBool;
 
 use crate::objects;
 
-/// What a value says; borrowed from the text that it stands in.
+/// A scalar value, borrowed from the JSON text.
 #[derive(Debug, PartialEq)]
 pub enum Literal<'t> {
     Null,
     Bool(bool),
     Integer(i64),
     Float(f64),
-    /// What stands between the quotes, which may not be UTF-8.
+    /// The bytes between the quotes, not validated as UTF-8.
     Text(&'t [u8]),
 }
 
@@ -31,10 +31,10 @@ impl Literal<'_> {
     }
 }
 
-/// Digits that fit into 64 bits whatever they are.
+/// Any number with this many digits fits into 64 bits.
 const DIGITS_MAX: usize = 18;
 
-/// Read the text of a value; None if that is for a whole decoder to do, or to refuse.
+/// Parse a value; None if a full decoder must parse or reject it.
 pub fn read(text: &[u8]) -> Option<Literal<'_>> {
     match text {
         b"null" => Some(Literal::Null),
@@ -48,7 +48,7 @@ pub fn read(text: &[u8]) -> Option<Literal<'_>> {
     }
 }
 
-/// Read a number. Rust takes more forms than JSON has, so the form is checked first.
+/// Parse a number. Rust accepts more forms than JSON, so the syntax is checked first.
 fn number(text: &[u8]) -> Option<Literal<'_>> {
     let unsigned = text.strip_prefix(b"-").unwrap_or(text);
     let rest = after_digits(unsigned)?;
@@ -69,7 +69,7 @@ fn number(text: &[u8]) -> Option<Literal<'_>> {
     value.is_finite().then_some(Literal::Float(value))
 }
 
-/// Return what comes after some digits: one at least.
+/// Skip one or more digits and return the rest.
 fn after_digits(text: &[u8]) -> Option<&[u8]> {
     let count = text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     text.get(count..).filter(|_| count > 0)
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_plain_is_read() {
+    fn simple_scalars_are_parsed() {
         for (text, value) in [
             ("null", Literal::Null),
             ("false", Literal::Bool(false)),
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rest_is_left_to_others() {
+    fn other_input_falls_back() {
         for text in [
             "",
             "-",

@@ -1,20 +1,20 @@
-//! `AttributeReader`: some attributes of stored entities, read without decoding the rest.
+//! `AttributeReader`: reads selected attributes of stored entities without decoding the rest.
 //!
 //! ```text
-//! stored form -> header -> walk -> known: the object is there already
+//! stored form -> header -> walk -> value_cache: an existing object
 //!                  |        |        -> literal: a new object
-//!                  |        |                 -> `decode`, for what is nested, escaped or very large
-//!                  +--------+-> `otherwise`, for a whole entity that this reader is not made for
+//!                  |        |                 -> `decode`, for nested, escaped or very large values
+//!                  +--------+-> `otherwise`, the fallback for entities that this reader does not support
 //! ```
 
-mod eights;
 mod entries;
 mod header;
-mod known;
 mod literal;
 mod samples;
 mod scan;
 mod search;
+mod swar;
+mod value_cache;
 mod walk;
 mod writer;
 
@@ -37,18 +37,18 @@ pub use writer::DocumentWriter;
 pub struct AttributeReader {
     names: Names,
     search: Option<Search>,
-    /// None: values are given as they are written.
+    /// None: values are returned as raw JSON.
     decode: Option<Py<PyAny>>,
     otherwise: Py<PyAny>,
 }
 
-/// What is known of the document that is being read.
+/// The parse state of the current document.
 #[derive(Default)]
 struct Document {
-    /// Up to where nothing is nested; None if it takes a walk.
+    /// The length of the prefix without nesting; None if the document needs a walk.
     flat: Option<usize>,
     is_walked: bool,
-    /// Where the values stand, after a walk. A range is empty if there is none.
+    /// The byte range of each value, after a walk; empty if the attribute is absent.
     places: Vec<Range<usize>>,
 }
 
@@ -81,7 +81,7 @@ impl AttributeReader {
         objects::tuple(py, values)
     }
 
-    /// Begin to read many.
+    /// Start a scan over many entities.
     #[pyo3(signature = (tests = Vec::new(), among = Vec::new()))]
     fn scan(slf: Py<Self>, tests: Vec<(usize, Py<PyAny>)>, among: Vec<(usize, Py<PyAny>)>) -> PyResult<AttributeScan> {
         AttributeScan::new(slf, tests, among)
@@ -89,7 +89,7 @@ impl AttributeReader {
 }
 
 impl AttributeReader {
-    /// Begin to read an entity: return its text, None if it has to be read otherwise.
+    /// Start reading an entity: return its JSON, or None if it needs the fallback.
     #[inline(always)]
     fn open<'s>(&self, stored: &'s [u8], document: &mut Document) -> Option<&'s [u8]> {
         let text = header::document_of(stored)?;
@@ -98,7 +98,7 @@ impl AttributeReader {
         Some(text)
     }
 
-    /// Return where the value of an attribute stands; None if this entity has to be read otherwise.
+    /// Return the byte range of an attribute's value; None if the entity needs the fallback.
     #[inline(always)]
     fn place(&self, text: &[u8], document: &mut Document, attribute: usize) -> Option<Range<usize>> {
         if !document.is_walked {
@@ -123,7 +123,7 @@ impl AttributeReader {
         Ok(values)
     }
 
-    /// Make an object of the text of a value; there is none if the attribute is absent.
+    /// Build a Python object from a value's JSON, which is empty if the attribute is absent.
     fn make(&self, py: Python<'_>, text: &[u8]) -> PyResult<Py<PyAny>> {
         let Some(decode) = &self.decode else {
             return objects::bytes(py, if text.is_empty() { b"null" } else { text });

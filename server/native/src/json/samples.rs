@@ -1,4 +1,5 @@
-//! `read_samples`: one point of each of many series, as columns. A whole decoder makes five objects for each.
+//! `read_samples`: parses one point of each of many time series into columns. A full decoder would allocate five
+//! objects per point.
 //!
 //! ```text
 //! [{"tags": {"host": "a"}, "time": [7], "values": {"usage": [0.5]}}, ...]   ->   tags, times, {"usage": [0.5, ...]}
@@ -23,7 +24,7 @@ struct Samples<'t> {
 
 type Columns<'py> = (Vec<Bound<'py, PyBytes>>, Vec<i64>, Vec<(String, Vec<Py<PyAny>>)>);
 
-/// Read valid JSON; None if the series are too many, not alike, or in any way out of the ordinary.
+/// Parse valid JSON; None if there are too many series, their fields differ, or a value is not simple.
 #[pyfunction]
 pub fn read_samples<'py>(py: Python<'py>, text: &[u8], count_max: usize) -> PyResult<Option<Columns<'py>>> {
     let Some(found) = read(text, count_max) else {
@@ -63,7 +64,7 @@ impl<'t> Samples<'t> {
             };
             member.replace(&series[place]).is_none().then_some(())
         })?;
-        let Literal::Integer(time) = alone(time?)? else {
+        let Literal::Integer(time) = single_value(time?)? else {
             return None;
         };
         self.add_values(values?)?;
@@ -72,7 +73,7 @@ impl<'t> Samples<'t> {
         Some(())
     }
 
-    /// The first series says which fields there are; the others have each of them once, mostly in the same order.
+    /// The first series defines the fields; every other must have each once, usually in the same order.
     fn add_values(&mut self, values: &'t [u8]) -> Option<()> {
         let (before, mut count) = (self.times.len(), 0);
         members(values, |name, place| {
@@ -86,7 +87,7 @@ impl<'t> Samples<'t> {
                 known => known?,
             };
             let (_, column) = &mut self.fields[at];
-            column.push(alone(&values[place])?);
+            column.push(single_value(&values[place])?);
             count += 1;
             (column.len() == before + 1).then_some(())
         })?;
@@ -95,6 +96,6 @@ impl<'t> Samples<'t> {
 }
 
 /// Read an array of one simple value.
-fn alone(text: &[u8]) -> Option<Literal<'_>> {
+fn single_value(text: &[u8]) -> Option<Literal<'_>> {
     literal::read(text.strip_prefix(b"[")?.strip_suffix(b"]")?.trim_ascii())
 }

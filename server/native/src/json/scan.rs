@@ -1,40 +1,40 @@
-//! `AttributeScan`: columns of many entities, page by page, without those that fail a test.
+//! `AttributeScan`: reads many entities into columns, page by page, with predicate pushdown.
 //!
-//! A value that comes again is looked up. That is also when it is tested, and only once: of attributes with few values
-//! most entities are left out before Python sees them, and of others nothing is tested in vain. To look for a value in a
-//! container costs so little that it is done at once.
+//! Recurring values are cached, and a predicate is evaluated once, when a value first recurs. For low-cardinality
+//! attributes most failing entities are thus dropped before Python sees them, and high-cardinality attributes cost no
+//! evaluations. Set membership is so cheap that it is always tested.
 
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList, PyTuple};
 
-use super::known::{Key, Memory, Verdict};
+use super::value_cache::{Key, ValueCache, Verdict};
 use super::{AttributeReader, Document};
 use crate::objects;
 
-/// From so many entities on it pays to remember values.
-const MANY: usize = 256;
+/// The number of entities from which caching values pays off.
+const CACHE_THRESHOLD: usize = 256;
 
 /// Reads some attributes of many entities.
 #[pyclass(module = "themis_native")]
 pub struct AttributeScan {
     reader: Py<AttributeReader>,
     tests: Vec<(usize, Py<PyAny>)>,
-    /// Attributes, each with a container that has to have its value.
+    /// Attributes, each with a container that must contain its value.
     among: Vec<(usize, Py<PyAny>)>,
-    /// The attributes, those first that may leave an entity out.
+    /// The attributes, filtered ones first.
     order: Vec<usize>,
     /// How many entities were read.
     read: usize,
-    /// What is known of each attribute; empty at first.
-    memories: Vec<Memory>,
+    /// The value cache of each attribute; empty at first.
+    caches: Vec<ValueCache>,
     /// The values of one entity, in that order.
     row: Vec<Py<PyAny>>,
 }
 
 #[pymethods]
 impl AttributeScan {
-    /// Read the next ones.
+    /// Read the next batch of entities.
     fn columns<'py>(&mut self, stored: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyTuple>> {
         let py = stored.py();
         let reader = self.reader.clone_ref(py);
@@ -44,8 +44,8 @@ impl AttributeScan {
             let entity = entity?;
             let entity = entity.cast::<PyBytes>()?;
             self.read += 1;
-            if self.read == MANY {
-                self.memories = self.order.iter().map(|_| Memory::new()).collect::<PyResult<_>>()?;
+            if self.read == CACHE_THRESHOLD {
+                self.caches = self.order.iter().map(|_| ValueCache::new()).collect::<PyResult<_>>()?;
             }
             if !self.take(reader.get(), entity, &mut document, &columns)? {
                 let values = reader.get().read_otherwise(entity)?;
@@ -67,7 +67,9 @@ impl AttributeScan {
         let count = reader.get().names.count();
         let mut tested = among.iter().chain(&tests).map(|(attribute, _)| *attribute);
         if tested.any(|attribute| attribute >= count) {
-            return Err(PyValueError::new_err("a test is of an attribute that is not read"));
+            return Err(PyValueError::new_err(
+                "a test refers to an attribute that the reader does not read",
+            ));
         }
         let mut order: Vec<usize> = (0..count).collect();
         order.sort_by_key(|attribute| {
@@ -80,12 +82,12 @@ impl AttributeScan {
             among,
             order,
             read: 0,
-            memories: Vec::new(),
+            caches: Vec::new(),
             row: Vec::new(),
         })
     }
 
-    /// Add the values of an entity to the columns, unless one fails a test. False: it has to be read otherwise.
+    /// Append an entity's values to the columns, unless one fails a predicate. False: it needs the fallback.
     #[inline(always)]
     fn take(
         &mut self,
@@ -104,12 +106,12 @@ impl AttributeScan {
                 return Ok(false);
             };
             let make = || reader.make(py, &text[place.clone()]);
-            let value = match (self.memories.get_mut(*attribute), Key::of(text, &place)) {
-                (Some(memory), Some(key)) => {
+            let value = match (self.caches.get_mut(*attribute), Key::of(text, &place)) {
+                (Some(cache), Some(key)) => {
                     let tests = self.tests.iter().filter(|(tested, _)| tested == attribute);
                     let among = self.among.iter().filter(|(tested, _)| tested == attribute);
                     let among = among.map(|(_, container)| container);
-                    remembered(py, memory, key, make, tests.map(|(_, test)| test), among)?
+                    cached_value(py, cache, key, make, tests.map(|(_, test)| test), among)?
                 }
                 _ => Some(make()?),
             };
@@ -125,20 +127,20 @@ impl AttributeScan {
     }
 }
 
-/// Return a value that may have come before; None if it fails one of its tests.
+/// Return a value through the cache; None if it fails a predicate.
 #[inline(always)]
-fn remembered<'t>(
+fn cached_value<'t>(
     py: Python<'_>,
-    memory: &mut Memory,
+    cache: &mut ValueCache,
     key: Key,
     make: impl Fn() -> PyResult<Py<PyAny>>,
     tests: impl Iterator<Item = &'t Py<PyAny>>,
     mut among: impl Iterator<Item = &'t Py<PyAny>>,
 ) -> PyResult<Option<Py<PyAny>>> {
-    let Some(known) = memory.find(&key) else {
+    let Some(known) = cache.find(&key) else {
         let value = make()?;
         let is_there = is_among(py, &value, &mut among)?;
-        memory.add(key, value.clone_ref(py));
+        cache.add(key, value.clone_ref(py));
         return Ok(is_there.then_some(value));
     };
     if known.verdict == Verdict::Unknown {
@@ -151,7 +153,7 @@ fn remembered<'t>(
     Ok((known.verdict == Verdict::Passes).then(|| known.value.clone_ref(py)))
 }
 
-/// Whether all containers have a value. What cannot be looked for (an array) may be there.
+/// Whether all containers contain a value. An unhashable value (an array) passes.
 fn is_among<'t>(
     py: Python<'_>,
     value: &Py<PyAny>,

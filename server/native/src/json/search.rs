@@ -1,7 +1,7 @@
-//! A member found by its name, in a document without escapes: much faster than a walk over all of them.
+//! Finds a member by substring search in a document without escapes, which is much faster than walking all members.
 //!
-//! Without escapes a name in quotes stands nowhere but as a whole string. If it is there once, with a colon behind it and
-//! no bracket before it, it is the member. Everything else is left to the walk.
+//! Without escapes, a quoted name can only occur as a whole string. If it occurs once, followed by a colon and before
+//! any nested value, it is the member. All other cases are left to the walk.
 
 use std::ops::Range;
 
@@ -11,14 +11,14 @@ use super::walk::{after_blanks, behind, value_end};
 
 /// With more names than these a walk is faster.
 const NAMES_MAX: usize = 8;
-/// What may stand between two strings begins with one of these, and so must no name.
+/// The text between two strings starts with one of these, so a searched name must not.
 const BETWEEN: [char; 8] = [',', ':', ']', '}', ' ', '\t', '\n', '\r'];
 
 /// Names in quotes.
 pub struct Search(Vec<Finder<'static>>);
 
 impl Search {
-    /// Prepare; None if these names cannot be found so.
+    /// Build the searchers; None if substring search cannot find these names.
     pub fn new(names: &[String]) -> Option<Self> {
         let is_clear = |name: &String| !name.contains('"') && !name.starts_with(BETWEEN);
         if names.len() > NAMES_MAX || !names.iter().all(is_clear) {
@@ -28,8 +28,7 @@ impl Search {
         Some(Search(quoted.map(|name| Finder::new(&name).into_owned()).collect()))
     }
 
-    /// Return where the value of an attribute stands, and an empty range if there is none.
-    /// None: that takes a walk.
+    /// Return the byte range of an attribute's value, empty if it is absent; None if a walk is needed.
     #[inline(always)]
     pub fn find(&self, text: &[u8], flat: usize, attribute: usize) -> Option<Range<usize>> {
         let finder = self.0.get(attribute)?;
@@ -46,7 +45,7 @@ impl Search {
     }
 }
 
-/// Return up to where nothing in a document is nested; None if it has escapes, or is none.
+/// Return the length of a document's prefix without nesting; None if it has escapes or is not an object.
 #[inline(always)]
 pub fn flat(text: &[u8]) -> Option<usize> {
     let inner = text.strip_prefix(b"{")?.strip_suffix(b"}")?;

@@ -1,16 +1,16 @@
-//! Where the values of some members stand in a document: only its top level is looked at.
+//! Locates members of a JSON object by walking its top level.
 //!
-//! The document was checked when it was written, so what is skipped is not checked again. What this walk is not made
-//! for, as names with escapes, it leaves to a whole decoder; and so it does with what cannot be a document.
+//! The document was validated when it was written, so skipped values are not validated again. Unsupported input, such
+//! as escaped names, and invalid input are left to a full decoder.
 
 use std::ops::Range;
 
-use super::eights::{below, closing, equal, find, opening};
+use super::swar::{below, closing, equal, find, opening};
 
 /// The names of the members that are looked for.
 pub struct Names {
     names: Vec<Box<[u8]>>,
-    /// A bit for each length that one of them has; the last one for all that are longer.
+    /// A bitmap of the name lengths; the last bit stands for all longer ones.
     lengths: u64,
 }
 
@@ -38,8 +38,8 @@ impl Names {
     }
 }
 
-/// Note in `found`, for each name, where its last value stands; it stays as it is where there is none.
-/// None: this document is not for this walk.
+/// Store in `found` the byte range of each name's last value; entries of absent names are unchanged. None: the document
+/// is not supported.
 pub fn walk(text: &[u8], names: &Names, found: &mut [Range<usize>]) -> Option<()> {
     members(text, |name, value| {
         if let Some(place) = names.place(name) {
@@ -49,7 +49,7 @@ pub fn walk(text: &[u8], names: &Names, found: &mut [Range<usize>]) -> Option<()
     })
 }
 
-/// Tell of each member of an object its name, and where its value stands. None, also from `take`: give up.
+/// Call `take` with the name and value range of each member. Returns None if the input is unsupported or `take` does.
 #[inline(always)]
 pub fn members<'t>(text: &'t [u8], mut take: impl FnMut(&'t [u8], Range<usize>) -> Option<()>) -> Option<()> {
     let mut at = behind(text, 0, b'{')?;
@@ -110,7 +110,7 @@ fn nested_end(text: &[u8], mut at: usize) -> Option<usize> {
     Some(at)
 }
 
-/// Return what comes after `byte` and the blanks around it.
+/// Skip `byte` and the whitespace around it; return the next offset.
 #[inline(always)]
 pub fn behind(text: &[u8], at: usize, byte: u8) -> Option<usize> {
     let at = after_blanks(text, at);

@@ -1,4 +1,4 @@
-//! `DocumentWriter`: stored entities as the JSON that queries answer. What was stored is copied, never parsed.
+//! `DocumentWriter`: serializes stored entities as query results. The stored JSON is copied, never parsed.
 //!
 //! ```text
 //! {"age": 31}   ->   {"_key":"alice","_id":"users/alice","_rev":"7","age": 31}
@@ -16,7 +16,7 @@ use crate::objects::{self, reserve};
 
 const UUID_BYTES: usize = 16;
 const DIGITS: &[u8; 16] = b"0123456789abcdef";
-/// Room for all that is put before a document, but for the collection and a name.
+/// The maximum size of the system attributes, excluding the collection and the entity's name.
 const SYSTEM_BYTES_MAX: usize = 160;
 const ESCAPE_BYTES_MAX: usize = 6;
 
@@ -40,14 +40,14 @@ impl DocumentWriter {
         }
     }
 
-    /// Write one.
+    /// Write one entity.
     fn one(&self, key: &[u8], stored: &Bound<'_, PyBytes>) -> PyResult<Py<PyAny>> {
         let mut text = Vec::new();
         self.write(key, stored, &mut text)?;
         objects::bytes(stored.py(), &text)
     }
 
-    /// Write some, with commas between them.
+    /// Write several entities, separated by commas.
     fn joined(
         &self,
         py: Python<'_>,
@@ -73,7 +73,7 @@ impl DocumentWriter {
     fn write(&self, key: &[u8], stored: &Bound<'_, PyBytes>, text: &mut Vec<u8>) -> PyResult<()> {
         let uuid = key
             .last_chunk()
-            .ok_or_else(|| PyValueError::new_err("a key ends with a uuid"))?;
+            .ok_or_else(|| PyValueError::new_err("a key must end with a uuid"))?;
         if let Some(entity) = header::entity_of(stored.as_bytes()) {
             return write(&self.collection, uuid, &entity, text);
         }
@@ -90,7 +90,7 @@ impl DocumentWriter {
 fn write(collection: &[u8], uuid: &[u8; UUID_BYTES], entity: &Entity<'_>, text: &mut Vec<u8>) -> PyResult<()> {
     let document = entity.document;
     let Some([b'{', members @ ..]) = document.get(after_blanks(document, 0)..) else {
-        return Err(PyValueError::new_err("a stored document is no object"));
+        return Err(PyValueError::new_err("a stored document is not an object"));
     };
     let members = members.get(after_blanks(members, 0)..).unwrap_or_default();
     let before = SYSTEM_BYTES_MAX + collection.len() + 2 * ESCAPE_BYTES_MAX * entity.name.len();
@@ -98,7 +98,7 @@ fn write(collection: &[u8], uuid: &[u8; UUID_BYTES], entity: &Entity<'_>, text: 
     text.extend_from_slice(br#"{"_key":""#);
     let key_begins = text.len();
     if entity.name.is_empty() {
-        spell(uuid, text);
+        write_uuid(uuid, text);
     } else {
         escape(entity.name, text);
     }
@@ -115,7 +115,7 @@ fn write(collection: &[u8], uuid: &[u8; UUID_BYTES], entity: &Entity<'_>, text: 
     Ok(())
 }
 
-fn spell(uuid: &[u8; UUID_BYTES], text: &mut Vec<u8>) {
+fn write_uuid(uuid: &[u8; UUID_BYTES], text: &mut Vec<u8>) {
     for (at, byte) in uuid.iter().enumerate() {
         if matches!(at, 4 | 6 | 8 | 10) {
             text.push(b'-');

@@ -1,10 +1,10 @@
-//! The exceptions, and how refusals become them.
+//! The Python exceptions, and the conversion of a `Rejection` into one.
 
 use pyo3::create_exception;
 use pyo3::exceptions::{PyException, PyValueError};
 use pyo3::prelude::*;
 
-use crate::raft::refusal::Refusal;
+use crate::raft::rejection::Rejection;
 
 create_exception!(
     themis_native,
@@ -46,13 +46,13 @@ pub fn add_to(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add("Poisoned", py.get_type::<Poisoned>())
 }
 
-pub fn raise(py: Python<'_>, refusal: Refusal) -> PyErr {
-    match refusal {
-        Refusal::Step(detail) => StepError::new_err(detail),
-        Refusal::Storage(detail) => StorageError::new_err(detail),
-        Refusal::Value(detail) => PyValueError::new_err(detail),
-        Refusal::Order(detail) => RaftError::new_err(detail),
-        Refusal::Dropped(reason, detail) => {
+pub fn raise(py: Python<'_>, rejection: Rejection) -> PyErr {
+    match rejection {
+        Rejection::Step(detail) => StepError::new_err(detail),
+        Rejection::Storage(detail) => StorageError::new_err(detail),
+        Rejection::Value(detail) => PyValueError::new_err(detail),
+        Rejection::Order(detail) => RaftError::new_err(detail),
+        Rejection::Dropped(reason, detail) => {
             let error = ProposalDropped::new_err(format!("{reason}: {detail}"));
             let value = error.value(py);
             let set = value

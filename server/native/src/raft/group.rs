@@ -11,7 +11,7 @@ use crate::raft::errors::{self, Poisoned};
 use crate::raft::membership;
 use crate::raft::message::{decode_entry, kind_of_number};
 use crate::raft::panics;
-use crate::raft::refusal::{Outcome, Refusal};
+use crate::raft::rejection::{Outcome, Rejection};
 use crate::raft::replica::{Replica, Start};
 use crate::raft::status::Status;
 use crate::raft::values::{self, role_name, Advanced, ConfState, Ready};
@@ -24,12 +24,12 @@ pub struct Group {
 }
 
 impl Group {
-    /// Call the core. A panic kills the group: what the core holds is not to be trusted any more.
+    /// Call the core. A panic poisons the group, because the core's state can no longer be trusted.
     fn run<R>(&mut self, py: Python<'_>, call: impl FnOnce(&mut Replica) -> Outcome<R>) -> PyResult<R> {
         self.check_alive()?;
         let replica = &mut self.replica;
         match panics::catch(|| call(replica)) {
-            Ok(outcome) => outcome.map_err(|refusal| errors::raise(py, refusal)),
+            Ok(outcome) => outcome.map_err(|rejection| errors::raise(py, rejection)),
             Err(message) => {
                 self.poison = Some(message);
                 Err(self.check_alive().expect_err("just poisoned"))
@@ -37,8 +37,8 @@ impl Group {
         }
     }
 
-    /// Look at the core without calling into it.
-    fn look(&self) -> PyResult<&Replica> {
+    /// Read the replica's state without calling into the core.
+    fn live_replica(&self) -> PyResult<&Replica> {
         self.check_alive()?;
         Ok(&self.replica)
     }
@@ -123,7 +123,7 @@ impl Group {
         }
         let conf_state = match (conf_state, voters) {
             (Some(data), None) if learners.is_empty() => ConfState::parse(data)
-                .map_err(|refusal| errors::raise(py, refusal))?
+                .map_err(|rejection| errors::raise(py, rejection))?
                 .into_proto(),
             (Some(_), _) => return Err(PyValueError::new_err("conf_state excludes voters and learners")),
             (None, voters) => ConfStateProto {
@@ -140,7 +140,7 @@ impl Group {
             .iter()
             .map(|data| decode_entry(data.as_bytes()))
             .collect::<Outcome<Vec<_>>>()
-            .map_err(|refusal| errors::raise(py, refusal))?;
+            .map_err(|rejection| errors::raise(py, rejection))?;
         let start = Start {
             config: Config {
                 id: node_id,
@@ -171,17 +171,17 @@ impl Group {
         };
         match panics::catch(|| Replica::start(start)) {
             Ok(Ok(replica)) => Ok(Group { replica, poison: None }),
-            Ok(Err(refusal)) => Err(errors::raise(py, refusal)),
+            Ok(Err(rejection)) => Err(errors::raise(py, rejection)),
             Err(message) => Err(Poisoned::new_err(message)),
         }
     }
 
-    /// Let one tick pass.
+    /// Advance the logical clock by one tick.
     fn tick(&mut self, py: Python<'_>) -> PyResult<bool> {
         self.run(py, |replica| Ok(replica.tick()))
     }
 
-    /// Begin the wait for a sign of the leader anew, as its heartbeat does; false: this replica follows none.
+    /// Reset the election timer as a leader heartbeat does; false if this replica has no leader.
     fn hear_leader(&mut self, py: Python<'_>) -> PyResult<bool> {
         self.run(py, |replica| Ok(replica.hear_leader()))
     }
@@ -191,12 +191,12 @@ impl Group {
         self.run(py, Replica::campaign)
     }
 
-    /// Fix every coming wait for a leader; None: draw at random again.
+    /// Fix the election timeout; None restores randomized timeouts.
     fn set_election_timeout(&mut self, py: Python<'_>, ticks: Option<usize>) -> PyResult<()> {
         self.run(py, |replica| replica.set_election_timeout(ticks))
     }
 
-    /// Begin to hand leadership to a voter.
+    /// Start transferring leadership to a voter.
     fn transfer_leader(&mut self, py: Python<'_>, to: u64) -> PyResult<()> {
         self.run(py, |replica| replica.transfer_leader(to))
     }
@@ -209,7 +209,7 @@ impl Group {
         })
     }
 
-    /// Take messages from peers; for each None, or why it was refused.
+    /// Process messages from peers; for each, None or the reason why it was rejected.
     fn step(&mut self, py: Python<'_>, messages: &Bound<'_, PyAny>) -> PyResult<Vec<Option<String>>> {
         let messages = each_bytes(messages)?;
         self.run(py, |replica| {
@@ -220,7 +220,7 @@ impl Group {
         })
     }
 
-    /// Tell followers that do not know it, that the log is committed up to index; False if all were told.
+    /// Send the commit index to followers that have not been sent `index`; False if there are none.
     fn tell_commit(&mut self, py: Python<'_>, index: u64) -> PyResult<bool> {
         self.run(py, |replica| Ok(replica.tell_commit(index)))
     }
@@ -230,25 +230,25 @@ impl Group {
         self.run(py, |replica| replica.read_index(context))
     }
 
-    /// True when `ready` has something to say.
+    /// True when `ready` has work to return.
     fn has_ready(&self) -> PyResult<bool> {
-        Ok(self.look()?.has_ready())
+        Ok(self.live_replica()?.has_ready())
     }
 
-    /// Take the work of this turn.
+    /// Take the outstanding work.
     fn ready(&mut self, py: Python<'_>) -> PyResult<Ready> {
-        let turn = self.run(py, Replica::ready)?;
+        let batch = self.run(py, Replica::ready)?;
         let raft = &self.replica.raft;
-        Ready::new(py, &turn, raft.leader_id, raft.term, raft.state)
+        Ready::new(py, &batch, raft.leader_id, raft.term, raft.state)
     }
 
-    /// Say that the last Ready is durable.
+    /// Report that the last Ready is durable.
     fn advance(&mut self, py: Python<'_>) -> PyResult<Advanced> {
         let progressed = self.run(py, Replica::advance)?;
         Advanced::new(py, &progressed)
     }
 
-    /// Say that committed entries up to index are applied.
+    /// Report that committed entries up to index are applied.
     fn applied_to(&mut self, py: Python<'_>, index: u64) -> PyResult<()> {
         self.run(py, |replica| replica.applied_to(index))
     }
@@ -269,16 +269,16 @@ impl Group {
         })
     }
 
-    /// Put a committed membership change into force; returns the encoded ConfState.
+    /// Apply a committed membership change; returns the encoded ConfState.
     fn apply_conf_change<'py>(&mut self, py: Python<'py>, kind: u8, data: &[u8]) -> PyResult<Bound<'py, PyBytes>> {
         let kind = kind_of_number(kind).ok_or_else(|| PyValueError::new_err(format!("no entry kind {kind}")))?;
         let state = self.run(py, |replica| replica.apply_conf_change(kind, data))?;
         values::encode(py, &ConfState::new(state).into_proto())
     }
 
-    /// The membership in force.
+    /// The active membership.
     fn conf_state(&self) -> PyResult<ConfState> {
-        Ok(ConfState::new(self.look()?.raft.prs().conf().to_conf_state()))
+        Ok(ConfState::new(self.live_replica()?.raft.prs().conf().to_conf_state()))
     }
 
     /// (node, lowest useful index) of the replicas that wait for a snapshot; the call empties the list.
@@ -318,17 +318,17 @@ impl Group {
         })
     }
 
-    /// Say how sending a snapshot ended.
+    /// Report the outcome of sending a snapshot.
     fn report_snapshot(&mut self, py: Python<'_>, to: u64, ok: bool) -> PyResult<()> {
         self.run(py, |replica| replica.report(MessageType::MsgSnapStatus, to, !ok))
     }
 
-    /// Say that the last message did not get through.
+    /// Report that the last message was not delivered.
     fn report_unreachable(&mut self, py: Python<'_>, to: u64) -> PyResult<()> {
         self.run(py, |replica| replica.report(MessageType::MsgUnreachable, to, false))
     }
 
-    /// Forget the entries up to index; returns the log's start as (index, term).
+    /// Discard the entries up to index; returns the log's start as (index, term).
     fn compact(&mut self, py: Python<'_>, index: u64) -> PyResult<(u64, u64)> {
         self.run(py, |replica| replica.compact(index))
     }
@@ -338,75 +338,75 @@ impl Group {
         self.run(py, |replica| replica.term_at(index))
     }
 
-    /// Everything at once.
+    /// The full status of the group.
     fn status(&self, py: Python<'_>) -> PyResult<Status> {
-        Status::new(py, self.look()?)
+        Status::new(py, self.live_replica()?)
     }
 
     #[getter]
     fn node_id(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.id)
+        Ok(self.live_replica()?.raft.id)
     }
 
     #[getter]
     fn term(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.term)
+        Ok(self.live_replica()?.raft.term)
     }
 
     #[getter]
     fn role(&self) -> PyResult<&'static str> {
-        Ok(role_name(self.look()?.raft.state))
+        Ok(role_name(self.live_replica()?.raft.state))
     }
 
     /// The node that leads, as far as known; 0: none.
     #[getter]
     fn leader(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.leader_id)
+        Ok(self.live_replica()?.raft.leader_id)
     }
 
     #[getter]
     fn commit(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.raft_log.committed)
+        Ok(self.live_replica()?.raft.raft_log.committed)
     }
 
     #[getter]
     fn applied(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.raft_log.applied)
+        Ok(self.live_replica()?.raft.raft_log.applied)
     }
 
     /// The index of the first entry held.
     #[getter]
     fn first_index(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.raft_log.first_index())
+        Ok(self.live_replica()?.raft.raft_log.first_index())
     }
 
     #[getter]
     fn last_index(&self) -> PyResult<u64> {
-        Ok(self.look()?.raft.raft_log.last_index())
+        Ok(self.live_replica()?.raft.raft_log.last_index())
     }
 
     /// A Ready is out and not advanced.
     #[getter]
     fn ready_pending(&self) -> PyResult<bool> {
-        Ok(self.look()?.ready_pending())
+        Ok(self.live_replica()?.ready_pending())
     }
 
     /// Bytes of proposals of this leader that are not handed out as committed.
     #[getter]
     fn uncommitted_bytes(&self) -> PyResult<usize> {
-        Ok(self.look()?.raft.uncommitted_size())
+        Ok(self.live_replica()?.raft.uncommitted_size())
     }
 
     #[getter]
     fn entries_in_memory(&self) -> PyResult<usize> {
-        let log = &self.look()?.raft.raft_log;
+        let log = &self.live_replica()?.raft.raft_log;
         Ok(log.store().len() + log.unstable_entries().len())
     }
 
     /// Roughly what the log costs in memory.
     #[getter]
     fn bytes_in_memory(&self) -> PyResult<usize> {
-        let log = &self.look()?.raft.raft_log;
+        let log = &self.live_replica()?.raft.raft_log;
         Ok(log.store().bytes() + log.unstable().entries_size)
     }
 
@@ -429,7 +429,7 @@ impl Group {
     }
 }
 
-/// Turn a refusal outside of a group into its exception.
+/// Raise a `StepError` for input that is rejected outside of a group.
 pub fn refuse(py: Python<'_>, detail: String) -> PyErr {
-    errors::raise(py, Refusal::Step(detail))
+    errors::raise(py, Rejection::Step(detail))
 }

@@ -1,9 +1,9 @@
-//! What a peer may send: every message passes here before it reaches the core.
+//! Validates every message from a peer before it reaches the core.
 //!
 //! The core trusts its peers and panics ("fatal") on what a correct one never sends: a commit index beyond the log, a
 //! gap, an impossible membership, a vote without a term. A peer that lost its disk, runs another version, or is hostile
-//! does send such things, so each is refused here, with the reason. Where a rule protects from one line of the core
-//! (raft 0.7.0), the comment names it.
+//! does send such messages, so each is rejected here with a reason. Where a rule protects one line of the core (raft
+//! 0.7.0), the comment names it.
 
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft::{Raft, StateRole};
@@ -12,13 +12,13 @@ use crate::raft::membership::check_conf_state;
 use crate::raft::message::decode_conf_change;
 use crate::raft::storage::LogTail;
 
-/// Indexes and terms beyond this are nonsense, and sums with them must not overflow.
+/// Larger indexes and terms are implausible; the limit keeps sums from overflowing.
 const NUMBER_MAX: u64 = 1 << 60;
-/// No group raises its term so far between two messages; a forged jump would wear the numbers out.
+/// No group raises its term this far between two messages; forged jumps would exhaust the terms.
 const TERM_JUMP_MAX: u64 = 1 << 32;
 /// Contexts are read ids and the marker of a transfer.
 pub const CONTEXT_BYTES_MAX: usize = 1024;
-/// Reads under way on a leader.
+/// The limit of pending reads on a leader.
 pub const PENDING_READS_MAX: usize = 1 << 16;
 
 /// What the guard has to know beyond the core's own state.
@@ -27,7 +27,7 @@ pub struct Situation {
     pub election_blocked: bool,
 }
 
-/// Check a message against the state of the replica. The error is the refusal.
+/// Check a message against the state of the replica. The error is the reason for rejecting it.
 pub fn admit(raft: &Raft<LogTail>, situation: &Situation, message: &Message) -> Result<(), String> {
     check_envelope(raft, message)?;
     check_shape(message)?;
@@ -67,7 +67,7 @@ fn check_envelope(raft: &Raft<LogTail>, m: &Message) -> Result<(), String> {
     Ok(())
 }
 
-/// What a message of its type looks like, whoever gets it.
+/// Check the structure that a message's type requires, independently of the receiver's state.
 fn check_shape(m: &Message) -> Result<(), String> {
     use MessageType as T;
     let kind = m.get_msg_type();
@@ -90,7 +90,7 @@ fn check_shape(m: &Message) -> Result<(), String> {
     match kind {
         T::MsgAppend => check_entries(m)?,
         T::MsgReadIndex | T::MsgReadIndexResp => {
-            // read_only.rs takes entries[0] unseen.
+            // read_only.rs reads entries[0] without a check.
             if m.entries.len() != 1 || m.entries[0].data.len() > CONTEXT_BYTES_MAX {
                 return Err(format!("{kind:?} without exactly one context"));
             }
@@ -109,7 +109,7 @@ fn check_shape(m: &Message) -> Result<(), String> {
                 metadata.term, metadata.index, m.term
             ));
         }
-        // raft.rs "restore" panics on a membership that cannot be.
+        // raft.rs "restore" panics on an invalid membership.
         check_conf_state(metadata.get_conf_state())?;
         if metadata.get_conf_state().voters.is_empty() {
             return Err("snapshot without voters".to_owned());

@@ -1,13 +1,13 @@
-//! Who is in a group: what a membership may look like, and which changes can be made to it.
+//! Validates group memberships and membership changes.
 
 use std::collections::HashSet;
 
 use raft::eraftpb::{ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState};
 use raft::{Changer, ProgressTracker};
 
-use crate::raft::refusal::{Outcome, Refusal};
+use crate::raft::rejection::{Outcome, Rejection};
 
-/// Node ids and membership sizes beyond any sense, refused wherever they come from.
+/// An upper bound on the size of a membership or a change, enforced for all input.
 pub const MEMBERS_MAX: usize = 1024;
 
 /// Check that a membership can be restored. The core does not return an error for one that cannot: it panics.
@@ -52,7 +52,7 @@ pub fn check_conf_state(state: &ConfState) -> Result<(), String> {
 /// Build a change from kinds and node ids.
 pub fn conf_change(changes: &[(String, u64)], transition: &str, context: &[u8]) -> Outcome<ConfChangeV2> {
     if changes.len() > MEMBERS_MAX {
-        return Err(Refusal::Value(format!("more than {MEMBERS_MAX} changes")));
+        return Err(Rejection::Value(format!("more than {MEMBERS_MAX} changes")));
     }
     let mut change = ConfChangeV2 {
         context: context.to_vec().into(),
@@ -63,14 +63,14 @@ pub fn conf_change(changes: &[(String, u64)], transition: &str, context: &[u8]) 
         "implicit" => ConfChangeTransition::Implicit,
         "explicit" => ConfChangeTransition::Explicit,
         other => {
-            return Err(Refusal::Value(format!(
+            return Err(Rejection::Value(format!(
                 "no transition {other:?}: auto, implicit or explicit"
             )))
         }
     });
     for (kind, node) in changes {
         if *node == 0 {
-            return Err(Refusal::Value("node ids start at 1".to_owned()));
+            return Err(Rejection::Value("node ids start at 1".to_owned()));
         }
         let mut single = ConfChangeSingle {
             node_id: *node,
@@ -81,7 +81,7 @@ pub fn conf_change(changes: &[(String, u64)], transition: &str, context: &[u8]) 
             "add_learner" => ConfChangeType::AddLearnerNode,
             "remove" => ConfChangeType::RemoveNode,
             other => {
-                return Err(Refusal::Value(format!(
+                return Err(Rejection::Value(format!(
                     "no change {other:?}: add_voter, add_learner or remove"
                 )))
             }
@@ -91,7 +91,7 @@ pub fn conf_change(changes: &[(String, u64)], transition: &str, context: &[u8]) 
     Ok(change)
 }
 
-/// Check that a change can be made to the membership in force.
+/// Check that a change can be applied to the active membership.
 pub fn check_change(tracker: &ProgressTracker, change: &ConfChangeV2) -> Result<(), String> {
     if change.changes.len() > MEMBERS_MAX {
         return Err(format!("more than {MEMBERS_MAX} changes"));

@@ -1,4 +1,4 @@
-//! Bytes to messages and entries and back, and as one readable line.
+//! Decodes Raft messages and entries, and formats them as one readable line.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,7 @@ use protobuf::Message as Proto;
 use raft::eraftpb::{ConfChange, ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType};
 use raft_proto::ConfChangeI as _;
 
-use crate::raft::refusal::{Outcome, Refusal};
+use crate::raft::rejection::{Outcome, Rejection};
 use crate::raft::wire::{self, Schema};
 
 fn decode<M: Proto>(data: &[u8], schema: &'static Schema) -> Result<M, String> {
@@ -19,11 +19,11 @@ pub fn decode_message(data: &[u8]) -> Result<Message, String> {
 }
 
 pub fn decode_entry(data: &[u8]) -> Outcome<Entry> {
-    decode(data, &wire::ENTRY).map_err(Refusal::Step)
+    decode(data, &wire::ENTRY).map_err(Rejection::Step)
 }
 
 pub fn decode_conf_state(data: &[u8]) -> Outcome<ConfState> {
-    decode(data, &wire::CONF_STATE).map_err(Refusal::Step)
+    decode(data, &wire::CONF_STATE).map_err(Rejection::Step)
 }
 
 /// Decode the data of a membership entry of either form. No data is the empty change, which leaves a joint phase.

@@ -14,7 +14,7 @@ mod guard;
 mod membership;
 mod message;
 mod panics;
-mod refusal;
+mod rejection;
 mod replica;
 mod status;
 mod storage;
@@ -33,7 +33,7 @@ fn describe_message(py: Python<'_>, data: &[u8]) -> PyResult<String> {
 /// One readable line for an encoded entry.
 #[pyfunction]
 fn describe_entry(py: Python<'_>, data: &[u8]) -> PyResult<String> {
-    let entry = message::decode_entry(data).map_err(|refusal| errors::raise(py, refusal))?;
+    let entry = message::decode_entry(data).map_err(|rejection| errors::raise(py, rejection))?;
     Ok(message::describe_entry(&entry))
 }
 
@@ -50,7 +50,7 @@ fn message_snapshot(py: Python<'_>, data: &[u8]) -> PyResult<Option<values::Snap
 /// (index, term) of an encoded entry.
 #[pyfunction]
 fn entry_index_term(py: Python<'_>, data: &[u8]) -> PyResult<(u64, u64)> {
-    let entry = message::decode_entry(data).map_err(|refusal| errors::raise(py, refusal))?;
+    let entry = message::decode_entry(data).map_err(|rejection| errors::raise(py, rejection))?;
     Ok((entry.index, entry.term))
 }
 

@@ -1,4 +1,4 @@
-//! Panics of the core become errors: caught at the border, their message kept, nothing printed.
+//! Converts panics of the core into errors at the Python boundary, retaining their message and printing nothing.
 
 use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe};

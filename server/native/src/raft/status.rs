@@ -1,4 +1,4 @@
-//! A group seen from outside.
+//! The status of a group and the replication progress of its replicas.
 
 use pyo3::prelude::*;
 use pyo3::types::PyDict;
@@ -31,7 +31,7 @@ impl Progress {
     }
 }
 
-/// A group seen from outside, for metrics and debugging (frozen).
+/// The status of a group, for metrics and debugging (frozen).
 #[pyclass(frozen, get_all, module = "themis_native")]
 pub struct Status {
     node_id: u64,

@@ -88,7 +88,7 @@ impl LogTail {
         self.entries.extend(entries.iter().cloned());
     }
 
-    /// Begin anew after a snapshot.
+    /// Restart the log after a snapshot.
     pub fn install(&mut self, metadata: &SnapshotMetadata) {
         self.start_index = metadata.index;
         self.start_term = metadata.term;
@@ -114,7 +114,7 @@ impl LogTail {
         self.snapshot = snapshot;
     }
 
-    /// Who asked for a snapshot and found none: node -> lowest useful index. Empties the list.
+    /// Take the unserved snapshot requests: node -> lowest useful index.
     pub fn take_wanted(&mut self) -> BTreeMap<u64, u64> {
         std::mem::take(self.wanted.get_mut().expect("no holder of this lock panics"))
     }

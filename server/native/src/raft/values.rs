@@ -12,7 +12,7 @@ use raft::{ReadState, StateRole};
 use crate::raft::errors::{self, StepError};
 use crate::raft::membership::check_conf_state;
 use crate::raft::message::{decode_conf_state, describe_conf_state, kind_number};
-use crate::raft::replica::{Progressed, Turn};
+use crate::raft::replica::{Progressed, ReadyBatch};
 
 /// Encode straight into a Python object: one copy.
 pub fn encode<'py>(py: Python<'py>, value: &impl Proto) -> PyResult<Bound<'py, PyBytes>> {
@@ -101,7 +101,7 @@ impl Snapshot {
     }
 }
 
-/// What one turn asks of the caller (frozen).
+/// The work that the caller must persist, send and apply (frozen).
 #[pyclass(frozen, get_all, module = "themis_native")]
 pub struct Ready {
     hard_state: Option<(u64, u64, u64)>,
@@ -118,7 +118,7 @@ pub struct Ready {
 }
 
 impl Ready {
-    pub fn new(py: Python<'_>, turn: &Turn, leader: u64, term: u64, role: StateRole) -> PyResult<Self> {
+    pub fn new(py: Python<'_>, turn: &ReadyBatch, leader: u64, term: u64, role: StateRole) -> PyResult<Self> {
         let snapshot = match &turn.snapshot {
             None => None,
             Some(snapshot) => Some(Py::new(py, Snapshot::new(py, snapshot)?)?),
@@ -203,9 +203,9 @@ impl ConfState {
         self.proto
     }
 
-    pub fn parse(data: &[u8]) -> crate::raft::refusal::Outcome<Self> {
+    pub fn parse(data: &[u8]) -> crate::raft::rejection::Outcome<Self> {
         let proto = decode_conf_state(data)?;
-        check_conf_state(&proto).map_err(crate::raft::refusal::Refusal::Step)?;
+        check_conf_state(&proto).map_err(crate::raft::rejection::Rejection::Step)?;
         Ok(Self::new(proto))
     }
 }
@@ -244,7 +244,7 @@ impl ConfState {
     /// Decode what `encode`, `Group.apply_conf_change` or a `Snapshot` gave.
     #[staticmethod]
     fn decode(py: Python<'_>, data: &[u8]) -> PyResult<Self> {
-        Self::parse(data).map_err(|refusal| errors::raise(py, refusal))
+        Self::parse(data).map_err(|rejection| errors::raise(py, rejection))
     }
 
     /// The form to persist.

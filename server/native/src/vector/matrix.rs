@@ -1,4 +1,4 @@
-//! `Matrix`: vectors as 4 byte floats, compared with one.
+//! `Matrix`: approximate scoring of f32 vectors against a query vector.
 
 use pyo3::buffer::PyBuffer;
 use pyo3::exceptions::PyValueError;
@@ -8,11 +8,11 @@ use super::measure::Metric;
 use super::{numbers_in, reserve, with_room, Measure, Ranking, Sieve};
 use crate::objects;
 
-/// What rounding and each addition may change of a sum, as a part of the greatest that it can be.
-const ROUNDED: f64 = 1e-7;
-/// Products of vectors with such lengths, squared or not, are within what 4 byte floats can say.
+/// The error of rounding and of each addition, relative to the greatest possible sum.
+const RELATIVE_ERROR: f64 = 1e-7;
+/// For vectors with these norms, products and squares stay within the range of f32.
 const LENGTHS: std::ops::RangeInclusive<f64> = 1e-15..=1e15;
-/// So many sums side by side, which the compiler makes few instructions of.
+/// The number of independent partial sums, which the compiler vectorizes.
 const LANES: usize = 8;
 
 /// Vectors of one dimension.
@@ -29,7 +29,7 @@ impl Matrix {
         Matrix { vectors, lengths }
     }
 
-    /// Add vectors to a ranking; return how many, or None if they are too many.
+    /// Add vectors to a ranking; return how many, or None if there are too many.
     #[pyo3(signature = (ranking, measure, spans = None, sieve = None, *, first = 0, count_max = usize::MAX))]
     fn rank(
         &self,
@@ -53,7 +53,7 @@ impl Matrix {
                 "the vector, sieve or spans are not for this matrix",
             ));
         }
-        let Some(places) = wanted(py, &spans, sieve, count_max)? else {
+        let Some(places) = candidates(py, &spans, sieve, count_max)? else {
             return Ok(None);
         };
         let mut to = with_room(dimension)?;
@@ -67,23 +67,23 @@ impl Matrix {
                 _ if own.is_nan() => own,
                 Metric::Cosine => product / (own * length),
                 Metric::Product => product,
-                Metric::Distance => 2.0 * product - own * own, // of its square, what differs from vector to vector
+                Metric::Distance => 2.0 * product - own * own, // the varying part of the negated square
             };
             ranking.push(f64::from(score), (first + place) as u32)?;
         }
-        ranking.doubt_by(doubt(measure, f64::from(most)));
+        ranking.doubt_by(error_bound(measure, f64::from(most)));
         objects::integer(py, places.len() as i64).map(Some)
     }
 }
 
-/// Return the places in some spans that a sieve leaves; None if they are too many.
-fn wanted(
+/// Return the positions in some spans that pass the pre-filter; None if there are too many.
+fn candidates(
     py: Python<'_>,
     spans: &[(usize, usize)],
     sieve: Option<&Sieve>,
     count_max: usize,
 ) -> PyResult<Option<Vec<usize>>> {
-    let holds = sieve.map(|sieve| sieve.holding(py)).transpose()?;
+    let holds = sieve.map(|sieve| sieve.predicate(py)).transpose()?;
     let mut places = Vec::new();
     for &(start, end) in spans {
         for place in (start..end).filter(|&place| holds.as_ref().is_none_or(|holds| holds(place))) {
@@ -109,8 +109,8 @@ fn product(one: &[f32], other: &[f32]) -> f32 {
     sums.iter().sum::<f32>() + last.map(|(one, other)| one * other).sum::<f32>()
 }
 
-/// Return by how much scores may be off, given the length of the longest vector.
-fn doubt(measure: &Measure, most: f64) -> f64 {
+/// Return the error bound of the scores, given the greatest vector norm.
+fn error_bound(measure: &Measure, most: f64) -> f64 {
     let length = measure.length;
     if most.is_infinite() || (length != 0.0 && !LENGTHS.contains(&length)) {
         return f64::INFINITY;
@@ -120,5 +120,5 @@ fn doubt(measure: &Measure, most: f64) -> f64 {
         Metric::Product => most * length,
         Metric::Distance => most * (most + 2.0 * length),
     };
-    ROUNDED * (measure.to.len() + 8) as f64 * greatest
+    RELATIVE_ERROR * (measure.to.len() + 8) as f64 * greatest
 }

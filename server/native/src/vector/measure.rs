@@ -1,4 +1,4 @@
-//! `Measure`: how near vectors are to one, as exactly as 8 byte floats can say.
+//! `Measure`: exact (f64) similarity or distance to a query vector.
 
 use std::str::from_utf8;
 
@@ -9,11 +9,11 @@ use pyo3::types::{PyFloat, PyInt, PyList};
 use super::with_room;
 use crate::objects;
 
-/// Squares of numbers between these, and what rounding takes of them, are within the range of floats.
+/// For numbers in this range, squares and their rounding errors neither overflow nor underflow.
 const ORDINARY: (f64, f64) = (1e-100, 1e100);
-/// 2^600: brings other numbers there without changing a digit.
+/// 2^600: scales other numbers into that range exactly.
 const SCALE: f64 = f64::from_bits((1023 + 600) << 52);
-/// 2^27 + 1: parts a float into halves whose products are exact (Dekker).
+/// 2^27 + 1: splits a float into halves whose products are exact (Dekker).
 const SPLITTER: f64 = 134_217_729.0;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -23,7 +23,7 @@ pub enum Metric {
     Distance,
 }
 
-/// Compares vectors with one.
+/// Compares vectors with a query vector.
 #[pyclass(frozen, module = "themis_native")]
 pub struct Measure {
     pub metric: Metric,
@@ -41,18 +41,18 @@ impl Measure {
             "distance" => Metric::Distance,
             _ => return Err(PyValueError::new_err("there is no such metric")),
         };
-        let to = numbers_of(to)?.ok_or_else(|| PyValueError::new_err("a vector has nothing but numbers"))?;
+        let to = numbers_of(to)?.ok_or_else(|| PyValueError::new_err("a vector must contain only numbers"))?;
         let length = length(to.iter().copied());
         Ok(Measure { metric, to, length })
     }
 
-    /// Measure a list.
+    /// Score a list.
     fn of(&self, vector: &Bound<'_, PyList>) -> PyResult<Option<Py<PyAny>>> {
         let found = numbers_of(vector)?.and_then(|numbers| self.measured(&numbers));
         found.map(|found| objects::float(vector.py(), found)).transpose()
     }
 
-    /// Measure the text of an array.
+    /// Score a JSON array.
     fn of_json(&self, text: &[u8]) -> PyResult<Option<f64>> {
         let mut numbers = with_room(self.to.len())?;
         Ok(parse(text, self.to.len(), &mut numbers).and_then(|()| self.measured(&numbers)))
@@ -78,7 +78,7 @@ impl Measure {
     }
 }
 
-/// Return the members of a list; None if one is no number, as `True` is none.
+/// Return the elements of a list; None if one is not a number (`True` is not).
 fn numbers_of(list: &Bound<'_, PyList>) -> PyResult<Option<Vec<f64>>> {
     let mut numbers = with_room(list.len())?;
     for member in list {
@@ -106,7 +106,7 @@ fn parse(text: &[u8], count_max: usize, numbers: &mut Vec<f64>) -> Option<()> {
     Some(())
 }
 
-/// Return the root of the sum of squares, rounded once: so that of (3, 4) is 5, and parallel vectors have cosine 1.
+/// Return the Euclidean norm, rounded only once, so that |(3, 4)| is 5 and parallel vectors have cosine 1.
 fn length(numbers: impl Iterator<Item = f64> + Clone) -> f64 {
     let most = numbers.clone().fold(0.0, |most, number| number.abs().max(most));
     if most == 0.0 || most.is_infinite() {
@@ -130,7 +130,7 @@ fn length(numbers: impl Iterator<Item = f64> + Clone) -> f64 {
     (root + (sum - square - rest + lost) / (2.0 * root)) / scale
 }
 
-/// Return a square, and what rounding has taken of it.
+/// Return a square and its rounding error.
 fn squared(number: f64) -> (f64, f64) {
     let spread = number * SPLITTER;
     let high = spread - (spread - number);

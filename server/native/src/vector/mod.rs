@@ -1,13 +1,13 @@
-//! The arithmetic of searches by vectors. Which vectors are looked at is decided in Python.
+//! The numeric kernels of vector search. Python decides which vectors are candidates.
 //!
 //! ```text
-//! matrix (rounded) -> sieve -> ranking: page by page -> measure (exact, from the documents)
+//! matrix (f32) -> prefilter -> ranking: page by page -> measure (exact, from the documents)
 //! ```
 
 mod matrix;
 mod measure;
+mod prefilter;
 mod ranking;
-mod sieve;
 
 use pyo3::buffer::{Element, PyBuffer};
 use pyo3::exceptions::PyValueError;
@@ -16,8 +16,8 @@ use pyo3::prelude::*;
 use crate::objects::reserve;
 pub use matrix::Matrix;
 pub use measure::Measure;
+pub use prefilter::Sieve;
 pub use ranking::Ranking;
-pub use sieve::Sieve;
 
 fn with_room<T>(count: usize) -> PyResult<Vec<T>> {
     let mut some = Vec::new();
@@ -25,12 +25,12 @@ fn with_room<T>(count: usize) -> PyResult<Vec<T>> {
     Ok(some)
 }
 
-/// Return the numbers in an array, to be read before Python runs again.
+/// Borrow an array's elements. They must be read before Python runs again.
 fn numbers_in<'a, T: Element>(_py: Python<'a>, buffer: &'a PyBuffer<T>) -> PyResult<&'a [T]> {
     let numbers = buffer
         .as_slice_ptr()
-        .ok_or_else(|| PyValueError::new_err("an array must be in one piece"))?;
-    // SAFETY: the buffer keeps its memory, of the right type and alignment. Nobody writes to it meanwhile: this thread
-    // holds the GIL, and the arrays are of files that never change, or belong to one search.
+        .ok_or_else(|| PyValueError::new_err("an array must be contiguous"))?;
+    // SAFETY: the buffer keeps its memory alive, with the right type and alignment. It is not written meanwhile: this
+    // thread holds the GIL, and the arrays map immutable files or belong to one search.
     Ok(unsafe { numbers.as_ref() })
 }

@@ -1,4 +1,4 @@
-//! `Ranking`: the greatest scores first, page by page, never parting those that may be in the wrong order.
+//! `Ranking`: incremental top-k by approximate score. Scores within the error bound of each other share a page.
 
 use std::cmp::Ordering;
 
@@ -9,19 +9,19 @@ use pyo3::types::PyBytes;
 
 use super::{numbers_in, reserve};
 
-/// So many times as many as are wanted are sorted, to find where they can be parted from the others.
+/// How many times the page size is sorted, to find a gap at which the page can end.
 const SORTED: usize = 4;
 
 type Scored = (f64, u32);
 
-/// Scores with their numbers.
+/// Scores with their vector numbers.
 #[pyclass(module = "themis_native")]
 pub struct Ranking {
     left: Vec<Scored>,
     nulls: Vec<u32>,
-    /// Scores that differ by no more may be in the wrong order; infinite: they say nothing.
+    /// Scores that differ by at most this may be in the wrong order; infinite if they are meaningless.
     doubt: f64,
-    /// Of the next page.
+    /// The size of the next page.
     size: usize,
 }
 
@@ -37,7 +37,7 @@ impl Ranking {
         }
     }
 
-    /// Take scores, numbered from 0.
+    /// Add scores, numbered from 0.
     fn add(&mut self, py: Python<'_>, scores: PyBuffer<f64>, doubt: f64) -> PyResult<()> {
         let scores = numbers_in(py, &scores)?;
         let count = u32::try_from(scores.len()).map_err(|_| PyValueError::new_err("there are too many scores"))?;
@@ -48,7 +48,7 @@ impl Ranking {
             .try_for_each(|(number, score)| self.push(*score, number))
     }
 
-    /// Take out the next ones.
+    /// Remove and return the next page.
     fn page<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         if self.doubt.is_infinite() {
             reserve(&mut self.left, self.nulls.len())?;
@@ -59,7 +59,7 @@ impl Ranking {
         packed(py, self.left.drain(..count).map(|(_, number)| number))
     }
 
-    /// Take out those that have no score.
+    /// Remove and return the vectors that have no score.
     fn nulls<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let count = if self.doubt.is_infinite() { 0 } else { self.nulls.len() };
         packed(py, self.nulls.drain(..count))
@@ -71,7 +71,7 @@ impl Ranking {
         reserve(&mut self.left, more)
     }
 
-    /// Add a score, for which there is room.
+    /// Add a score; capacity must have been reserved.
     pub fn push(&mut self, score: f64, number: u32) -> PyResult<()> {
         if score.is_nan() {
             reserve(&mut self.nulls, 1)?;
@@ -87,9 +87,9 @@ impl Ranking {
     }
 }
 
-/// Bring the greatest to the front, up to one that is apart from the next; return how many they are.
+/// Move the greatest scores to the front, up to a gap larger than the error bound; return their count.
 ///
-/// They are `size` or some more; fewer if otherwise they would be many, as where most are the same.
+/// That is `size` or slightly more; fewer if it would otherwise be many more, as when most scores are equal.
 fn first_apart(all: &mut [Scored], size: usize, doubt: f64) -> usize {
     let mut seen = size;
     while seen < all.len() && doubt.is_finite() {

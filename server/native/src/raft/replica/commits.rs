@@ -1,5 +1,5 @@
-//! Which replicas were told how far the log is committed: a leader need not send a message just for that if the next
-//! entries are about to say it.
+//! Tracks the commit index sent to each replica, so that a leader can skip a separate commit message when the next
+//! entries will carry it.
 
 use std::collections::HashMap;
 
@@ -8,15 +8,14 @@ use raft::StateRole;
 
 use super::Replica;
 
-/// The greatest commit index that went out to each replica in a term. What went out may be lost: the core's heartbeats
-/// make up for that.
+/// The greatest commit index sent to each replica in a term. If a message is lost, the core's heartbeats repair that.
 #[derive(Default)]
-pub struct Told {
+pub struct SentCommits {
     term: u64,
     commit: HashMap<u64, u64>,
 }
 
-impl Told {
+impl SentCommits {
     fn note(&mut self, term: u64, messages: &[Message]) {
         if self.term != term {
             self.term = term;
@@ -27,19 +26,19 @@ impl Told {
                 message.get_msg_type(),
                 MessageType::MsgAppend | MessageType::MsgHeartbeat
             ) {
-                let told = self.commit.entry(message.to).or_default();
-                *told = message.commit.max(*told);
+                let sent = self.commit.entry(message.to).or_default();
+                *sent = message.commit.max(*sent);
             }
         }
     }
 
     fn reaches(&self, term: u64, to: u64, index: u64) -> bool {
-        self.term == term && self.commit.get(&to).is_some_and(|told| *told >= index)
+        self.term == term && self.commit.get(&to).is_some_and(|sent| *sent >= index)
     }
 }
 
 impl Replica {
-    /// Tell every replica that was not, that the log is committed up to `index` or further; false: all were.
+    /// Send the commit index to every replica that has not been sent `index` or more; false if there is none.
     pub fn tell_commit(&mut self, index: u64) -> bool {
         let raft = &self.raft;
         if raft.state != StateRole::Leader {
@@ -50,7 +49,7 @@ impl Replica {
             .prs()
             .iter()
             .map(|(id, _)| *id)
-            .filter(|id| *id != raft.id && !self.told.reaches(raft.term, *id, index))
+            .filter(|id| *id != raft.id && !self.sent.reaches(raft.term, *id, index))
             .collect();
         untold.sort_unstable();
         for to in &untold {
@@ -59,26 +58,26 @@ impl Replica {
         !untold.is_empty()
     }
 
-    /// Take what is to be sent. Who is told up to where it has to apply the log before it may read is told that this
-    /// is committed: it could not apply it before.
+    /// Take the outgoing messages. A follower that is sent a read index is also sent the commit index, without which it
+    /// could not apply that far.
     pub fn take_messages(&mut self) -> Vec<Message> {
         let raft = &mut self.raft;
         if raft.state != StateRole::Leader {
             return std::mem::take(&mut raft.msgs);
         }
-        self.told.note(raft.term, &raft.msgs);
+        self.sent.note(raft.term, &raft.msgs);
         let readers: Vec<u64> = raft
             .msgs
             .iter()
             .filter(|message| message.get_msg_type() == MessageType::MsgReadIndexResp)
-            .filter(|message| !self.told.reaches(raft.term, message.to, message.index))
+            .filter(|message| !self.sent.reaches(raft.term, message.to, message.index))
             .map(|message| message.to)
             .collect();
         for to in readers {
             raft.send_append(to);
         }
         let messages = std::mem::take(&mut raft.msgs);
-        self.told.note(raft.term, &messages);
+        self.sent.note(raft.term, &messages);
         messages
     }
 }

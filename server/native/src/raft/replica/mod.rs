@@ -1,29 +1,29 @@
-//! One replica over `raft::Raft`: the turn of Ready and advance, and a check before every call that could panic.
+//! One replica over `raft::Raft`: the Ready/advance cycle, and a check before every call that could panic.
 //!
-//! `raft::RawNode` has the same cycle, but lets nothing else happen between handing out a Ready and advancing it, or
-//! (`advance_append_async`) hands out nothing at the advance. Here the fsync of a turn runs while messages, ticks and
-//! proposals come in, and the advance still yields what the fsync made possible: so the cycle is our own, over the
-//! same public parts of the core. One Ready is out at a time.
+//! `raft::RawNode` has the same cycle, but either allows nothing between a Ready and its advance, or
+//! (`advance_append_async`) returns nothing from the advance. Here the fsync of a Ready runs while messages, ticks and
+//! proposals come in, and the advance still yields what the fsync made possible. The cycle is therefore reimplemented
+//! over the same public parts of the core. One Ready is outstanding at a time.
 
 mod commits;
+mod maintenance;
+mod ready;
 mod start;
-mod turn;
-mod upkeep;
 
+pub use ready::{Progressed, ReadyBatch};
 pub use start::Start;
-pub use turn::{Progressed, Turn};
 
 use bytes::Bytes;
 use raft::eraftpb::{Entry, HardState, Message, MessageType};
 use raft::{Raft, SoftState, StateRole};
 
-use self::commits::Told;
+use self::commits::SentCommits;
 use crate::raft::guard::{self, Situation};
 use crate::raft::message::decode_message;
-use crate::raft::refusal::{dropped, Outcome, Refusal};
+use crate::raft::rejection::{dropped, Outcome, Rejection};
 use crate::raft::storage::LogTail;
 
-/// The turn that is out.
+/// The outstanding Ready.
 struct Pending {
     last_entry: Option<(u64, u64)>,
     snapshot_index: Option<u64>,
@@ -36,7 +36,7 @@ pub struct Replica {
     handed_soft_state: SoftState,
     /// Committed entries up to here were handed out.
     handed_commit: u64,
-    told: Told,
+    sent: SentCommits,
     pending: Option<Pending>,
     committed_bytes_max: u64,
     message_bytes_max: usize,
@@ -82,7 +82,7 @@ impl Replica {
         let lowest = self.raft.election_timeout();
         if let Some(ticks) = ticks {
             if ticks < lowest || ticks >= 2 * lowest {
-                return Err(Refusal::Value(format!(
+                return Err(Rejection::Value(format!(
                     "election timeout {ticks} is not in [{lowest}, {})",
                     2 * lowest
                 )));
@@ -117,7 +117,7 @@ impl Replica {
         log.last_index() != log.persisted && self.raft.prs().has_quorum(&[self.raft.id].into_iter().collect())
     }
 
-    /// The core draws a new timeout at every change of term or role; put the given one back.
+    /// The core randomizes the timeout on every change of term or role; restore the fixed one.
     fn keep_election_timeout(&mut self) {
         if let Some(ticks) = self.election_timeout {
             if self.raft.randomized_election_timeout() != ticks {
@@ -185,7 +185,7 @@ impl Replica {
 
     pub fn read_index(&mut self, context: &[u8]) -> Outcome<()> {
         if context.is_empty() || context.len() > guard::CONTEXT_BYTES_MAX {
-            return Err(Refusal::Value(format!(
+            return Err(Rejection::Value(format!(
                 "a read context has 1..={} bytes",
                 guard::CONTEXT_BYTES_MAX
             )));

@@ -1,7 +1,7 @@
-//! Finding bytes in a text, eight at a time.
+//! SWAR (SIMD within a register) byte search, eight bytes at a time.
 //!
-//! A byte is marked by the highest bit of its place in the word. The lowest mark is always right; above it there may be
-//! wrong ones, which a borrow has made.
+//! A match is marked by the high bit of its byte in the word. The lowest mark is always correct; marks above it may be
+//! false positives caused by a borrow.
 
 const ONES: u64 = 0x0101_0101_0101_0101;
 const HIGHS: u64 = 0x8080_8080_8080_8080;
@@ -19,7 +19,7 @@ pub const fn equal(word: u64, byte: u8) -> u64 {
     below(word ^ (ONES * byte as u64), 1)
 }
 
-/// Mark brackets and braces that open: they differ in one bit.
+/// Mark opening brackets and braces, which differ in one bit.
 #[inline(always)]
 pub const fn opening(word: u64) -> u64 {
     equal(word | CASES, b'{')
@@ -31,7 +31,7 @@ pub const fn closing(word: u64) -> u64 {
     equal(word | CASES, b'}')
 }
 
-/// Return where the first byte is, from `at` on, that gets a mark.
+/// Return the offset of the first marked byte at or after `at`.
 #[inline(always)]
 pub fn find(text: &[u8], mut at: usize, mark: impl Fn(u64) -> u64) -> Option<usize> {
     loop {
@@ -52,7 +52,7 @@ pub fn find(text: &[u8], mut at: usize, mark: impl Fn(u64) -> u64) -> Option<usi
     }
 }
 
-/// Return the first bytes of a text, `length` or eight, as a word that is filled up with zeros.
+/// Load up to eight bytes at `at`, at most `length`, as a zero-padded word.
 #[inline(always)]
 pub fn word(text: &[u8], at: usize, length: usize) -> u64 {
     let rest = text.get(at..).unwrap_or_default();
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_of_all_bytes_is_found_wherever_it_stands() {
+    fn finds_any_byte_at_any_offset() {
         for byte in 0..=255 {
             for length in 0..20 {
                 for place in 0..length {
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_are_of_what_they_say() {
+    fn marks_match_their_predicates() {
         for byte in 0..=255_u8 {
             let only = |mark: fn(u64) -> u64| find(&[byte], 0, mark).is_some();
             assert_eq!(only(|word| below(word, 0x21)), byte <= b' ');
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_has_no_more_than_is_asked_for() {
+    fn a_word_is_truncated_to_its_length() {
         let text = b"abcdefghij";
         assert_eq!(word(text, 0, 3).to_le_bytes(), *b"abc\0\0\0\0\0");
         assert_eq!(word(text, 2, 9).to_le_bytes(), *b"cdefghij");

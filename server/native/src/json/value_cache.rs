@@ -1,15 +1,15 @@
-//! The Python objects of values that come again and again, found by the text of the value.
+//! A direct-mapped cache of Python objects for recurring values, keyed by their JSON text.
 
 use std::ops::Range;
 
 use pyo3::exceptions::PyMemoryError;
 use pyo3::prelude::*;
 
-use super::eights::word;
+use super::swar::word;
 
 const WORDS: usize = 3;
-/// So many values are known at a time; which place one takes is up to its text.
-const PLACES_BITS: u32 = 12;
+/// The base-2 logarithm of the number of cache slots.
+const SLOT_BITS: u32 = 12;
 
 /// The text of a short value.
 #[derive(Clone, Copy, PartialEq)]
@@ -35,15 +35,15 @@ impl Key {
         Some(Key { words, length })
     }
 
-    fn place(&self) -> usize {
+    fn slot(&self) -> usize {
         let mixed = self.words.iter().fold(self.length as u64, |mixed, word| {
             (mixed.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
         });
-        (mixed >> (u64::BITS - PLACES_BITS)) as usize
+        (mixed >> (u64::BITS - SLOT_BITS)) as usize
     }
 }
 
-/// Whether a value passes the test of its attribute.
+/// The cached result of the attribute's predicates for a value.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Verdict {
     Unknown,
@@ -51,37 +51,37 @@ pub enum Verdict {
     Fails,
 }
 
-pub struct Known {
+pub struct CachedValue {
     key: Key,
     pub value: Py<PyAny>,
     pub verdict: Verdict,
 }
 
-/// The values that are known of one attribute.
-pub struct Memory(Vec<Option<Known>>);
+/// The value cache of one attribute.
+pub struct ValueCache(Vec<Option<CachedValue>>);
 
-impl Memory {
+impl ValueCache {
     pub fn new() -> PyResult<Self> {
-        let mut places = Vec::new();
-        let count = 1 << PLACES_BITS;
-        places
+        let mut slots = Vec::new();
+        let count = 1 << SLOT_BITS;
+        slots
             .try_reserve_exact(count)
             .map_err(|error| PyMemoryError::new_err(error.to_string()))?;
-        places.resize_with(count, || None);
-        Ok(Memory(places))
+        slots.resize_with(count, || None);
+        Ok(ValueCache(slots))
     }
 
-    /// Return a value if it is known.
+    /// Look up a value.
     #[inline(always)]
-    pub fn find(&mut self, key: &Key) -> Option<&mut Known> {
-        self.0.get_mut(key.place())?.as_mut().filter(|known| known.key == *key)
+    pub fn find(&mut self, key: &Key) -> Option<&mut CachedValue> {
+        self.0.get_mut(key.slot())?.as_mut().filter(|cached| cached.key == *key)
     }
 
-    /// Know a value from now on, and forget the one whose place it takes.
+    /// Insert a value, evicting the one in its slot.
     pub fn add(&mut self, key: Key, value: Py<PyAny>) {
-        if let Some(place) = self.0.get_mut(key.place()) {
+        if let Some(slot) = self.0.get_mut(key.slot()) {
             let verdict = Verdict::Unknown;
-            *place = Some(Known { key, value, verdict });
+            *slot = Some(CachedValue { key, value, verdict });
         }
     }
 }

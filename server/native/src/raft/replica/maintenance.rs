@@ -1,4 +1,4 @@
-//! What keeps a group going over its life: membership changes, snapshots, compaction.
+//! Membership changes, snapshots and log compaction of a replica.
 
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot};
@@ -7,7 +7,7 @@ use raft::StateRole;
 use super::Replica;
 use crate::raft::membership::{check_change, check_conf_state};
 use crate::raft::message::decode_conf_change;
-use crate::raft::refusal::{dropped, Outcome, Refusal};
+use crate::raft::rejection::{dropped, Outcome, Rejection};
 
 impl Replica {
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Outcome<u64> {
@@ -26,7 +26,7 @@ impl Replica {
         }
         let data = change
             .write_to_bytes()
-            .map_err(|error| Refusal::Value(error.to_string()))?;
+            .map_err(|error| Rejection::Value(error.to_string()))?;
         let mut entry = Entry {
             data: data.into(),
             ..Entry::default()
@@ -36,12 +36,12 @@ impl Replica {
     }
 
     pub fn apply_conf_change(&mut self, kind: EntryType, data: &[u8]) -> Outcome<ConfState> {
-        let change = decode_conf_change(kind, data).map_err(Refusal::Step)?;
-        check_change(self.raft.prs(), &change).map_err(Refusal::Step)?;
+        let change = decode_conf_change(kind, data).map_err(Rejection::Step)?;
+        check_change(self.raft.prs(), &change).map_err(Rejection::Step)?;
         let state = self
             .raft
             .apply_conf_change(&change)
-            .map_err(|error| Refusal::Step(error.to_string()))?;
+            .map_err(|error| Rejection::Step(error.to_string()))?;
         // The core lets a removed leader go on, and panics when it next counts itself (raft.rs "maybe_commit").
         if !self.raft.promotable() && self.raft.state != StateRole::Follower {
             let term = self.raft.term;
@@ -55,19 +55,19 @@ impl Replica {
 
     pub fn provide_snapshot(&mut self, snapshot: Snapshot) -> Outcome<()> {
         let metadata = snapshot.get_metadata();
-        check_conf_state(metadata.get_conf_state()).map_err(Refusal::Step)?;
+        check_conf_state(metadata.get_conf_state()).map_err(Rejection::Step)?;
         if metadata.get_conf_state().voters.is_empty() {
-            return Err(Refusal::Step("snapshot without voters".to_owned()));
+            return Err(Rejection::Step("snapshot without voters".to_owned()));
         }
         let (index, term) = (metadata.index, metadata.term);
         if index == 0 || index > self.raft.raft_log.applied || self.term_at(index)? != term {
-            return Err(Refusal::Storage(format!(
+            return Err(Rejection::Storage(format!(
                 "no snapshot at {term}/{index}: applied is {}",
                 self.raft.raft_log.applied
             )));
         }
         self.raft.mut_store().set_snapshot(Some(snapshot));
-        // Send it now to whoever needs it; the core would wait for each one's next heartbeat answer.
+        // Send it now to the replicas that need it; the core would wait for their next heartbeat response.
         if self.raft.state == StateRole::Leader {
             let first = self.raft.raft_log.first_index();
             let mut behind: Vec<u64> = self
@@ -98,7 +98,7 @@ impl Replica {
     pub fn compact(&mut self, index: u64) -> Outcome<(u64, u64)> {
         let applied = self.raft.raft_log.applied;
         if index > applied {
-            return Err(Refusal::Storage(format!(
+            return Err(Rejection::Storage(format!(
                 "compact to {index}, but applied is {applied}"
             )));
         }
@@ -113,10 +113,10 @@ impl Replica {
         let log = &self.raft.raft_log;
         let (first, last) = (log.first_index(), log.last_index());
         if index + 1 < first || index > last {
-            return Err(Refusal::Storage(format!(
+            return Err(Rejection::Storage(format!(
                 "index {index} is outside the log {first}..={last}"
             )));
         }
-        log.term(index).map_err(|error| Refusal::Storage(error.to_string()))
+        log.term(index).map_err(|error| Rejection::Storage(error.to_string()))
     }
 }

@@ -1,11 +1,11 @@
-//! Why the core did not do what it was asked, before it becomes a Python exception.
+//! The binding's error type, before it is converted into a Python exception.
 
-/// A refusal. Nothing changed in the group.
+/// A rejected operation. Nothing changed in the group.
 #[derive(Debug)]
-pub enum Refusal {
-    /// Bytes that are not what they should be.
+pub enum Rejection {
+    /// Invalid bytes.
     Step(String),
-    /// A proposal (or a request like one) that was not taken: stable reason, detail.
+    /// A proposal or similar request that was dropped: stable reason, detail.
     Dropped(&'static str, String),
     /// An index outside the log, or contradicting persisted state.
     Storage(String),
@@ -15,9 +15,9 @@ pub enum Refusal {
     Order(&'static str),
 }
 
-pub type Outcome<T> = Result<T, Refusal>;
+pub type Outcome<T> = Result<T, Rejection>;
 
 /// A proposal was dropped because of `reason`.
 pub fn dropped<T>(reason: &'static str, detail: impl Into<String>) -> Outcome<T> {
-    Err(Refusal::Dropped(reason, detail.into()))
+    Err(Rejection::Dropped(reason, detail.into()))
 }

@@ -1,4 +1,4 @@
-//! `Sieve`: which vectors of a matrix may be wanted.
+//! The pre-filter of a vector search: excludes vectors by attribute values before they are scored.
 
 use pyo3::buffer::PyBuffer;
 use pyo3::exceptions::PyValueError;
@@ -11,16 +11,16 @@ use crate::objects;
 #[derive(Clone, Copy, PartialEq)]
 enum Since {
     Unchanged,
-    /// Its values may be others now.
+    /// Its attribute values may have changed.
     Untested,
     Gone,
 }
 
-/// Leaves out vectors by the values of their entities.
+/// Excludes vectors by the attribute values of their entities.
 #[pyclass(frozen, module = "themis_native")]
 pub struct Sieve {
     pub count: usize,
-    /// For each test the number of each vector's value, and for each such number whether it passes.
+    /// For each predicate: the dictionary code of each vector's value, and whether each code passes.
     tests: Vec<(PyBuffer<u16>, PyBackedBytes)>,
     /// Empty if nothing has changed.
     since: Vec<Since>,
@@ -52,21 +52,21 @@ impl Sieve {
         Ok(Sieve { count, tests, since })
     }
 
-    /// Estimate which part is left.
+    /// Estimate the selectivity.
     fn part(&self, py: Python<'_>, tried: usize) -> PyResult<Py<PyAny>> {
         if self.tests.is_empty() && self.since.is_empty() {
             return objects::float(py, 1.0);
         }
         let places = (0..self.count).step_by((self.count / tried.max(1)).max(1));
-        let holds = self.holding(py)?;
+        let holds = self.predicate(py)?;
         let left = places.clone().filter(|&place| holds(place)).count();
         objects::float(py, left as f64 / places.len().max(1) as f64)
     }
 }
 
 impl Sieve {
-    /// Return what tells whether the vector at a place below `count` is left.
-    pub fn holding<'a>(&'a self, py: Python<'a>) -> PyResult<impl Fn(usize) -> bool + 'a> {
+    /// Return a predicate for whether the vector at a position below `count` passes.
+    pub fn predicate<'a>(&'a self, py: Python<'a>) -> PyResult<impl Fn(usize) -> bool + 'a> {
         let tests = self.tests.iter();
         let tests = tests.map(|(numbers, passed)| Ok((numbers_in(py, numbers)?, &**passed)));
         let tests = tests.collect::<PyResult<Vec<_>>>()?;

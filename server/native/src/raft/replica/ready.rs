@@ -1,13 +1,13 @@
-//! One turn: what has to be written, sent and applied, and what follows once it is written.
+//! The Ready/advance cycle: what to persist, send and apply, and what follows once it is persisted.
 
 use raft::eraftpb::{Entry, HardState, Message, Snapshot};
 use raft::{ReadState, StateRole};
 
 use super::{Pending, Replica};
-use crate::raft::refusal::{Outcome, Refusal};
+use crate::raft::rejection::{Outcome, Rejection};
 
-/// What a turn asks of the caller.
-pub struct Turn {
+/// The work that one Ready gives the caller.
+pub struct ReadyBatch {
     pub hard_state: Option<HardState>,
     pub entries: Vec<Entry>,
     pub messages: Vec<Message>,
@@ -18,7 +18,7 @@ pub struct Turn {
     pub must_sync: bool,
 }
 
-/// What the persisted turn made possible.
+/// What persisting a Ready made possible.
 pub struct Progressed {
     pub commit: Option<u64>,
     pub committed: Vec<Entry>,
@@ -42,9 +42,9 @@ impl Replica {
                 || raft.snap().is_some())
     }
 
-    pub fn ready(&mut self) -> Outcome<Turn> {
+    pub fn ready(&mut self) -> Outcome<ReadyBatch> {
         if self.pending.is_some() {
-            return Err(Refusal::Order("the last Ready is not advanced yet"));
+            return Err(Rejection::Order("the last Ready is not advanced yet"));
         }
         let raft = &mut self.raft;
         self.handed_soft_state = raft.soft_state();
@@ -54,7 +54,7 @@ impl Replica {
         if let Some(hard_state) = &hard_state {
             self.handed_hard_state = hard_state.clone();
         }
-        // The log in memory takes in what the caller is told to write. The core believes it persisted only later.
+        // The in-memory log takes the entries that the caller must write. The core marks them persisted only later.
         let snapshot = raft.raft_log.unstable_snapshot().clone();
         let mut snapshot_index = None;
         if let Some(snapshot) = &snapshot {
@@ -84,7 +84,7 @@ impl Replica {
             last_entry,
             snapshot_index,
         });
-        Ok(Turn {
+        Ok(ReadyBatch {
             must_sync: new_vote || last_entry.is_some() || snapshot_index.is_some(),
             hard_state,
             entries,
@@ -98,7 +98,7 @@ impl Replica {
 
     pub fn advance(&mut self) -> Outcome<Progressed> {
         let Some(pending) = self.pending.take() else {
-            return Err(Refusal::Order("there is no Ready to advance"));
+            return Err(Rejection::Order("there is no Ready to advance"));
         };
         let raft = &mut self.raft;
         if let Some(index) = pending.snapshot_index {
@@ -148,7 +148,7 @@ impl Replica {
         }
         let highest = self.handed_commit.min(log.committed).min(log.persisted);
         if index > highest {
-            return Err(Refusal::Storage(format!(
+            return Err(Rejection::Storage(format!(
                 "applied {index}, but only entries up to {highest} were handed out"
             )));
         }
