@@ -84,7 +84,7 @@
 
 - name: page-repeats-its-end
   about: "The next page begins with the last entity of this one."
-  file: themis_server/gateway/listing.py
+  file: themis_server/gateway/scan.py
   find: "return Page(entities, entities[-1][0], sources)"
   replace: "return Page(entities, entities[-2][0] if len(entities) > 1 else entities[-1][0], sources)"
   cases:

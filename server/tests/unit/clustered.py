@@ -15,7 +15,7 @@ from themis_server.admin.cluster import ClusterOperations, MetadataState
 from themis_server.admin.node_status import StatusService
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.store import Delete, Listing, Put, Value
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
@@ -131,7 +131,7 @@ class Clustered:
         }
         for group, name in ((0, "node-1"), (1, "node-1"), (2, "node-2")):
             self.lead(group, name)
-        self.standing = Standing("node-1", self.view, self.leaders.get, lambda: self.reports)
+        self.standing = ClusterHealth("node-1", self.view, self.leaders.get, lambda: self.reports)
         self.calls = NodeCalls(self, self.clock)
         self.operations = ClusterOperations(
             "node-1",

@@ -19,16 +19,16 @@ from themis_server._generated.urn import UrnPrefix, split_urn
 from themis_server.clock import Clock, ManualClock, SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.dispatcher import Reach, ReachLimits
+from themis_server.gateway.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.gateway.routing import METADATA, Routing
-from themis_server.gateway.routing_changes import News
+from themis_server.gateway.routing_changes import RoutingChanges
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog, Collection
@@ -204,7 +204,7 @@ class InProcess:
             self.replicas, self.topology, clock, command_bytes_max=1 << 20, idempotency_retention_ms=RETENTION_MS
         )
         self.handlers: Mapping[str, Handler] = handlers(self.host)
-        self.news = News()
+        self.routing_changes = RoutingChanges()
         self.routing = Routing(
             self.me.node_id,
             self.topology,
@@ -215,23 +215,23 @@ class InProcess:
             is_down=lambda node_id: self.down(node_id),
             is_silent=self.driver.is_silent,
         )
-        limits = ReachLimits(self._leader_wait_s, self._timeout_s)
-        self.reach = Reach(self.routing, self.news, SystemClock(), limits, self._hedge)
-        self.metadata = MetadataGroup(self.routing, self.reach, patience_s=self._leader_wait_s)
+        limits = DispatchLimits(self._leader_wait_s, self._timeout_s)
+        self.dispatcher = Dispatcher(self.routing, self.routing_changes, SystemClock(), limits, self._hedge)
+        self.metadata = MetadataGroup(self.routing, self.dispatcher, patience_s=self._leader_wait_s)
         self.store = EmbeddedStore(self.state, self.metadata.change, self.metadata.linearize)
         self.catalog = Catalog(self.store, **self._auto)
-        self.freshness = Freshness(self.catalog, lambda: self.metadata.is_alone, clock)
-        self.shards = Shards(self.routing, self.reach, SystemClock())
-        self.changes = CatalogChanges(self.freshness, self.store, self.shards, clock, retention_ms=RETENTION_MS)
+        self.catalog_sync = CatalogSync(self.catalog, lambda: self.metadata.is_alone, clock)
+        self.shards = Shards(self.routing, self.dispatcher, SystemClock())
+        self.changes = CatalogChanges(self.catalog_sync, self.store, self.shards, clock, retention_ms=RETENTION_MS)
         self.gateway = self.new_gateway(self._part_bytes_max, self._page_bytes_max)
         self.router, self.resolver = self.gateway.router, self.gateway.resolver
-        self.entities, self.batches, self.listing = self.gateway.entities, self.gateway.batches, self.gateway.listing
+        self.entities, self.batches, self.scanner = self.gateway.entities, self.gateway.batches, self.gateway.scanner
 
     def new_gateway(self, command_bytes_max: int = 1 << 20, response_bytes_max: int = 1 << 20) -> Gateway:
         """Return a gateway to this node with other limits."""
         limits = WriteLimits(self._document_bytes_max, RETENTION_MS, 100, command_bytes_max, 100_000)
         return Gateway(
-            self.freshness,
+            self.catalog_sync,
             self.shards,
             self._time,
             limits,
@@ -311,7 +311,7 @@ class InProcess:
         self.store.publish(self._metadata_machine.collect_changes())
         self.pending.settle(completions)
         if self.driver.known_leaders() != before:
-            self.news.announce()
+            self.routing_changes.announce()
         if self.driver.has_more or self.driver.has_tasks:
             self.schedule()
 
@@ -319,5 +319,5 @@ class InProcess:
 
     def document(self, name: str) -> bytes | None:
         """Return the stored form of the entity of a URN, as the leader here has it."""
-        found = self.entities.read_here(BACKGROUND, *split_urn(name))
+        found = self.entities.read_local(BACKGROUND, *split_urn(name))
         return None if found is None else found.stored

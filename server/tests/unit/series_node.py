@@ -10,9 +10,9 @@ import orjson
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.series.appending import Appending, GivenSeries
-from themis_server.gateway.series.asking import Asked, Asking
-from themis_server.gateway.series.reading import Reading
+from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog import CollectionOptions
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
@@ -30,25 +30,25 @@ class SeriesNode(InProcess):
         super().__init__()
         self.expired = Counter(definitions.POINTS_DROPPED)
 
-    def appending(self, part_bytes_max: int = 1 << 20) -> Appending:
+    def appending(self, part_bytes_max: int = 1 << 20) -> PointWriter:
         """Return what appends points."""
-        return Appending(self.new_gateway(part_bytes_max), self.clock, self.expired)
+        return PointWriter(self.new_gateway(part_bytes_max), self.clock, self.expired)
 
-    def asking(self) -> Asking:
+    def asking(self) -> SeriesExecutor:
         """Return what queries points."""
-        return Asking(Reading(self.gateway, self.shards))
+        return SeriesExecutor(PointReader(self.gateway, self.shards))
 
     async def write(self, collection: str, tags: Mapping[str, str], times: Sequence[int], **values: list[Any]) -> None:
         """Append points of one series."""
-        await self.appending().append_given(
-            BACKGROUND, "app", collection, [GivenSeries(tags, parse_points(times, "ms", values))]
+        await self.appending().append_input(
+            BACKGROUND, "app", collection, [SeriesInput(tags, parse_points(times, "ms", values))]
         )
 
     async def find(self, collection: str, **options: Any) -> list[dict[str, Any]]:
         """Return series as the API does."""
         options |= {name: options[name] * 10**6 for name in ("start", "end") if name in options}
-        found, _ = await self.asking().ask(
-            BACKGROUND, Asked(namespace="app", collection=collection, tags={}, **options)
+        found, _ = await self.asking().run(
+            BACKGROUND, SeriesRequest(namespace="app", collection=collection, tags={}, **options)
         )
         series: list[dict[str, Any]] = orjson.loads(as_json(found, "ms"))["series"]
         return series

@@ -28,8 +28,8 @@ from themis_server.admin.node_status import (
 )
 from themis_server.admin.shard_state import ShardState, assemble
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
-from themis_server.gateway.cluster_health import Health, Leader, NodeHealth, Standing
-from themis_server.gateway.node_calls import ASK_TIMEOUT_S, NodeCalls, Unreachable
+from themis_server.gateway.cluster_health import ClusterHealth, Health, Leader, NodeHealth
+from themis_server.gateway.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing import METADATA
 from themis_server.metadata import transitions
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
@@ -95,7 +95,7 @@ class ClusterOperations:
     def __init__(
         self,
         me: str,
-        standing: Standing,
+        standing: ClusterHealth,
         status: StatusService,
         calls: NodeCalls,
         changes: TopologyChanges,
@@ -267,7 +267,7 @@ class ClusterOperations:
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED, f"{to} is down: the change would wait until it is back"
                 )
-            if shard is not None and not force and not self._standing.is_led(shard.group):
+            if shard is not None and not force and not self._standing.has_leader(shard.group):
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED,
                     f"{shard_id} has no leader to copy it to {to}: restart its nodes, or, if they are "
@@ -372,12 +372,12 @@ class ClusterOperations:
             ) from None
 
     async def _fetch_status(
-        self, nodes: Iterable[Node], groups: tuple[int, ...] | None, timeout_s: float = ASK_TIMEOUT_S
+        self, nodes: Iterable[Node], groups: tuple[int, ...] | None, timeout_s: float = STATUS_TIMEOUT_S
     ) -> dict[str, NodeStatus | None]:
         """Fetch the status of nodes and of `groups` (None for all); this node's is read locally."""
         targets = list(nodes)
         others = [node for node in targets if node.node_id != self._me]
-        responses = await self._calls.ask_each(
+        responses = await self._calls.read_each(
             others, STATUS, encode_status_request(groups), decode_status, timeout_s=timeout_s
         )
         if len(others) < len(targets):

@@ -11,7 +11,7 @@ import msgspec
 from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_cursor, encode_cursor
-from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 
 T = TypeVar("T")
 
@@ -30,7 +30,7 @@ def page_by_name(call: Call, scope: str, found: Mapping[str, T], describe: Calla
 
 
 async def once(
-    changes: CatalogChanges, call: Call, raw: bytes, change: Callable[[Remembered], Awaitable[tuple[int, bytes]]]
+    changes: CatalogChanges, call: Call, raw: bytes, change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]]
 ) -> Answer:
     """Make a change of the catalogue, at most once under its idempotency key; `raw` tells it from others."""
     request = b"%s %s %s" % (call.operation.operation_id.encode(), call.path.encode(), raw)

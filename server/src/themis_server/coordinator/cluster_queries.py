@@ -25,7 +25,7 @@ from themis_server.coordinator.query_manager import Cursor, QueryManager, parse_
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway import session
-from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
@@ -134,7 +134,7 @@ _query_infos = msgspec.msgpack.Decoder(list[QueryInfo])
 class ClusterQueries:
     """Finds queries wherever they run. Belongs to the event loop."""
 
-    def __init__(self, me: str, here: QueryManager, standing: Standing, calls: NodeCalls) -> None:
+    def __init__(self, me: str, here: QueryManager, standing: ClusterHealth, calls: NodeCalls) -> None:
         self._node_id = me
         self._manager = here
         self._standing = standing
@@ -195,7 +195,7 @@ class ClusterQueries:
         if cursor.node_id == self._node_id:
             return StopResponse(*self._manager.close_cursor(cursor))
         return _stop_response.decode(
-            await self._calls.ask(self._node(cursor), CLOSE, _encode(CursorRequest(cursor.token)))
+            await self._calls.read(self._node(cursor), CLOSE, _encode(CursorRequest(cursor.token)))
         )
 
     def _node(self, cursor: Cursor) -> Node:
@@ -230,7 +230,7 @@ class ClusterQueries:
         if cursor.node_id == self._node_id:
             self._manager.renew(cursor.token)
         else:
-            await self._calls.ask(self._node(cursor), RENEW, _encode(CursorRequest(cursor.token)))
+            await self._calls.read(self._node(cursor), RENEW, _encode(CursorRequest(cursor.token)))
 
     async def end_fragment(self, text: str) -> None:
         """End the part that a cursor leads to."""
@@ -246,7 +246,9 @@ class ClusterQueries:
         """
         if self._manager.stop(query_id):
             return StopResponse(query_id, True)
-        answers = await self._calls.ask_each(self._peers(), STOP, _encode(StopRequest(query_id)), _stop_response.decode)
+        answers = await self._calls.read_each(
+            self._peers(), STOP, _encode(StopRequest(query_id)), _stop_response.decode
+        )
         if any(answer is not None and answer.stopped for answer in answers.values()):
             return StopResponse(query_id, True)
         silent = [node_id for node_id, answer in answers.items() if answer is None and not self._is_down(node_id)]
@@ -269,7 +271,7 @@ class ClusterQueries:
         return QueryListing(sorted(everyone.queries, key=_ended_ms, reverse=True), everyone.missing)
 
     async def _list_all(self, here: list[QueryInfo], asked: ListRequest) -> QueryListing:
-        answers = await self._calls.ask_each(self._peers(), LIST, _encode(asked), _query_infos.decode)
+        answers = await self._calls.read_each(self._peers(), LIST, _encode(asked), _query_infos.decode)
         found = [query for answer in answers.values() if answer is not None for query in answer]
         return QueryListing([*here, *found], [node_id for node_id, answer in answers.items() if answer is None])
 

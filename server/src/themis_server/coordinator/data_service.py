@@ -1,4 +1,4 @@
-"""What a query in a worker reads and writes, carried out as the reads and writes of clients are."""
+"""Serves a worker's data requests for one query, through the gateway."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ import msgspec
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_leader
 from themis_server.coordinator.locks import HeldLocks, LockManager
-from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry, WatchMarks
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.graphs import graph_of
-from themis_server.gateway.read_session import Reads, as_known
+from themis_server.gateway.graphs import find_graph
+from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.gateway.series import asking
-from themis_server.gateway.snapshot import Here, intact_shards
+from themis_server.gateway.series import executor
+from themis_server.gateway.snapshot import LocalState, intact_shards
 from themis_server.metadata import releases
 from themis_server.observability.log import get_logger
 from themis_server.query.store import Collection, FragmentRows, Graph
@@ -65,87 +65,89 @@ from themis_server.worker.messages import (
 
 _PAGE_ITEMS: Final = 500
 _PAGE_BYTES: Final = 256 << 10
-"""A page takes the event loop for a good half of a millisecond."""
-_SPLITTING: Final = "0.3"
-"""Since this release nodes refuse a part of a query that another release has planned, and look up by an index."""
-_FOUND_MAX: Final = 2000
-"""So many entries of an index in a shard take a node's event loop for a good millisecond."""
+"""A page takes the event loop about half a millisecond."""
+_FRAGMENTS_SINCE: Final = "0.3"
+"""The release from which nodes run fragments safely and serve index lookups."""
+_INDEX_ENTRIES_MAX: Final = 2000
+"""This many index entries of a shard take the event loop about a millisecond."""
 _ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 _log = get_logger(__name__).limited()
 
 
 @dataclass(frozen=True)
-class DataOf:
-    """The data of the cluster, as queries need it."""
+class DataServices:
+    """The services that all queries of a node share."""
 
     gateway: Gateway
-    changes: Changes
-    here: Here
+    writer: QueryWriter
+    local_state: LocalState
     cache: EntityCache
     columns: DerivedFileRegistry
-    kept: Mapping[DerivedKind, DerivedFileRegistry]
-    series: asking.Asking
+    derived: Mapping[DerivedKind, DerivedFileRegistry]
+    series: executor.SeriesExecutor
     timeout_s: float
-    """How long a replica of this node may take to prove that it is current."""
+    """How long a local replica may take for a read barrier."""
     locks: LockManager
 
 
-class QueryData:
-    """Carries out what one query asks of the data."""
+class QueryDataService:
+    """Handles the requests of one query's worker."""
 
-    def __init__(self, of: DataOf, asked: QueryRequest, reads: Reads, runner: FragmentRunner | None) -> None:
-        self._of = of
+    def __init__(
+        self, services: DataServices, request: QueryRequest, reads: ReadSession, runner: FragmentRunner | None
+    ) -> None:
+        self._services = services
         self.reads = reads
-        routing = of.gateway.routing
-        self._is_part = bool(asked.fragment_shards)
-        self._makes_all = asked.is_index_build or self._is_part
-        """Whether it may take the time to make columns of whole collections."""
-        self.wants_columns = False
-        """Whether there would be columns for it, if somebody made them."""
-        self.shards = asked.fragment_shards or tuple([place.group for place in routing.places()])
-        """The numbers of the shards that are read: all of them, or those of a part."""
-        self.places = 1
-        """In how many nodes the part of the query that works next to the data would run."""
+        routing = services.gateway.routing
+        self._is_fragment = bool(request.fragment_shards)
+        self._may_build = request.is_index_build or self._is_fragment
+        """Whether it may take the time to build derived files from scratch."""
+        self.wants_build = False
+        """Whether a derived file that does not exist yet would have helped it."""
+        self.shards = request.fragment_shards or tuple([place.group for place in routing.placements()])
+        """The Raft groups of the shards that it reads: all, or those of a fragment."""
+        self.fragment_count = 1
+        """On how many nodes its fragments would run."""
         replicas = routing.replicas.by_shard
-        self.has_all = all(place.shard_id in replicas for place in routing.places())
+        self.has_all_shards = all(place.shard_id in replicas for place in routing.placements())
         """Whether this node has a replica of every shard."""
-        self._parts: Fragments | None = None
+        self._fragments: Fragments | None = None
         if (
             runner is not None
-            and not asked.fragment_shards
-            and releases.at_least(routing.topology.current.release, _SPLITTING)
+            and not request.fragment_shards
+            and releases.at_least(routing.topology.current.release, _FRAGMENTS_SINCE)
         ):
             places = shards_by_leader(routing)
-            self.places = max(len(places), 1)
-            self._parts = Fragments(routing.me, asked, places, runner, reads.sources)
+            self.fragment_count = max(len(places), 1)
+            self._fragments = Fragments(routing.me, request, places, runner, reads.provenance)
         self._marks: WatchMarks = {}
-        """Where the watches over columns were before the query looked at the data."""
-        self._kept_marks: Mapping[DerivedKind, WatchMarks] = {}
-        self._makes = ""
-        """A file of columns that its worker makes."""
-        self._makes_kept: dict[DerivedKind, str] = {}
-        """Other files that it makes."""
+        """The positions of the write watches before the snapshot was opened."""
+        self._derived_marks: Mapping[DerivedKind, WatchMarks] = {}
+        self._building_columns = ""
+        """The column file that its worker is building."""
+        self._building: dict[DerivedKind, str] = {}
+        """The other derived files that it is building."""
         self.written = 0
         """How many documents the query has written."""
         self.wrote = False
         """Whether it has tried to write any."""
         self._held: HeldLocks | None = None
         self._is_closed = False
-        self._how: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
+        self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
             FindGraph: self._find_graph,
             ReadPage: self._page,
             EndScan: self._end_scan,
-            OpenSnapshot: self._look,
-            ValidateSnapshot: self._look_again,
+            OpenSnapshot: self._open_snapshot,
+            ValidateSnapshot: self._validate_snapshot,
             FindRing: self._find_ring,
-            ReportScan: self._scanned,
+            ReportScan: self._report_scan,
             FindColumns: self._find_columns,
-            ReportColumnsBuilt: self._made_columns,
-            WatchDerivedFile: self._watch_kept,
-            FindDerivedFile: self._find_kept,
-            ReportDerivedFileBuilt: self._made_kept,
+            ReportColumnsBuilt: self._columns_built,
+            WatchDerivedFile: self._watch_derived,
+            FindDerivedFile: self._find_derived,
+            ReportDerivedFileBuilt: self._derived_built,
             FindEntries: self._find_entries,
             Fetch: self._fetch,
             CountEntities: self._count,
@@ -159,44 +161,44 @@ class QueryData:
         }
 
     @property
-    def is_preparing(self) -> bool:
-        """Whether its worker makes a file now that later queries will use."""
-        return bool(self._makes or self._makes_kept)
+    def is_building(self) -> bool:
+        """Whether its worker is building a file that later queries will use."""
+        return bool(self._building_columns or self._building)
 
     def close(self) -> None:
-        """End what still runs for the query."""
+        """Release the query's locks, fragments and unfinished builds."""
         self._is_closed = True
         if self._held is not None:
             self._held.release()
-        if self._parts is not None:
-            self._parts.close()
-        if self._makes:
-            self._of.columns.abort_build(self._makes)
-            self._makes = ""
-        while self._makes_kept:
-            kind, path = self._makes_kept.popitem()
-            self._of.kept[kind].abort_build(path)
+        if self._fragments is not None:
+            self._fragments.close()
+        if self._building_columns:
+            self._services.columns.abort_build(self._building_columns)
+            self._building_columns = ""
+        while self._building:
+            kind, path = self._building.popitem()
+            self._services.derived[kind].abort_build(path)
 
     async def serve(self, request: Request) -> Reply | ErrorReply:
-        """Carry out a request of the worker."""
+        """Handle a request of the worker."""
         try:
-            return make_reply(request.number, await self._how[type(request)](request))
+            return make_reply(request.number, await self._handlers[type(request)](request))
         except ThemisServerError as error:
             return ErrorReply(request.number, error.code, error.detail, error.fields)
         except Exception as error:
             _log.error("query.data.failed", request=type(request).__name__, exc=error)
             return ErrorReply(request.number, ErrorCode.INTERNAL, "the server failed; the node's log has the cause")
 
-    # The catalogue
+    # Catalog
 
     async def _find(self, request: FindCollection) -> Collection | None:
         try:
             name = QualifiedName(request.namespace, request.name)
-            found = (await self._of.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
-            if self._is_part:  # it is planned as where it was asked, and there no single documents were found
-                return as_known(found, finds_rows=False)
-            await self._of.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
-            return as_known(found)
+            found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
+            if self._is_fragment:  # it must get the coordinator's plan, which had no primary key lookups
+                return query_collection(found, finds_rows=False)
+            await self._services.gateway.schemas.check_primary_key(found, asyncio.get_running_loop().time())
+            return query_collection(found)
         except ThemisServerError as error:
             if error.code not in _ABSENT:
                 raise
@@ -204,16 +206,18 @@ class QueryData:
 
     async def _list(self, request: ListCollections) -> list[Collection]:
         try:
-            handles = await self._of.gateway.resolver.resolve_all(self.reads.context, request.namespace, Action.READ)
+            handles = await self._services.gateway.resolver.resolve_all(
+                self.reads.context, request.namespace, Action.READ
+            )
         except ThemisServerError as error:
             if error.code not in _ABSENT:
                 raise
             return []
-        return [as_known(handle.collection) for handle in handles]
+        return [query_collection(handle.collection) for handle in handles]
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:
         try:
-            found = await graph_of(self._of.gateway.freshness, request.namespace, request.name)
+            found = await find_graph(self._services.gateway.catalog_sync, request.namespace, request.name)
         except ThemisServerError as error:
             if error.code != ErrorCode.GRAPH_NOT_FOUND:
                 raise
@@ -227,89 +231,89 @@ class QueryData:
         return Page(*page)
 
     async def _gather(self, _: Gather) -> FragmentRows | None:
-        assert self._parts is not None, "only a query that has parts is split"
-        return await self._parts.next()
+        assert self._fragments is not None, "only a query with fragments is split"
+        return await self._fragments.next()
 
-    async def _look(self, _: OpenSnapshot) -> SnapshotInfo:
-        """Tell which shards the query may read from the files of this node."""
-        here = self._of.here
-        here.spare_replay()
-        self._marks = self._of.columns.marks()
-        self._kept_marks = {kind: kept.marks() for kind, kept in self._of.kept.items()}
-        await self.reads.prove_here(here, self.shards, self._of.timeout_s)
-        return self._sight()
+    async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
+        """Return which shards the query may read from this node's files."""
+        local_state = self._services.local_state
+        local_state.flush_if_large()
+        self._marks = self._services.columns.marks()
+        self._derived_marks = {kind: registry.marks() for kind, registry in self._services.derived.items()}
+        await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s)
+        return self._snapshot_info()
 
-    async def _look_again(self, _: ValidateSnapshot) -> SnapshotInfo:
-        return self._sight()
+    async def _validate_snapshot(self, _: ValidateSnapshot) -> SnapshotInfo:
+        return self._snapshot_info()
 
-    def _sight(self) -> SnapshotInfo:
-        # Looked at before and after: a state that is replaced meanwhile may be half there as of that write.
+    def _snapshot_info(self) -> SnapshotInfo:
+        # Checked before and after: a state that is replaced meanwhile may be incomplete at that sequence number.
         before = self.reads.snapshot_shards()
         try:
-            landmark = self._of.here.landmark()
-        except EngineError as error:  # it may have to write, and the disk be full: the node serves the pages then
+            sequence_number = self._services.local_state.sequence_number()
+        except EngineError as error:  # it may need to write to a full disk; the node then serves pages
             _log.warning("query.files.unavailable", why=str(error))
             return SnapshotInfo(0, {})
-        whole = dict(before.items() & self.reads.snapshot_shards().items())
-        ring = self._of.gateway.routing.topology.table_epoch
-        return SnapshotInfo(landmark, whole, tuple({place[0] for place in self._marks}), ring)
+        intact = dict(before.items() & self.reads.snapshot_shards().items())
+        ring = self._services.gateway.routing.topology.table_epoch
+        return SnapshotInfo(sequence_number, intact, tuple({place[0] for place in self._marks}), ring)
 
     async def _find_ring(self, _: FindRing) -> Ring:
-        topology = self._of.gateway.routing.topology
+        topology = self._services.gateway.routing.topology
         return Ring(topology.table_epoch, topology.table.items(), topology.groups)
 
-    def _shards_here(self) -> tuple[tuple[int, int], ...]:
-        return tuple(sorted(self.reads.snapshot_shards().items()))
+    def _snapshot_key(self) -> tuple[tuple[int, int], ...]:
+        return self.reads.snapshot_key()
 
-    async def _scanned(self, request: ReportScan) -> None:
-        self._of.columns.record_scan(request.collection, request.names, self._shards_here())
+    async def _report_scan(self, request: ReportScan) -> None:
+        self._services.columns.record_scan(request.collection, request.names, self._snapshot_key())
 
     async def _find_columns(self, request: FindColumns) -> DerivedFileInfo | None:
-        await self._of.columns.wait_for_recovery(request.collection, request.names, self._shards_here())
-        found = self._of.columns.find(request.collection, request.names, self._shards_here(), self._marks)
+        await self._services.columns.wait_for_recovery(request.collection, request.names, self._snapshot_key())
+        found = self._services.columns.find(request.collection, request.names, self._snapshot_key(), self._marks)
         if found is not None and found.build_attributes:
-            if not found.base_path and not self._makes_all:
-                self._of.columns.postpone_build(found.path)
-                self.wants_columns = True
+            if not found.base_path and not self._may_build:
+                self._services.columns.postpone_build(found.path)
+                self.wants_build = True
                 return None
-            self._makes = found.path
+            self._building_columns = found.path
         return found
 
-    async def _made_columns(self, request: ReportColumnsBuilt) -> None:
-        self._makes = ""
-        self._of.columns.finish_build(request.path, request.names, self._marks, request.rows, request.size)
+    async def _columns_built(self, request: ReportColumnsBuilt) -> None:
+        self._building_columns = ""
+        self._services.columns.finish_build(request.path, request.names, self._marks, request.rows, request.size)
 
-    async def _watch_kept(self, request: WatchDerivedFile) -> None:
-        local = intact_shards(self._of.gateway.routing.replicas.by_shard.values())
+    async def _watch_derived(self, request: WatchDerivedFile) -> None:
+        local = intact_shards(self._services.gateway.routing.replicas.by_shard.values())
         shards = sorted([(group, installs) for group, installs in local.items() if group in self.shards])
-        self._of.kept[request.kind].record_scan(request.collection, request.names, tuple(shards))
+        self._services.derived[request.kind].record_scan(request.collection, request.names, tuple(shards))
 
-    async def _find_kept(self, request: FindDerivedFile) -> DerivedFileInfo | None:
-        kind, marks = request.kind, self._kept_marks[request.kind]
-        kept = self._of.kept[kind]
-        await kept.wait_for_recovery(request.collection, request.names, self._shards_here())
-        found = kept.find(request.collection, request.names, self._shards_here(), marks)
-        if found is not None and found.base_path and not self._makes_all:
-            kept.postpone_build(found.path)
-            self.wants_columns = True
+    async def _find_derived(self, request: FindDerivedFile) -> DerivedFileInfo | None:
+        kind, marks = request.kind, self._derived_marks[request.kind]
+        registry = self._services.derived[kind]
+        await registry.wait_for_recovery(request.collection, request.names, self._snapshot_key())
+        found = registry.find(request.collection, request.names, self._snapshot_key(), marks)
+        if found is not None and found.base_path and not self._may_build:
+            registry.postpone_build(found.path)
+            self.wants_build = True
             return DerivedFileInfo(found.base_path, found.changed)
         if found is not None and found.build_attributes:
-            self._makes_kept[kind] = found.path
+            self._building[kind] = found.path
         return found
 
-    async def _made_kept(self, request: ReportDerivedFileBuilt) -> None:
-        kind, marks = request.kind, self._kept_marks[request.kind]
-        self._makes_kept.pop(kind, None)
-        self._of.kept[kind].finish_build(request.path, request.names, marks, request.rows, request.size)
+    async def _derived_built(self, request: ReportDerivedFileBuilt) -> None:
+        kind, marks = request.kind, self._derived_marks[request.kind]
+        self._building.pop(kind, None)
+        self._services.derived[kind].finish_build(request.path, request.names, marks, request.rows, request.size)
 
     async def _end_scan(self, request: EndScan) -> Collection | None:
         return await self.reads.end_scan(request.collection, self.shards, found_any=request.found)
 
     async def _find_entries(self, request: FindEntries) -> bytes | None:
-        if not releases.at_least(self._of.gateway.routing.topology.current.release, _SPLITTING):
+        if not releases.at_least(self._services.gateway.routing.topology.current.release, _FRAGMENTS_SINCE):
             return None
         return await self.reads.index_lookup(
-            request.collection, request.shards, request.index, request.spans, _FOUND_MAX
+            request.collection, request.shards, request.index, request.spans, _INDEX_ENTRIES_MAX
         )
 
     async def _fetch(self, request: Fetch) -> list[bytes | None]:
@@ -320,8 +324,8 @@ class QueryData:
 
     async def _points(self, request: ReadPoints) -> bytes:
         collection, wanted = request.collection, request.wanted
-        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.of_all_shards())
-        asked = asking.Asked(
+        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.consistency_of_all())
+        series_request = executor.SeriesRequest(
             namespace=collection.namespace,
             collection=collection.name,
             tags=wanted.tags,
@@ -334,8 +338,8 @@ class QueryData:
             by=wanted.by,
             zone=wanted.zone,
         )
-        found, sources = await self._of.series.ask(context, asked)
-        self.reads.advance(sources)
+        found, provenance = await self._services.series.run(context, series_request)
+        self.reads.advance(provenance)
         return await asyncio.to_thread(as_json, found, wanted.unit)
 
     # Writing
@@ -344,11 +348,13 @@ class QueryData:
         self.reads.refresh()
 
     async def _swap_record(self, request: SwapRecord) -> bytes:
-        return await self._of.gateway.records.swap(request.key, request.fingerprint, request.expected, request.wanted)
+        return await self._services.gateway.records.swap(
+            request.key, request.fingerprint, request.expected, request.wanted
+        )
 
     async def _lock(self, request: Lock) -> None:
-        if not self._is_closed:  # or nobody would release them
-            self._held = HeldLocks(self._of.locks, request.namespace, request.collections)
+        if not self._is_closed:  # otherwise the locks would never be released
+            self._held = HeldLocks(self._services.locks, request.namespace, request.collections)
             await self._held.acquired()
 
     async def _unlock(self, _: Unlock) -> None:
@@ -359,12 +365,12 @@ class QueryData:
         if self._held is not None:
             await self._held.confirm()
         self.wrote = True
-        sources = self.reads.sources
-        made = await self._of.changes.make(
-            self.reads.context, request.collection, request.changes, sources, atomic=request.atomic, key=request.key
+        provenance = self.reads.provenance
+        summary = await self._services.writer.apply(
+            self.reads.context, request.collection, request.changes, provenance, atomic=request.atomic, key=request.key
         )
-        self.written += made.written
-        if made.error is not None:
-            raise made.error
-        self.reads.advance(sources)
-        return made.ends
+        self.written += summary.written
+        if summary.error is not None:
+            raise summary.error
+        self.reads.advance(provenance)
+        return summary.outcomes

@@ -99,7 +99,7 @@ _decode: Final = msgspec.json.Decoder(_Result).decode
 def shards_by_leader(routing: Routing) -> dict[str, tuple[int, ...]]:
     """Return the nodes that lead shards, with the numbers of these; nothing if one has no leader that is known."""
     found: dict[str, list[int]] = {}
-    for place in routing.places():
+    for place in routing.placements():
         leader = routing.leader(place)
         if leader is None:
             return {}

@@ -11,10 +11,10 @@ from typing import Final
 
 import msgspec
 
-from themis_server.coordinator.data_service import DataOf, QueryData
+from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.metadata.topology import Node
 from themis_server.peer.identity import Identity
@@ -36,7 +36,14 @@ class IndexVerifier:
     """Compares them. Belongs to the event loop."""
 
     def __init__(
-        self, me: str, workers: WorkerPool, data: DataOf, standing: Standing, calls: NodeCalls, *, memory_bytes_max: int
+        self,
+        me: str,
+        workers: WorkerPool,
+        data: DataServices,
+        standing: ClusterHealth,
+        calls: NodeCalls,
+        *,
+        memory_bytes_max: int,
     ) -> None:
         self._node_id = me
         self._workers = workers
@@ -83,7 +90,7 @@ class IndexVerifier:
             idle_ttl_s=0,
             consistency=_ANY_REPLICA,
         )
-        data = QueryData(self._data, asked, self._data.gateway.read_session(_ANY_REPLICA), None)
+        data = QueryDataService(self._data, asked, self._data.gateway.read_session(_ANY_REPLICA), None)
         async with self._lock:
             worker = await self._workers.acquire()
             try:

@@ -18,7 +18,7 @@ from themis_server.clock import Clock
 from themis_server.coordinator.inline_store import InlineSources, InlineStore, NeedsFetch, NeedsWorker, Prefetched
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.statements import CachedStatement, StatementCache
-from themis_server.gateway.read_session import NotProven, Reads
+from themis_server.gateway.read_session import BarrierRequired, ReadSession
 from themis_server.query.engine import QueryExecution, Statement, execute_query
 from themis_server.query.errors import QueryError
 from themis_server.worker.api_models import query_extra
@@ -59,17 +59,19 @@ class InlineExecutor:
         if len(request.text) <= _TEXT_MAX:
             self._statements.get_or_add(request.text).can_inline = True
 
-    def try_execute(self, request: QueryRequest, reads: Reads) -> Rows | None:
+    def try_execute(self, request: QueryRequest, reads: ReadSession) -> Rows | None:
         """Return the complete result if it is available without waiting; otherwise None."""
         statement = self._eligible(request)
         if statement is None:
             return None
         try:
             return self._attempt(statement, request, reads, None)
-        except (NeedsFetch, NotProven):
+        except (NeedsFetch, BarrierRequired):
             return None
 
-    async def execute(self, request: QueryRequest, reads: Reads, barrier: Callable[[], Awaitable[bool]]) -> Rows | None:
+    async def execute(
+        self, request: QueryRequest, reads: ReadSession, barrier: Callable[[], Awaitable[bool]]
+    ) -> Rows | None:
         """Return the complete result, or None if the query needs a worker.
 
         Args:
@@ -93,7 +95,7 @@ class InlineExecutor:
                 if len(found) < len(uuids):
                     return None
                 prefetched.update({(collection.id, uuid): stored for uuid, stored in zip(uuids, found, strict=True)})
-            except NotProven:
+            except BarrierRequired:
                 if not await barrier():
                     return None
         return None
@@ -110,9 +112,9 @@ class InlineExecutor:
         return statement
 
     def _attempt(
-        self, cached: CachedStatement, request: QueryRequest, reads: Reads, prefetched: Prefetched | None
+        self, cached: CachedStatement, request: QueryRequest, reads: ReadSession, prefetched: Prefetched | None
     ) -> Rows | None:
-        """Run the plan once; None if the query needs a worker. Raises `NeedsFetch` and `NotProven`."""
+        """Run the plan once; None if the query needs a worker. Raises `NeedsFetch` and `BarrierRequired`."""
         clock = self._clock
         started_s = clock.monotonic_s()
         statement = Statement(

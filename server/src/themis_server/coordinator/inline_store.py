@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, NoReturn
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.inline_vectors import InlineVectorSearch
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.read_session import Reads
+from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.snapshot import LocalView
 from themis_server.indexes.secondary.entries import EntrySpan, Span
 from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
@@ -45,13 +45,13 @@ class InlineSources(NamedTuple):
 
 
 class InlineStore:
-    """The store of one attempt to run a query inline. Raises `NeedsWorker`, `NeedsFetch` and `NotProven`."""
+    """The store of one attempt to run a query inline. Raises `NeedsWorker`, `NeedsFetch` and `BarrierRequired`."""
 
     fragment_count = 1
     has_all_data = True
 
     def __init__(
-        self, sources: InlineSources, request: QueryRequest, reads: Reads, prefetched: Prefetched | None
+        self, sources: InlineSources, request: QueryRequest, reads: ReadSession, prefetched: Prefetched | None
     ) -> None:
         self.namespace = request.namespace
         self._sources = sources
@@ -73,7 +73,7 @@ class InlineStore:
         if prefetched and all([(collection.id, uuid) in prefetched for uuid in uuids]):
             found = [prefetched[collection.id, uuid] for uuid in uuids]
         else:
-            found = self._reads.fetch_now(collection, uuids)
+            found = self._reads.fetch_local(collection, uuids)
             if found is None:
                 raise NeedsFetch(collection, uuids)
         self._charge(found)
@@ -96,7 +96,7 @@ class InlineStore:
                 return None
             return [(key[_UUID], stored) for key, stored in zip(keys, cache.multi_get(keys), strict=True) if stored]
 
-        found = self._reads.all_now(collection, read)
+        found = self._reads.read_local(collection, read)
         if found is None:
             raise NeedsWorker
         self._charge([stored for _, stored in found])
@@ -108,7 +108,7 @@ class InlineStore:
         def read(local: LocalView) -> tuple[list[Pairs], bool] | None:
             return self._sources.vectors.nearest(collection.id, near, local, self._documents_left)
 
-        found = self._reads.all_now(collection, read)
+        found = self._reads.read_local(collection, read)
         if found is None:
             raise NeedsWorker
         pages, is_exhausted = found

@@ -11,7 +11,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.data_service import DataOf, QueryData
+from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.finished import FinishedQueries
 from themis_server.coordinator.fragments import FragmentRunner
 from themis_server.coordinator.inline import InlineExecutor
@@ -27,7 +27,7 @@ from themis_server.coordinator.slow_log import SlowQueryLog
 from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ThemisServerError, not_ready, shutting_down
 from themis_server.gateway import session
-from themis_server.gateway.read_session import Reads
+from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
 from themis_server.lru import LruCache
 from themis_server.observability.instruments import Instruments
@@ -76,7 +76,7 @@ class QueryManager:
         self,
         me: str,
         workers: WorkerPool,
-        data: DataOf,
+        data: DataServices,
         limits: QueryLimits,
         clock: Clock,
         instruments: Instruments,
@@ -92,7 +92,7 @@ class QueryManager:
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
         self.statements = StatementCache()
-        vectors = InlineVectorSearch(data.kept["vectors"], data.columns)
+        vectors = InlineVectorSearch(data.derived["vectors"], data.columns)
         sources = InlineSources(data.cache, vectors)
         self._inline = InlineExecutor(self.statements, sources, clock)
         self._language: bytes | None = None
@@ -131,7 +131,7 @@ class QueryManager:
         self._metrics.count_inline()
         return self._complete_response(asked, self._ids.next(), rows, reads)
 
-    def _reads(self, asked: QueryRequest) -> Reads:
+    def _reads(self, asked: QueryRequest) -> ReadSession:
         return self._data.gateway.read_session(asked.consistency)
 
     async def run(self, asked: QueryRequest) -> FirstResponse:
@@ -147,7 +147,7 @@ class QueryManager:
         if rows is not None:
             self._metrics.count_inline()
             return self._complete_response(asked, token, rows, reads)
-        known = await self._results.look_up(asked, reads.sources)
+        known = await self._results.look_up(asked, reads.provenance)
         if known.rows is not None:
             self._metrics.count_cached()
             return self._complete_response(asked, token, known.rows, reads)
@@ -155,10 +155,10 @@ class QueryManager:
         answered = await query.first()
         self._inline.register(asked, query.complete_result)
         self._results.store(asked, known, query.complete_result, query.execution_s)
-        return FirstResponse(answered.body, session.render(reads.sources.session))
+        return FirstResponse(answered.body, session.render(reads.provenance.session))
 
-    def _start(self, asked: QueryRequest, token: str, reads: Reads) -> RunningQuery:
-        query = RunningQuery(asked, token, QueryData(self._data, asked, reads, self.runner), self._services)
+    def _start(self, asked: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
+        query = RunningQuery(asked, token, QueryDataService(self._data, asked, reads, self.runner), self._services)
         self._active[query.token] = query
         if self._memory_monitor is None:
             self._memory_monitor = asyncio.create_task(self._monitor_memory(), name="query-memory")
@@ -168,16 +168,16 @@ class QueryManager:
         """Return a session that includes the writes of a query, also if an earlier request has made them."""
         if query.is_replay:
             await query.data.reads.include_latest()
-        return session.render(query.data.reads.sources.session)
+        return session.render(query.data.reads.provenance.session)
 
-    async def _prove_all(self, reads: Reads) -> bool:
+    async def _prove_all(self, reads: ReadSession) -> bool:
         """Have this node's replicas proven current; return whether there is one of every shard."""
-        shards = [place.group for place in self._data.gateway.routing.places()]
-        return await reads.prove_here(self._data.here, shards, self._data.timeout_s) == len(shards)
+        shards = [place.group for place in self._data.gateway.routing.placements()]
+        return await reads.await_local_barriers(self._data.local_state, shards, self._data.timeout_s) == len(shards)
 
-    def _complete_response(self, asked: QueryRequest, token: str, rows: Rows, reads: Reads) -> FirstResponse:
+    def _complete_response(self, asked: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:
         body = encode_response(asked, self._id_of(asked, token), rows, None)
-        return FirstResponse(body, session.render(reads.sources.session))
+        return FirstResponse(body, session.render(reads.provenance.session))
 
     def _id_of(self, asked: QueryRequest, token: str) -> str:
         return asked.query_id or f"{self._node_id}-{token}"
@@ -255,7 +255,7 @@ class QueryManager:
             self._slow.record(self._info(query))
             self._metrics.count_finished(query)
         self._finished.add(query)
-        wants_more = query.timed_out_building or (query.state == "ended" and query.data.wants_columns)
+        wants_more = query.timed_out_building or (query.state == "ended" and query.data.wants_build)
         is_tried = query.request.text in self._failed_builds
         if wants_more and not is_tried and self._index_build is None and not self._closing:
             self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-preparing")
@@ -270,7 +270,7 @@ class QueryManager:
         )
         token = secrets.token_hex(_TOKEN_BYTES)
         query = RunningQuery(
-            asked, token, QueryData(self._data, asked, self._reads(asked), self.runner), self._services
+            asked, token, QueryDataService(self._data, asked, self._reads(asked), self.runner), self._services
         )
         self._active[token] = query
         try:

@@ -17,8 +17,8 @@ from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteS
 from themis_server.statemachine.command import Status, WriteOp
 
 _SLICE: Final = 100
-"""After so many changes others get their turn."""
-_ENDS: Final = {
+"""Changes between yields to the event loop."""
+_STATUSES: Final = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
     Status.NOT_FOUND: WriteStatus.MISSING,
     Status.DOCUMENT_TOO_LARGE: WriteStatus.TOO_LARGE,
@@ -26,15 +26,15 @@ _ENDS: Final = {
 }
 
 
-class Made(NamedTuple):
-    """What became of changes: the end of each, how many documents were written, and why not all ends are known."""
+class WriteSummary(NamedTuple):
+    """The outcome of each change, how many documents were written, and the error if outcomes are missing."""
 
-    ends: list[WriteOutcome]
+    outcomes: list[WriteOutcome]
     written: int
     error: ThemisServerError | None = None
 
 
-class Changes:
+class QueryWriter:
     """Writes documents for queries. `validate` raises `ThemisServerError` for JSON that may not be stored."""
 
     def __init__(self, gateway: Gateway, validate: Callable[[bytes], None]) -> None:
@@ -42,16 +42,16 @@ class Changes:
         self._writes = gateway.writes
         self._validate = validate
 
-    async def make(
+    async def apply(
         self,
         context: RequestContext,
         collection: Collection,
         changes: Sequence[Mutation],
-        sources: Provenance,
+        provenance: Provenance,
         *,
         atomic: bool,
         key: str | None = None,
-    ) -> Made:
+    ) -> WriteSummary:
         """Apply changes, those of one document in order, and at most once under an idempotency `key`.
 
         A collection with the id 0 does not exist yet, and is created if the namespace allows it.
@@ -68,19 +68,23 @@ class Changes:
                     WriteOp.PUT, change.uuid, change.document, change.versions, change.name
                 )
         handle = await self._resolve(context, collection)
-        results = await self._writes.write(handle, list(mutations.values()), WriteOptions(key, atomic=atomic), sources)
-        ends, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
+        results = await self._writes.write(
+            handle, list(mutations.values()), WriteOptions(key, atomic=atomic), provenance
+        )
+        outcomes, written, failure = [WriteOutcome(WriteStatus.TOO_LARGE, 0)] * len(changes), 0, None
         for (position, mutation), result in zip(mutations.items(), results, strict=True):
             if isinstance(result, Applied):
                 outcome, stored = result.outcome, result.write.document
-                end = _ENDS.get(Status(outcome.status), WriteStatus.WRITTEN)
-                ends[position] = WriteOutcome(end, outcome.version, b"" if stored == mutation.document else stored)
+                status = _STATUSES.get(Status(outcome.status), WriteStatus.WRITTEN)
+                outcomes[position] = WriteOutcome(
+                    status, outcome.version, b"" if stored == mutation.document else stored
+                )
                 written += outcome.status <= Status.DELETED
             elif failure is None or result.code == ErrorCode.OUTCOME_UNKNOWN:
                 failure = result
         if failure is not None and failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
             failure = outcome_unknown("an earlier request with this idempotency key split its writes differently")
-        return Made(ends if failure is None else [], written, failure)
+        return WriteSummary(outcomes if failure is None else [], written, failure)
 
     async def _resolve(self, context: RequestContext, collection: Collection) -> CollectionHandle:
         if collection.id:

@@ -65,8 +65,8 @@ class ResultCache:
     """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
 
     def __init__(self, gateway: Gateway, bytes_max: int) -> None:
-        self._catalog = gateway.freshness.catalog
-        self._listing = gateway.listing
+        self._catalog = gateway.catalog_sync.catalog
+        self._listing = gateway.scanner
         self._bytes_max = bytes_max
         self._candidates = LruCache[Key, tuple[int, ...]](_CANDIDATES_MAX)
         self._entries = LruCache[Key, _Entry](bytes_max, weigh=_Entry.size)

@@ -23,7 +23,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.data_service import QueryData
+from themis_server.coordinator.data_service import QueryDataService
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -57,7 +57,7 @@ class QueryServices:
 class RunningQuery:
     """A query of this node. Belongs to the event loop."""
 
-    def __init__(self, asked: QueryRequest, token: str, data: QueryData, means: QueryServices) -> None:
+    def __init__(self, asked: QueryRequest, token: str, data: QueryDataService, means: QueryServices) -> None:
         """Take a query; nothing happens before `first`. `token` is what its cursors are known by."""
         self.request = asked
         self.token = token
@@ -203,8 +203,8 @@ class RunningQuery:
             rules=asked.rules,
             use_cache=asked.use_cache,
             is_fragment=bool(asked.fragment_shards),
-            fragment_count=self.data.places,
-            has_all_shards=self.data.has_all,
+            fragment_count=self.data.fragment_count,
+            has_all_shards=self.data.has_all_shards,
             runtime_s=asked.runtime_s,
             idempotency_key=None if asked.fragment_shards else asked.idempotency_key,
         )
@@ -270,7 +270,7 @@ class RunningQuery:
                     self.worker = await self._services.workers.acquire()
                 return await work(self.worker)
         except TimeoutError:
-            self.timed_out_building = self.data.is_preparing
+            self.timed_out_building = self.data.is_building
             raise failures.timed_out(self.request, is_prepared=self.timed_out_building) from None
         except WorkerLost as lost:
             raise failures.worker_lost(lost, self.request, self.query_id, wrote=self.data.wrote) from None

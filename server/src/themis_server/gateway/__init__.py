@@ -1,15 +1,20 @@
-"""From a URN to the shard that owns it, wherever that is, and back with an answer.
+"""The data-access layer: the only way from a request to stored data.
 
-Its one job: find the collection, the shard and a replica that may answer; split what spans shards, and put the parts
-together in the order asked. Invariants: every item asked for is answered, with a result or an error of its own; what
-may have happened is never sent twice unless it may happen twice. Must not know: HTTP.
+    RequestContext -> Resolver.resolve -> CollectionHandle -+-> reads   -> shard.read_guard
+                                                            +-> WritePath -> Raft
 
-    router, freshness            URN -> collection and shard; the catalog of a node may lag
-    routing, news                shard -> its leader, the nearest replica; word that they moved
-    reach, hedge                 parts of requests, brought to nodes until they have an answer
-    shards, served               every shard of the cluster as if it were here; who answered
-    entities, batch, listing     what clients ask for
-    writing, session             preconditions and idempotency; what a caller has seen
-    catalog, metadata_group      changes of the catalog; the embedded metadata from any node
-    cluster, status, standing    what operators ask for (with node_calls, shard_state, join_tokens)
+Invariants: every requested item gets a result or an error of its own, and a write that may have been applied is sent
+again only if it is idempotent. Must not know: HTTP, query plans.
+
+    facade                              `Gateway`, which the layers above are given
+    context, resolve, catalog_sync      the request; names to collections, in a catalog that may lag
+    write, validation, commands         the write path and its one retry loop
+    entities, batch, scan, records      operations on single entities, batches, whole collections, CAS records
+    read_session, snapshot              the reads of one query; direct reads of this node's files
+    series/                             time series
+    router, routing, shards             uuid to shard, shard to node, operations on any shard
+    dispatcher, hedge, leader_watch     forwarding to other nodes, with retries
+    session, provenance                 session tokens; which replicas served a request
+    catalog, graphs, schemas            DDL that involves shards
+    metadata_group, node_calls, cluster_health, features
 """

@@ -1,4 +1,4 @@
-"""Batches: split by shard, run side by side, answered item by item in the order asked."""
+"""Batch reads and writes: split by shard, run concurrently, with one result per item in request order."""
 
 from __future__ import annotations
 
@@ -27,10 +27,7 @@ from themis_server.statemachine.command import WriteOp
 from themis_server.storage.pages import values_within
 
 SLICE: Final = 500
-"""After so many items others get their turn:
-
-a batch may take a tenth of a second, and a read should not wait for it.
-"""
+"""Items between yields to the event loop: a batch may take 100 ms, and single reads must not wait for it."""
 
 
 _UUID_CHARACTERS: Final = 36
@@ -40,18 +37,18 @@ _INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_L
 
 
 class WriteItem(NamedTuple):
-    """One write of a batch; `error` if the edge has refused it already."""
+    """One write of a batch; `error` is set if the API layer has already rejected it."""
 
     urn: str
     document: bytes = b""
     expect: tuple[int, ...] | None = None
     error: ThemisServerError | None = None
     name: str = ""
-    """The name to keep with the entity; without one it keeps the name that it has."""
+    """The name to store with the entity; if empty, it keeps the one it has."""
 
 
 class ItemResult(NamedTuple):
-    """The end of one item: the URN (normalised, or as sent if it is none), and a version or an error."""
+    """The result of one write: its URN (normalized if valid), and a version or an error."""
 
     urn: str
     version: int
@@ -59,9 +56,9 @@ class ItemResult(NamedTuple):
 
 
 ReadResult = tuple[str, bytes | None, ThemisServerError | None]
-"""The end of one item of a batch read: its URN, its stored form (see storage.values), or why there is none.
+"""The result of one read: its URN, its stored form (see `storage.values`), or an error.
 
-A plain tuple: at 5 us an item, naming its parts would cost a twentieth of a batch.
+A plain tuple: at 5 us an item, a named one would cost 5 % of a batch.
 """
 
 
@@ -78,8 +75,8 @@ class _WriteGroup(NamedTuple):
     mutations: list[EntityWrite]
 
 
-class _Far:
-    """The items of a batch read that one shard has, and that this node cannot answer at once."""
+class _RemoteReads:
+    """The reads of one shard that go through the dispatcher."""
 
     __slots__ = ("names", "places", "positions")
 
@@ -89,14 +86,14 @@ class _Far:
         self.places: list[bytes] = []
 
 
-class _Near:
-    """The items of a batch read that this node's replicas answer, as columns."""
+class _LocalReads:
+    """The reads that local replicas serve, as parallel lists."""
 
-    __slots__ = ("collections", "keys", "names", "positions", "replicas", "room", "shard_ids")
+    __slots__ = ("bytes_left", "collections", "keys", "names", "positions", "replicas", "shard_ids")
 
-    def __init__(self, replicas: dict[str, Replica], room: int) -> None:
+    def __init__(self, replicas: dict[str, Replica], bytes_left: int) -> None:
         self.replicas = replicas
-        self.room = room
+        self.bytes_left = bytes_left
         self.positions: list[int] = []
         self.names: list[str] = []
         self.keys: list[bytes] = []
@@ -129,40 +126,40 @@ class Batches:
     # Reading
 
     async def read(self, context: RequestContext, urns: Sequence[str]) -> tuple[list[ReadResult], Provenance]:
-        """Read entities: those of this node by batched reads of storage, the others with few requests to each node."""
+        """Read entities: local ones by batched storage reads, the others with few requests to each node."""
         results: list[ReadResult | None] = [None] * len(urns)
-        sources = Provenance(self._me)
+        provenance = Provenance(self._me)
         consistency, handles = context.consistency, _Handles()
-        near = _Near(self._answering(is_strong(consistency)), self._response_bytes_max)
-        far: dict[str, _Far] = {}
+        local = _LocalReads(self._local_replicas(is_strong(consistency)), self._response_bytes_max)
+        remote: dict[str, _RemoteReads] = {}
         unknown: list[int] = []
         for start in range(0, len(urns), SLICE):
             if start:
                 await asyncio.sleep(0)
-            self._sort(context, handles, urns, start, results, near, far, unknown)
+            self._route(context, handles, urns, start, results, local, remote, unknown)
         if unknown:
-            await self._find_collections(context, handles, urns, unknown, results, far)
-        if near.positions:
-            if far and not is_strong(consistency):  # these may take a while, in which what is here would get older
-                await self._read_far(handles, far, consistency, results, sources)
-                far = {}
-            await self._read_near(near, results, far, sources)
-        if far:
-            await self._read_far(handles, far, consistency, results, sources)
-        return [result for result in results if result is not None], sources
+            await self._find_collections(context, handles, urns, unknown, results, remote)
+        if local.positions:
+            if remote and not is_strong(consistency):  # remote reads first, or local results would age meanwhile
+                await self._read_remote(handles, remote, consistency, results, provenance)
+                remote = {}
+            await self._read_local(local, results, remote, provenance)
+        if remote:
+            await self._read_remote(handles, remote, consistency, results, provenance)
+        return [result for result in results if result is not None], provenance
 
-    def _sort(
+    def _route(
         self,
         context: RequestContext,
         handles: _Handles,
         urns: Sequence[str],
         start: int,
         results: list[ReadResult | None],
-        near: _Near,
-        far: dict[str, _Far],
+        local: _LocalReads,
+        remote: dict[str, _RemoteReads],
         unknown: list[int],
     ) -> None:
-        """Tell what this node's leaders answer, whatever the level, from what others have."""
+        """Separate the reads that local leaders serve, at any level, from the others."""
         shard_of = self._router.table.shard_for_uuid
         collections: dict[str, int | None] = {}
         for position in range(start, min(start + SLICE, len(urns))):
@@ -183,70 +180,76 @@ class Batches:
                 unknown.append(position)
                 continue
             shard_id = shard_of(uuid)
-            replica = near.replicas.get(shard_id)
+            replica = local.replicas.get(shard_id)
             if replica is None:
-                _put_far(far, shard_id, position, prefix + uuid, collection, uuid)
+                _add_remote(remote, shard_id, position, prefix + uuid, collection, uuid)
                 continue
-            near.keys.append(replica.key_prefix(collection) + uuid_to_bytes(uuid))
-            near.positions.append(position)
-            near.names.append(prefix + uuid)
-            near.shard_ids.append(shard_id)
-            near.collections[prefix] = collection
+            local.keys.append(replica.key_prefix(collection) + uuid_to_bytes(uuid))
+            local.positions.append(position)
+            local.names.append(prefix + uuid)
+            local.shard_ids.append(shard_id)
+            local.collections[prefix] = collection
 
-    async def _read_near(
-        self, near: _Near, results: list[ReadResult | None], far: dict[str, _Far], sources: Provenance
+    async def _read_local(
+        self,
+        local: _LocalReads,
+        results: list[ReadResult | None],
+        remote: dict[str, _RemoteReads],
+        provenance: Provenance,
     ) -> None:
-        """Read what is here, after one wait for what its shards have to prove; what cannot be proven becomes far."""
-        used = {shard_id: near.replicas[shard_id] for shard_id in set(near.shard_ids)}
+        """Read locally after one wait for all read barriers; reads whose barrier fails become remote."""
+        used = {shard_id: local.replicas[shard_id] for shard_id in set(local.shard_ids)}
         now_s = self._now_s()
         proofs = {}
         for shard_id, replica in used.items():
             if replica.view.lease_until_s <= now_s:
-                with suppress(Refused):  # deposed since the items were sorted: others are asked
+                with suppress(Refused):  # deposed since the items were routed
                     proofs[shard_id] = replica.begin_proof(_STRONG)
         if proofs:
             await settled(list(proofs.values()), None)
         proven = {shard_id for shard_id, proof in proofs.items() if not proof.cancelled() and not proof.exception()}
-        for start in range(0, len(near.positions), SLICE):
+        for start in range(0, len(local.positions), SLICE):
             if start:
                 await asyncio.sleep(0)
-            self._read_slice(near, start, used, proven, results, far, sources)
+            self._read_slice(local, start, used, proven, results, remote, provenance)
 
     def _read_slice(
         self,
-        near: _Near,
+        local: _LocalReads,
         start: int,
         used: Mapping[str, Replica],
         proven: AbstractSet[str],
         results: list[ReadResult | None],
-        far: dict[str, _Far],
-        sources: Provenance,
+        remote: dict[str, _RemoteReads],
+        provenance: Provenance,
     ) -> None:
         before = {shard_id: replica.before(proven=shard_id in proven) for shard_id, replica in used.items()}
         engine = next(iter(used.values())).engine
-        values, near.room = values_within(engine, near.keys[start : start + SLICE], near.room)
+        values, local.bytes_left = values_within(engine, local.keys[start : start + SLICE], local.bytes_left)
         end = start + len(values)
-        for at in range(end, min(start + SLICE, len(near.keys))):
-            results[near.positions[at]] = (near.names[at], None, batch_response_limit(self._response_bytes_max))
-        # After the read, as in shard.read_guard: who has lost its lease meanwhile has to prove what it answers.
-        unsure: set[str] = set()
+        for at in range(end, min(start + SLICE, len(local.keys))):
+            results[local.positions[at]] = (local.names[at], None, batch_response_limit(self._response_bytes_max))
+        # The read guard runs after the read: a lease may have expired meanwhile.
+        invalid: set[str] = set()
         for shard_id, replica in used.items():
             verdict = replica.judge(_STRONG, before[shard_id])
             if isinstance(verdict, Serve):
-                sources.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
+                provenance.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
             else:
-                unsure.add(shard_id)
-        sure, current = not unsure, not self._resolver.may_be_stale
-        places = zip(near.positions[start:end], near.names[start:end], near.shard_ids[start:end], values, strict=True)
+                invalid.add(shard_id)
+        all_valid, current = not invalid, not self._resolver.may_be_stale
+        places = zip(
+            local.positions[start:end], local.names[start:end], local.shard_ids[start:end], values, strict=True
+        )
         for position, urn, shard_id, stored in places:
-            if (sure or shard_id not in unsure) and (stored is not None or current):
+            if (all_valid or shard_id not in invalid) and (stored is not None or current):
                 results[position] = (urn, stored, None if stored is not None else entity_not_found(urn))
             else:
                 prefix, uuid = urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:]
-                _put_far(far, shard_id, position, urn, near.collections[prefix], uuid)
+                _add_remote(remote, shard_id, position, urn, local.collections[prefix], uuid)
 
-    def _answering(self, strong: bool) -> dict[str, Replica]:
-        """Return the replicas of this node that answer: those that hold a lease, and for a strong read all leaders."""
+    def _local_replicas(self, strong: bool) -> dict[str, Replica]:
+        """Return the local replicas to try: lease holders and, for a strong read, all leaders."""
         now_s = self._now_s()
         return {
             shard_id: replica
@@ -261,9 +264,9 @@ class Batches:
         urns: Sequence[str],
         unknown: Sequence[int],
         results: list[ReadResult | None],
-        far: dict[str, _Far],
+        remote: dict[str, _RemoteReads],
     ) -> None:
-        """Look up what this node has not heard of: it may be new, and it may be nothing."""
+        """Resolve the collections that this node's catalog lacks."""
         texts = {position: split_urn(urns[position]) for position in unknown}
         prefixes = list({prefix for prefix, _ in texts.values()})
         looked_up = await asyncio.gather(*[self._resolve(context, prefix, Action.READ) for prefix in prefixes])
@@ -274,7 +277,7 @@ class Batches:
                 results[position] = (urns[position], None, handle)
             else:
                 handle = handles.setdefault(prefix, handle)
-                _put_far(far, self._router.shard_of(uuid), position, prefix + uuid, handle.collection.id, uuid)
+                _add_remote(remote, self._router.shard_of(uuid), position, prefix + uuid, handle.collection.id, uuid)
 
     async def _resolve(
         self, context: RequestContext, prefix: str, action: Action
@@ -284,65 +287,66 @@ class Batches:
         except ThemisServerError as error:
             return error
 
-    async def _read_far(
+    async def _read_remote(
         self,
         handles: _Handles,
-        far: dict[str, _Far],
+        remote: dict[str, _RemoteReads],
         consistency: Consistency,
         results: list[ReadResult | None],
-        sources: Provenance,
+        provenance: Provenance,
     ) -> None:
         fetched = await self._shards.read_many(
-            {shard_id: b"".join(items.places) for shard_id, items in far.items()},
+            {shard_id: b"".join(items.places) for shard_id, items in remote.items()},
             consistency,
             self._response_bytes_max,
         )
-        misnamed: list[tuple[str, int, str, str, int]] = []
-        for shard_id, items in far.items():
-            got = fetched[shard_id]
-            if got.served is not None:
-                sources.add(got.served)
-            values = got.values
+        dropped: list[tuple[str, int, str, str, int]] = []
+        for shard_id, items in remote.items():
+            result = fetched[shard_id]
+            if result.served is not None:
+                provenance.add(result.served)
+            values = result.values
             for at, (position, urn) in enumerate(zip(items.positions, items.names, strict=True)):
                 if at >= len(values):
-                    assert got.error is not None
-                    results[position] = (urn, None, got.error)
+                    assert result.error is not None
+                    results[position] = (urn, None, result.error)
                     continue
                 stored = values[at]
                 results[position] = (urn, stored, None if stored is not None else entity_not_found(urn))
-                if stored is None and got.dropped and (read := int.from_bytes(items.places[at][:4])) in got.dropped:
-                    misnamed.append((shard_id, position, urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:], read))
-        if misnamed:
-            await self._read_renamed(handles, misnamed, consistency, results, sources)
+                if (
+                    stored is None
+                    and result.dropped
+                    and (read := int.from_bytes(items.places[at][:4])) in result.dropped
+                ):
+                    dropped.append((shard_id, position, urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:], read))
+        if dropped:
+            await self._read_replacements(handles, dropped, consistency, results, provenance)
 
-    async def _read_renamed(
+    async def _read_replacements(
         self,
         handles: _Handles,
-        misnamed: list[tuple[str, int, str, str, int]],
+        dropped: list[tuple[str, int, str, str, int]],
         consistency: Consistency,
         results: list[ReadResult | None],
-        sources: Provenance,
+        provenance: Provenance,
     ) -> None:
-        """Read again what was looked for in collections that were dropped: others may have their names by now.
-
-        This node may have heard of them since, so what counts is the number of the collection that was read.
-        """
+        """Repeat reads of dropped collections in the collections that have their names now."""
         found: dict[str, int | ThemisServerError] = {}
-        for prefix in {prefix for _, _, prefix, _, _ in misnamed}:
+        for prefix in {prefix for _, _, prefix, _, _ in dropped}:
             try:
                 handles[prefix] = await self._resolver.replacement(handles[prefix]) or handles[prefix]
                 found[prefix] = handles[prefix].collection.id
             except ThemisServerError as error:
                 found[prefix] = error
-        far: dict[str, _Far] = {}
-        for shard_id, position, prefix, uuid, read in misnamed:
+        remote: dict[str, _RemoteReads] = {}
+        for shard_id, position, prefix, uuid, read in dropped:
             collection = found[prefix]
             if isinstance(collection, ThemisServerError):
                 results[position] = (prefix + uuid, None, collection)
             elif collection != read:
-                _put_far(far, shard_id, position, prefix + uuid, collection, uuid)
-        if far:
-            await self._read_far(handles, far, consistency, results, sources)
+                _add_remote(remote, shard_id, position, prefix + uuid, collection, uuid)
+        if remote:
+            await self._read_remote(handles, remote, consistency, results, provenance)
 
     # Writing
 
@@ -406,15 +410,17 @@ class Batches:
         return [group for group in groups.values() if isinstance(group, _WriteGroup)]
 
 
-def _put_far(far: dict[str, _Far], shard_id: str, position: int, urn: str, collection: int, uuid: str) -> None:
-    items = far.get(shard_id)
+def _add_remote(
+    remote: dict[str, _RemoteReads], shard_id: str, position: int, urn: str, collection: int, uuid: str
+) -> None:
+    items = remote.get(shard_id)
     if items is None:
-        items = far[shard_id] = _Far()
+        items = remote[shard_id] = _RemoteReads()
     items.positions.append(position)
     items.names.append(urn)
     items.places.append(collection.to_bytes(4) + uuid_to_bytes(uuid))
 
 
 def invalid_urn(error: InvalidUrn) -> ThemisServerError:
-    """Return the error of a text that is no URN."""
+    """Return the error for an invalid URN."""
     return ThemisServerError(ErrorCode.INVALID_URN, str(error.detail), position=error.position)

@@ -1,4 +1,4 @@
-"""Changes of the catalog that reach beyond it: drops that remove data from every shard, and idempotent requests."""
+"""DDL that involves more than the catalog: idempotency records, and drops that remove data from every shard."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
+from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.commands import digest, key_reused
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
 from themis_server.metadata.store import Delete, MetadataStore, Put, Value
 
-_REMEMBERED = "/idempotency/"
-_REPEATS_MAX = 4
-_REPEAT_AFTER_S = 0.001
+_IDEMPOTENCY_PREFIX = "/idempotency/"
+_RETRIES_MAX = 4
+_BACKOFF_S = 0.001
 _LOST_RACE = {
     ErrorCode.NAMESPACE_EXISTS,
     ErrorCode.NAMESPACE_NOT_FOUND,
@@ -31,7 +31,7 @@ _LOST_RACE = {
     ErrorCode.GRAPH_NOT_FOUND,
     ErrorCode.METADATA_CONFLICT,
 }
-"""What a change is told when another one, which may have been the same request, was faster."""
+"""Errors of a change that lost a race, possibly against a retry of itself."""
 
 
 class _Record(msgspec.Struct, frozen=True):
@@ -41,26 +41,26 @@ class _Record(msgspec.Struct, frozen=True):
     body: str
 
 
-class Done(NamedTuple):
-    """The answer to a change; `replayed` if an earlier request with the same key was given it."""
+class DdlResponse(NamedTuple):
+    """The response to a change; `replayed` if it was recorded for an earlier request with the same key."""
 
     status: int
     body: bytes
     replayed: bool
 
 
-Remembered = Callable[[tuple[int, bytes]], TransactionExtras]
-"""Given the answer of a change, what to write in its transaction so that a retry is given the same."""
+ResponseRecorder = Callable[[tuple[int, bytes]], TransactionExtras]
+"""Given the response to a change, returns the idempotency record to write in the same transaction."""
 
 _decoder = msgspec.json.Decoder(_Record)
 
 
 class CatalogChanges:
-    """Carries out changes of the catalog."""
+    """Applies catalog changes."""
 
     def __init__(
         self,
-        freshness: Freshness,
+        freshness: CatalogSync,
         store: MetadataStore,
         shards: Shards,
         clock: Clock,
@@ -75,13 +75,13 @@ class CatalogChanges:
         self._retention_ms = retention_ms
 
     async def once(
-        self, key: str | None, request: bytes, change: Callable[[Remembered], Awaitable[tuple[int, bytes]]]
-    ) -> Done:
-        """Make a change; with an idempotency `key` at most once, told from other requests by the bytes of `request`."""
+        self, key: str | None, request: bytes, change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]]
+    ) -> DdlResponse:
+        """Apply a change. With an idempotency `key` it is applied at most once; `request` is its fingerprint."""
         if key is None:
-            status, body = await self._persistently(lambda: change(lambda answer: NO_EXTRAS))
-            return Done(status, body, False)
-        path = f"{_REMEMBERED}{digest(key).hex()}"
+            status, body = await self._with_retries(lambda: change(lambda response: NO_EXTRAS))
+            return DdlResponse(status, body, False)
+        path = f"{_IDEMPOTENCY_PREFIX}{digest(key).hex()}"
         fingerprint = digest(request.hex()).hex()
         now_ms = self._clock.unix_ms()
         known = await self._store.get(path)
@@ -90,61 +90,61 @@ class CatalogChanges:
             return done
         unchanged = {path: 0 if known is None else known.revision}
 
-        def remembered(answer: tuple[int, bytes]) -> TransactionExtras:
-            record = _Record(fingerprint, now_ms + self._retention_ms, answer[0], answer[1].decode())
+        def record_response(response: tuple[int, bytes]) -> TransactionExtras:
+            record = _Record(fingerprint, now_ms + self._retention_ms, response[0], response[1].decode())
             return TransactionExtras(unchanged, (Put(path, msgspec.json.encode(record)),))
 
         try:
-            status, body = await self._persistently(lambda: change(remembered))
+            status, body = await self._with_retries(lambda: change(record_response))
         except ThemisServerError as error:
-            # A client that sends a request again while the first is under way loses the race against itself.
+            # A retry that overlaps the first request loses the race against it.
             done = _replayed(await self._store.get(path), fingerprint, now_ms) if error.code in _LOST_RACE else None
             if done is None:
                 raise
             return done
-        return Done(status, body, False)
+        return DdlResponse(status, body, False)
 
-    async def _persistently(self, change: Callable[[], Awaitable[tuple[int, bytes]]]) -> tuple[int, bytes]:
-        """Make a change again when another one came between its reading and its writing, up to four times more.
+    async def _with_retries(self, change: Callable[[], Awaitable[tuple[int, bytes]]]) -> tuple[int, bytes]:
+        """Apply a change, and retry it up to four times after a conflict.
 
-        Changes that touch different names still meet, at the counter of collection ids. What exists, or does not, by
-        this node's catalog may be otherwise by now.
+        Changes of different names also conflict, on the collection id counter. An "exists" or "not found" from this
+        node's catalog may be stale, so it is checked once.
         """
-        for attempt in range(_REPEATS_MAX):
+        for attempt in range(_RETRIES_MAX):
             try:
                 return await change()
             except ThemisServerError as error:
-                may_be_old = error.code in MAY_BE_OLD and not attempt and not self._freshness.is_current
+                may_be_old = error.code in STALE_CATALOG_ERRORS and not attempt and not self._freshness.is_current
                 if not may_be_old and error.code != ErrorCode.METADATA_CONFLICT:
                     raise
-            # Somebody was faster. A moment later the watch has brought what they wrote.
+            # The watch delivers the conflicting change shortly.
             await self._freshness.confirm_all()
-            await asyncio.sleep(_REPEAT_AFTER_S * 2**attempt)
+            await asyncio.sleep(_BACKOFF_S * 2**attempt)
         return await change()
 
     async def forget_expired(self) -> None:
-        """Remove remembered requests whose time has passed."""
+        """Delete expired idempotency records."""
         now_ms = self._clock.unix_ms()
-        listing = await self._store.list(_REMEMBERED)
+        listing = await self._store.list(_IDEMPOTENCY_PREFIX)
         due = [key for key, value in listing.values.items() if _decoder.decode(value.data).expires_ms <= now_ms]
         if due:
             await self._store.transaction({}, [Delete(key) for key in due])
 
-    async def drop_collection(self, namespace: str, name: str, alongside: TransactionExtras) -> None:
+    async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
         """Drop a collection and remove its data from every shard."""
-        await self._remove_now_or_later(await self._catalog.begin_drop_collection(namespace, name, alongside))
+        await self._remove_now_or_later(await self._catalog.begin_drop_collection(namespace, name, extras))
 
-    async def drop_namespace(self, name: str, *, force: bool, alongside: TransactionExtras) -> None:
-        """Drop a namespace, with `force` and its collections and their data."""
-        await self._remove_now_or_later(await self._catalog.begin_drop_namespace(name, force=force, extras=alongside))
+    async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:
+        """Drop a namespace; with `force`, its collections and their data too."""
+        await self._remove_now_or_later(await self._catalog.begin_drop_namespace(name, force=force, extras=extras))
 
     async def finish_drops(self) -> None:
-        """Remove the data of drops that a crash, or a shard that took no writes, interrupted."""
+        """Finish drops that a crash or an unavailable shard interrupted."""
         await self._remove(await self._catalog.unfinished_drops())
 
     async def _remove_now_or_later(self, ids: Sequence[int]) -> None:
-        # The names are gone for good, so "nothing was written" would be untrue now, whatever a shard says. The mark in
-        # the metadata stays until the data is gone too, and finish_drops comes by again.
+        # The names are already gone, so the drop has succeeded whatever a shard reports. The tombstone stays in the
+        # metadata until finish_drops has removed the data.
         with contextlib.suppress(ThemisServerError):
             await self._remove(ids)
 
@@ -155,8 +155,8 @@ class CatalogChanges:
         await self._catalog.end_drop(ids)
 
 
-def _replayed(known: Value | None, fingerprint: str, now_ms: int) -> Done | None:
-    """Return what a remembered request was answered, None if there is none; raises idempotency_key_reused."""
+def _replayed(known: Value | None, fingerprint: str, now_ms: int) -> DdlResponse | None:
+    """Return the recorded response, or None; raises idempotency_key_reused."""
     if known is None:
         return None
     record = _decoder.decode(known.data)
@@ -164,4 +164,4 @@ def _replayed(known: Value | None, fingerprint: str, now_ms: int) -> Done | None
         return None
     if record.fingerprint != fingerprint:
         raise key_reused()
-    return Done(record.status, record.body.encode(), True)
+    return DdlResponse(record.status, record.body.encode(), True)

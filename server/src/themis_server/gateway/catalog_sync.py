@@ -1,8 +1,8 @@
-"""The catalog of a node may lag behind a change that another node has acknowledged: before a request is told that
-something does not exist, or is not what it is taken for, the metadata is asked once.
+"""Brings this node's catalog up to date on demand.
 
-Asked in rounds: all requests that came before a round share it, the next begins when it has ended, and no more than a
-hundred begin in a second. So names that do not exist, however many are asked for, cost the metadata next to nothing.
+The catalog may lag behind a change that another node has acknowledged, so "not found" and "wrong model" are confirmed
+with the metadata store before a client sees them. Confirmations are batched into rounds, at most 100 a second, so any
+number of requests for missing names costs the store almost nothing.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ T = TypeVar("T")
 _BETWEEN_ROUNDS_S: Final = 0.01
 _AT_ONCE: Final = 64
 
-MAY_BE_OLD: Final = frozenset(
+STALE_CATALOG_ERRORS: Final = frozenset(
     {
         ErrorCode.NAMESPACE_NOT_FOUND,
         ErrorCode.NAMESPACE_EXISTS,
@@ -31,22 +31,16 @@ MAY_BE_OLD: Final = frozenset(
         ErrorCode.GRAPH_EXISTS,
     }
 )
-"""What a catalog says that may only not have heard of a change."""
+"""Errors that a stale catalog can cause."""
 
 _EVERYTHING: Final = ("", "")
 
 
-class Freshness:
-    """Confirms what the catalog says. Belongs to the event loop."""
+class CatalogSync:
+    """Confirms catalog entries with the metadata store. Runs on the event loop."""
 
     def __init__(self, catalog: Catalog, is_current: Callable[[], bool], clock: Clock) -> None:
-        """Prepare.
-
-        Args:
-            catalog: the catalog of this node.
-            is_current: whether it cannot lag, because nobody else changes the metadata.
-            clock: for the distance of rounds.
-        """
+        """`is_current` tells whether the catalog cannot lag, because no other node changes the metadata."""
         self.catalog = catalog
         self._is_current = is_current
         self._now_s = clock.monotonic_s
@@ -61,25 +55,25 @@ class Freshness:
         return self._is_current()
 
     async def confirm(self, namespace: str, name: str = "") -> None:
-        """Make what the catalog says of a namespace, or of a collection of it, true as of this call.
+        """Bring the entry of a namespace or a collection up to date as of this call.
 
         Raises:
-            ThemisServerError: the metadata cannot be asked, so that nobody can say what exists.
+            ThemisServerError: the metadata store is unavailable.
         """
         if not self._is_current():
             await self._join((namespace, name))
 
     async def confirm_all(self) -> None:
-        """Make the whole catalog true as of this call, for a listing."""
+        """Bring the whole catalog up to date as of this call."""
         if not self._is_current():
             await self._join(_EVERYTHING)
 
-    async def found(self, look_up: Callable[[], T], namespace: str, name: str = "") -> T:
-        """Look up a name, and once more if there is none, or another thing has it, and the catalog may lag."""
+    async def look_up(self, look_up: Callable[[], T], namespace: str, name: str = "") -> T:
+        """Look up a name, and again after a confirmation if the failure may come from a stale catalog."""
         try:
             return look_up()
         except ThemisServerError as error:
-            if error.code not in MAY_BE_OLD or self._is_current():
+            if error.code not in STALE_CATALOG_ERRORS or self._is_current():
                 raise
         await self._join((namespace, name))
         return look_up()
@@ -101,18 +95,20 @@ class Freshness:
                 began_s = self._now_s()
                 keys = list(taken)
                 for start in range(0, len(keys), _AT_ONCE):
-                    await asyncio.gather(*[self._one(key, taken[key]) for key in keys[start : start + _AT_ONCE]])
+                    await asyncio.gather(
+                        *[self._confirm_one(key, taken[key]) for key in keys[start : start + _AT_ONCE]]
+                    )
                 await asyncio.sleep(max(_BETWEEN_ROUNDS_S - (self._now_s() - began_s), 0))
         finally:
             self._rounds = None
 
-    async def _one(self, key: tuple[str, str], waiting: asyncio.Future[None]) -> None:
+    async def _confirm_one(self, key: tuple[str, str], waiting: asyncio.Future[None]) -> None:
         confirming: Coroutine[Any, Any, None] = (
             self.catalog.confirm_all() if key == _EVERYTHING else self.catalog.confirm(*key)
         )
         try:
             await confirming
-        except Exception as error:  # whoever waits has to be told, whatever it is; nobody waits for the rounds
+        except Exception as error:  # any failure goes to the waiters; nothing awaits this task
             waiting.set_exception(error)
         else:
             waiting.set_result(None)

@@ -1,4 +1,4 @@
-"""What every kind of write shares: preconditions, idempotency, and what an outcome means to the caller."""
+"""Builds state machine commands from writes: preconditions, idempotency digests, and the errors of outcomes."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from themis_server.errors import (
     not_ready,
     precondition_failed,
 )
-from themis_server.gateway.edge_ends import with_normalized_ends
-from themis_server.gateway.validation import UNCHECKED, Checked
+from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import SUCCEEDED, Mutate, Outcome, Status, Write
 from themis_server.storage.values import NAME_BYTES_MAX
@@ -35,7 +35,7 @@ _encode = msgspec.msgpack.Encoder().encode
 
 @dataclass(frozen=True)
 class WriteLimits:
-    """What bounds a write beyond its own request."""
+    """The configured limits of writes."""
 
     document_bytes_max: int
     idempotency_retention_ms: int
@@ -61,20 +61,20 @@ class CommandBuilder:
         *,
         atomic: bool = False,
         table_epoch: int = 0,
-        checked: Checked = UNCHECKED,
+        validation: Validation = UNVALIDATED,
     ) -> Mutate:
-        """Return the command of writes to one shard.
+        """Return the command for writes to one shard.
 
-        When it expires is told by this node's clock, in case it leads; another leader goes by its own.
+        The idempotency record expires by this node's clock; a remote leader substitutes its own.
 
         Args:
-            writes: what to write; names that are too long would stop every replica, and are refused here.
+            writes: what to write. A name that is too long would stop every replica, so it is rejected here.
             key: the idempotency key, if any.
-            part: tells the parts of one request under a key apart.
-            atomic: make all of them or none. With that, and with names and checks, see `features.require`.
-            table_epoch: what `Router.table_epoch` was before the shard was looked up; without it the shard has to look
-                at the hash of each key.
-            checked: by which schema.
+            part: distinguishes the commands of one request under a key.
+            atomic: apply all writes or none. This, names and checks need `features.require`.
+            table_epoch: `Router.table_epoch` from before the shard was looked up; without it the shard checks every
+                key.
+            validation: the schema revision that the writes were validated against.
         """
         limits = self.limits
         if any([write.name and len(write.name.encode()) > NAME_BYTES_MAX for write in writes]):
@@ -86,64 +86,65 @@ class CommandBuilder:
                 limits.document_bytes_max,
                 atomic=atomic,
                 table_epoch=table_epoch,
-                schema=checked.schema,
-                merged_with=checked.merged_with,
+                schema=validation.schema,
+                merged_with=validation.merged_with,
             )
         return Mutate(
             stored,
             limits.document_bytes_max,
             digest(key, part),
-            fingerprint(checked.said or writes, atomic=atomic),
+            fingerprint(validation.requested or writes, atomic=atomic),
             self.now_ms() + limits.idempotency_retention_ms,
             limits.idempotency_records_max,
             atomic,
             table_epoch,
-            schema=checked.schema,
-            merged_with=checked.merged_with,
+            schema=validation.schema,
+            merged_with=validation.merged_with,
         )
 
 
 def key_in_collection(key: str | None, collection_id: int) -> str | None:
-    """Return under which key writes to a collection are remembered.
+    """Scope an idempotency key to a collection id, so that it does not outlive a drop.
 
-    So what is remembered of one that was dropped says nothing of the next of its name. No caller's key has a line end.
+    A client's key cannot contain a line break.
     """
     return None if key is None else f"{key}\n{collection_id}"
 
 
 def digest(key: str, part: int = 0) -> bytes:
-    """Return what an idempotency key, or one part of a request under it, is remembered by."""
+    """Return the digest under which a shard records one command of an idempotent request."""
     return blake2b(b"%d:%s" % (part, key.encode()), digest_size=_DIGEST_BYTES).digest()
 
 
 def fingerprint(writes: tuple[Write, ...], *, atomic: bool = False) -> bytes:
-    """Return what tells a repeated request from another one under the same key: what its caller said, and no option
-    of the collection, which may have changed since.
+    """Return what distinguishes a retry from a different request with the same key.
 
-    Records of it are kept, and a retry may come after an upgrade: what a caller could say before is said as before.
+    It covers only what the client sent, since collection options may change. Fingerprints are stored and a retry may
+    come
+    after an upgrade, so the encoding of existing fields must not change.
     """
-    said: list[tuple[object, ...]] = [
+    fields: list[tuple[object, ...]] = [
         (write.op, write.collection, write.uuid, write.document, write.expect, True) for write in writes
     ]
     if atomic or any([write.name for write in writes]):
-        said.append((atomic, *[write.name for write in writes]))
-    return blake2b(_encode(said), digest_size=_DIGEST_BYTES).digest()
+        fields.append((atomic, *[write.name for write in writes]))
+    return blake2b(_encode(fields), digest_size=_DIGEST_BYTES).digest()
 
 
 def key_reused() -> ThemisServerError:
-    """Return the error of an idempotency key that another request has used."""
+    """Return the error for an idempotency key that another request has used."""
     return ThemisServerError(ErrorCode.IDEMPOTENCY_KEY_REUSED, "the Idempotency-Key was used by a different request")
 
 
-def rules_lacking() -> ThemisServerError:
-    """Return the error of a write that a shard cannot take before newer rules begin."""
-    return not_ready("the shard is about to go by the rules of the new release; nothing was written")
+def rules_too_old() -> ThemisServerError:
+    """Return the error for a write that needs a newer rules version than the shard has."""
+    return not_ready("the shard has not switched to the rules of the new release yet; nothing was written, so retry")
 
 
 def outcome_error(
     outcome: Outcome, collection: Collection, urn: str, limits: WriteLimits, write: Write | None = None
 ) -> ThemisServerError | None:
-    """Return what an outcome means as an error; None if the write was made. The `write` tells the entity's name."""
+    """Return the error for an outcome; None if the write was applied. `write` supplies the entity's name."""
     status = outcome.status
     if status in SUCCEEDED:
         return None
@@ -158,10 +159,10 @@ def outcome_error(
     if status == Status.DOCUMENT_TOO_LARGE:
         return ThemisServerError(
             ErrorCode.DOCUMENT_TOO_LARGE,
-            "the patched document would be larger than a document may be",
+            f"the patched document would exceed {limits.document_bytes_max} bytes (limits.body_bytes_max)",
             limit=limits.document_bytes_max,
             version=outcome.version,
         )
     if status == Status.RULES_TOO_OLD:
-        return rules_lacking()
+        return rules_too_old()
     raise AssertionError(f"the state machine answered an unknown status {status}")

@@ -1,18 +1,15 @@
-"""Requests in parts, one for each shard, brought to the nodes that can carry them out, again where they were refused.
+"""Sends per-shard subrequests to the nodes that can serve them, and retries those that are rejected.
 
-    parts -> the node of each -> one request a node -> answers, refusals, silence
-               ^                                          |
-               |         a moment, or word of a leader    |
-               +------------------------------------------+
+    subrequests -> the node for each -> one request a node -> responses, rejections, timeouts
+                     ^                                             |
+                     +------- backoff, or a leader change ---------+
 
-The origin, and only the origin, tries again: a node that is asked by another one answers for itself or refuses, so a
-request is forwarded at most once at a time. What may be tried again:
+Only the originating node retries. A node that receives a subrequest serves or rejects it, and never forwards it.
 
-    refused    nothing happened: always, until `leader_wait_s` has passed; so is a write by a full disk, if others may
-               lead
-    lost       the node was asked and is silent, or leads no more and is silent (see `deposed`): reads, and writes with
-               an idempotency key; any other write has an unknown outcome, and is never sent twice
-    an error   never: it is the answer
+    rejected   nothing happened: retried until `leader_wait_s` has passed (also a full disk, if another node may lead)
+    lost       no response, or a deposed leader is silent (see `leader_watch`): reads and writes with an idempotency
+               key are retried; any other write has an unknown outcome and is never sent twice
+    error      never retried: it is the response
 """
 
 from __future__ import annotations
@@ -26,9 +23,9 @@ from typing import Any, Final, Generic, TypeVar
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown, wrong_shard
 from themis_server.gateway.hedge import Hedge
-from themis_server.gateway.leader_watch import Waits
-from themis_server.gateway.routing import Place, Routing
-from themis_server.gateway.routing_changes import News
+from themis_server.gateway.leader_watch import LeaderWatch
+from themis_server.gateway.routing import Placement, Routing
+from themis_server.gateway.routing_changes import RoutingChanges
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import Level
 from themis_server.shard.refusal import Lost, Reason, Refused
@@ -37,190 +34,192 @@ from themis_server.shard.wire import Ask, Failure
 P = TypeVar("P")
 R = TypeVar("R")
 
-_FIRST_PAUSE_S: Final = 0.005
-_LONGEST_PAUSE_S: Final = 0.1
+_BACKOFF_MIN_S: Final = 0.005
+_BACKOFF_MAX_S: Final = 0.1
 _HOPS_MAX: Final = 2
-"""So often in a row a part follows the word of a replica that another one leads, before it pauses."""
-_FIRST_PATIENCE_S: Final = 1.0
-"""How long a node may be silent on a request that may be repeated; doubled at each silence."""
-_GIVES_UP: Final = {ErrorCode.DISK_FULL: Reason.DISK_FULL, ErrorCode.SHUTTING_DOWN: Reason.STOPPING}
-"""Errors of a node that has written nothing and gives up what it leads: another one leads soon."""
-_ABOUT_STATE: Final = (Reason.TOO_OLD, Reason.UNSEEN)
-"""Refusals that say how old the state of a replica is, and nothing about who leads."""
+"""How many leader hints a subrequest follows in a row before it backs off."""
+_FIRST_TIMEOUT_S: Final = 1.0
+"""Timeout of the first attempt of a repeatable request; doubled after each timeout."""
+_STEPPING_DOWN: Final = {ErrorCode.DISK_FULL: Reason.DISK_FULL, ErrorCode.SHUTTING_DOWN: Reason.STOPPING}
+"""Errors of a node that wrote nothing and is giving up leadership, so a retry can succeed soon."""
+_STALENESS: Final = (Reason.TOO_OLD, Reason.UNSEEN)
+"""Rejections about a replica's staleness, which say nothing about leadership."""
 
 
 @dataclass(frozen=True)
-class ReachLimits:
-    """How long requests are tried."""
+class DispatchLimits:
+    """How long requests are retried."""
 
     leader_wait_s: float
-    """So long a part is tried that is refused everywhere: a new leader is elected meanwhile."""
+    """How long a subrequest that every replica rejects is retried: enough for an election."""
     request_timeout_s: float
-    """So long a request may take altogether."""
+    """The limit for a whole request."""
     parts_max: int = 32
-    """So many parts go to a node in one request."""
+    """The most subrequests in one request to a node."""
 
 
 class Job(Generic[P, R]):
-    """A part on its way, and its end: `answer` by `node_id`, or `error`."""
+    """A subrequest in flight, and its result: `response` from `node_id`, or `error`."""
 
     __slots__ = (
-        "answer",
-        "answered_s",
-        "asked",
         "avoid",
-        "doubtful",
         "error",
         "hops",
+        "in_doubt",
         "node_id",
         "part",
         "place",
+        "responded_s",
+        "response",
+        "tried",
         "waits_until_s",
     )
 
-    def __init__(self, place: Place, part: P) -> None:
+    def __init__(self, place: Placement, part: P) -> None:
         self.place = place
         self.part = part
-        self.answer: R | None = None
-        self.answered_s = 0.0
-        """When the answer came (monotonic clock)."""
+        self.response: R | None = None
+        self.responded_s = 0.0
+        """When the response arrived (monotonic clock)."""
         self.node_id = ""
         self.error: ThemisServerError | None = None
-        """Why it has no answer (yet)."""
-        self.asked: set[str] = set()
-        """Replicas that could not serve it; a read that any replica may serve goes to each once."""
+        """The latest error, if there is no response."""
+        self.tried: set[str] = set()
+        """Replicas that could not serve it; a follower read tries each once."""
         self.avoid: str | None = None
-        """The node that has just said that it does not lead."""
-        self.doubtful = False
-        """Whether a node that was asked to write may have done so without being heard."""
+        """The node that just denied being the leader."""
+        self.in_doubt = False
+        """Whether an earlier attempt of a write may have been applied without a response."""
         self.hops = 0
         self.waits_until_s: float | None = None
-        """When patience with refusals ends; None before the first."""
+        """When retrying ends; None before the first rejection."""
 
     @property
-    def open(self) -> bool:
-        """Whether the part is still without an end."""
-        return self.answer is None and (self.error is None or isinstance(self.error, Refused))
+    def is_pending(self) -> bool:
+        """Whether the subrequest has no final result yet."""
+        return self.response is None and (self.error is None or isinstance(self.error, Refused))
 
 
 @dataclass(frozen=True)
-class Errand(Generic[P, R]):
-    """What is done with parts: how a node is asked, and what may be repeated."""
+class Operation(Generic[P, R]):
+    """How subrequests are sent, and whether they may be repeated."""
 
     call: Callable[[ShardHost, Ask[P]], Awaitable[list[R | Failure]]]
     level: Level = Level.STRONG
     max_lag_ms: int = 0
     bytes_max: int = 8 << 20
     read: bool = True
-    """Reads change nothing, so they may be sent again, and twice."""
+    """Reads have no effects, so they may be retried and hedged."""
     repeatable: bool = True
-    """Whether it may be sent again after silence."""
+    """Whether it may be sent again after a timeout."""
     timeout_s: float = math.inf
-    """How long it may take, if that is less than any request may."""
+    """A time limit below that of all requests."""
 
 
-class Reach:
-    """Carries parts of requests to where they can be carried out. Belongs to the event loop."""
+class Dispatcher:
+    """Dispatches subrequests. Runs on the event loop."""
 
-    def __init__(self, routing: Routing, news: News, clock: Clock, limits: ReachLimits, hedge: Hedge) -> None:
+    def __init__(
+        self, routing: Routing, changes: RoutingChanges, clock: Clock, limits: DispatchLimits, hedge: Hedge
+    ) -> None:
         self._routing = routing
-        self._news = news
+        self._changes = changes
         self._now_s = clock.monotonic_s
         self._limits = limits
         self._hedge = hedge
-        self._waits = Waits(routing, clock)
+        self._leader_watch = LeaderWatch(routing, clock)
         self.forwarded = 0
         """Requests sent to other nodes so far."""
         self.repeated = 0
-        """Parts that were tried again so far."""
+        """Subrequests retried so far."""
         self.hedged = 0
         """Reads that were sent to a second node because the first was slow."""
 
-    async def settle(self, jobs: Sequence[Job[P, R]], errand: Errand[P, R]) -> None:
-        """Bring every job to its end; nothing is raised for what a job ends in."""
-        deadline_s = self._now_s() + min(self._limits.request_timeout_s, errand.timeout_s)
-        by_node, stuck = self._assign(jobs, errand)
-        strands = [
-            self._strand({target: some}, [], errand, deadline_s)
+    async def dispatch(self, jobs: Sequence[Job[P, R]], operation: Operation[P, R]) -> None:
+        """Run jobs until each has a response or a final error; their errors are not raised."""
+        deadline_s = self._now_s() + min(self._limits.request_timeout_s, operation.timeout_s)
+        by_node, unassigned = self._assign(jobs, operation)
+        tasks = [
+            self._retry({target: subset}, [], operation, deadline_s)
             for target, group in by_node.items()
-            for some in self._sliced(group)
+            for subset in self._sliced(group)
         ]
-        strands += [self._strand({}, some, errand, deadline_s) for some in self._sliced(stuck)]
-        await _all(strands)
+        tasks += [self._retry({}, subset, operation, deadline_s) for subset in self._sliced(unassigned)]
+        await _run_all(tasks)
         for job in jobs:
-            if job.error is not None and job.doubtful:
-                # A later attempt was refused, but what became of the earlier one nobody has said.
+            if job.error is not None and job.in_doubt:
+                # A later attempt was rejected, but the outcome of an earlier one is unknown.
                 job.error = outcome_unknown(f"{job.error.detail}; an earlier attempt may have taken effect")
 
     def _sliced(self, jobs: Sequence[Job[P, R]]) -> list[list[Job[P, R]]]:
         size = self._limits.parts_max
         return [list(jobs[start : start + size]) for start in range(0, len(jobs), size)]
 
-    # A strand: parts that went to one node at first, and are followed wherever they go
+    # Retrying: subrequests that first went to one node are retried together
 
-    async def _strand(
+    async def _retry(
         self,
         by_node: dict[tuple[str, Level], list[Job[P, R]]],
-        stuck: list[Job[P, R]],
-        errand: Errand[P, R],
+        unassigned: list[Job[P, R]],
+        operation: Operation[P, R],
         deadline_s: float,
     ) -> None:
-        pause_s, patience_s = _FIRST_PAUSE_S, _FIRST_PATIENCE_S
-        open_jobs = [job for group in by_node.values() for job in group] + stuck
+        backoff_s, timeout_s = _BACKOFF_MIN_S, _FIRST_TIMEOUT_S
+        open_jobs = [job for group in by_node.values() for job in group] + unassigned
         while True:
-            silent = await self._round(by_node, errand, deadline_s, patience_s)
-            if silent:
-                patience_s *= 2
-            open_jobs = self._still_open(open_jobs, errand, deadline_s)
+            timed_out = await self._send_all(by_node, operation, deadline_s, timeout_s)
+            if timed_out:
+                timeout_s *= 2
+            open_jobs = self._to_retry(open_jobs, operation, deadline_s)
             if not open_jobs:
                 return
             self.repeated += len(open_jobs)
-            if stuck or not all(self._knows_better(job, errand) for job in open_jobs):
-                await self._news.wait(min(pause_s, max(deadline_s - self._now_s(), 0)))
-                pause_s = min(pause_s * 2, _LONGEST_PAUSE_S)
+            if unassigned or not all(self._has_new_target(job, operation) for job in open_jobs):
+                await self._changes.wait(min(backoff_s, max(deadline_s - self._now_s(), 0)))
+                backoff_s = min(backoff_s * 2, _BACKOFF_MAX_S)
                 for job in open_jobs:
                     job.avoid, job.hops = None, 0
-                    if job.asked.issuperset(job.place.nodes):
-                        job.asked.clear()
-            by_node, stuck = self._assign(open_jobs, errand)
+                    if job.tried.issuperset(job.place.nodes):
+                        job.tried.clear()
+            by_node, unassigned = self._assign(open_jobs, operation)
 
-    async def _round(
+    async def _send_all(
         self,
         by_node: dict[tuple[str, Level], list[Job[P, R]]],
-        errand: Errand[P, R],
+        operation: Operation[P, R],
         deadline_s: float,
-        patience_s: float,
+        timeout_s: float,
     ) -> bool:
-        """Ask every node once; return whether one was silent."""
-        silent = False
+        """Send to every node once; return whether one timed out."""
+        timed_out = False
 
         async def visit(node_id: str, level: Level, jobs: list[Job[P, R]]) -> None:
-            nonlocal silent
+            nonlocal timed_out
             budget_s = deadline_s - self._now_s()
-            if errand.repeatable:
-                budget_s = min(budget_s, patience_s)
-            silent = await self._visit(node_id, level, jobs, errand, max(budget_s, 0.001)) or silent
+            if operation.repeatable:
+                budget_s = min(budget_s, timeout_s)
+            timed_out = await self._send_hedged(node_id, level, jobs, operation, max(budget_s, 0.001)) or timed_out
 
-        await _all([visit(node_id, level, jobs) for (node_id, level), jobs in by_node.items()])
-        return silent
+        await _run_all([visit(node_id, level, jobs) for (node_id, level), jobs in by_node.items()])
+        return timed_out
 
-    def _still_open(self, jobs: Iterable[Job[P, R]], errand: Errand[P, R], deadline_s: float) -> list[Job[P, R]]:
-        """Return the jobs to be tried again; those whose time is up get their end."""
+    def _to_retry(self, jobs: Iterable[Job[P, R]], operation: Operation[P, R], deadline_s: float) -> list[Job[P, R]]:
+        """Return the jobs to retry, and give those that are out of time their final error."""
         now_s = self._now_s()
-        still = []
+        retries = []
         for job in jobs:
-            if not job.open:
+            if not job.is_pending:
                 continue
             if job.waits_until_s is None:
                 job.waits_until_s = now_s + self._limits.leader_wait_s
             if now_s >= min(job.waits_until_s, deadline_s) or self._is_hopeless(job):
-                job.error = self._last_word(job, errand)
+                job.error = self._final_error(job, operation)
             else:
-                still.append(job)
-        return still
+                retries.append(job)
+        return retries
 
     def _is_hopeless(self, job: Job[P, R]) -> bool:
-        """Whether this node stops, and nobody else has the shard."""
+        """Whether this node is stopping and no other has the shard."""
         error = job.error
         return (
             isinstance(error, Refused)
@@ -228,127 +227,127 @@ class Reach:
             and set(job.place.nodes) <= {self._routing.me}
         )
 
-    def _last_word(self, job: Job[P, R], errand: Errand[P, R]) -> ThemisServerError:
+    def _final_error(self, job: Job[P, R], operation: Operation[P, R]) -> ThemisServerError:
         error = job.error
         if error is None:
             return ThemisServerError(
                 ErrorCode.NO_LEADER,
-                f"{job.place.shard_id} has no leader at the moment; nothing happened",
+                f"{job.place.shard_id} has no leader at the moment; nothing happened, so retry",
                 retry_after_s=1,
             )
-        if error.code == ErrorCode.WRONG_SHARD or (error.code == ErrorCode.STALE_EPOCH and errand.read):
+        if error.code == ErrorCode.WRONG_SHARD or (error.code == ErrorCode.STALE_EPOCH and operation.read):
             owner = self._routing.endpoint(self._routing.leader(job.place))
             return wrong_shard(owner, self._routing.topology.epoch)
-        # No longer a refusal that somebody may try again, but what the caller is told.
+        # Turn the retryable rejection into a plain error for the caller.
         return ThemisServerError(error.code, error.detail, **error.fields)
 
-    # Whom to ask
+    # Choosing a node
 
     def _assign(
-        self, jobs: Iterable[Job[P, R]], errand: Errand[P, R]
+        self, jobs: Iterable[Job[P, R]], operation: Operation[P, R]
     ) -> tuple[dict[tuple[str, Level], list[Job[P, R]]], list[Job[P, R]]]:
-        """Return the jobs by the node to ask (and the level to ask for), and those that nobody can be asked for now."""
+        """Return the jobs by target node and consistency level, and those that have no target now."""
         by_node: dict[tuple[str, Level], list[Job[P, R]]] = {}
-        stuck: list[Job[P, R]] = []
+        unassigned: list[Job[P, R]] = []
         for job in jobs:
-            target = self._target(job, errand)
+            target = self._target(job, operation)
             if target is None:
-                stuck.append(job)
+                unassigned.append(job)
             else:
                 by_node.setdefault(target, []).append(job)
-        return by_node, stuck
+        return by_node, unassigned
 
-    def _target(self, job: Job[P, R], errand: Errand[P, R], without: str = "") -> tuple[str, Level] | None:
+    def _target(self, job: Job[P, R], operation: Operation[P, R], without: str = "") -> tuple[str, Level] | None:
         routing = self._routing
-        if errand.level != Level.STRONG:
-            for node_id in routing.nearest(job.place, anew=not job.asked and not without):
-                if node_id not in job.asked and node_id != without and routing.host(node_id) is not None:
-                    return node_id, errand.level
+        if operation.level != Level.STRONG:
+            for node_id in routing.nearest(job.place, anew=not job.tried and not without):
+                if node_id not in job.tried and node_id != without and routing.host(node_id) is not None:
+                    return node_id, operation.level
             if without:
                 return None
-        # The leader serves every read; asked for a strong one it answers where a proof of age would come too late.
-        leader = routing.leader(job.place, job.avoid) or routing.anybody(job.place, job.avoid)
+        # The leader can serve any read, and a strong one does not wait for a staleness bound.
+        leader = routing.leader(job.place, job.avoid) or routing.any_replica(job.place, job.avoid)
         return None if leader is None or routing.host(leader) is None else (leader, Level.STRONG)
 
-    def _knows_better(self, job: Job[P, R], errand: Errand[P, R]) -> bool:
-        """Whether there is somebody to be asked at once: another replica, or the leader that the last one named."""
-        if job.hops >= _HOPS_MAX + (len(job.place.nodes) if errand.level != Level.STRONG else 0):
+    def _has_new_target(self, job: Job[P, R], operation: Operation[P, R]) -> bool:
+        """Whether a retry needs no backoff: there is another replica, or a leader hint."""
+        if job.hops >= _HOPS_MAX + (len(job.place.nodes) if operation.level != Level.STRONG else 0):
             return False
         job.hops += 1
-        target = self._target(job, errand)
+        target = self._target(job, operation)
         return target is not None and target[0] != job.avoid
 
-    # Asking
+    # Sending
 
-    async def _visit(
-        self, node_id: str, level: Level, jobs: list[Job[P, R]], errand: Errand[P, R], budget_s: float
+    async def _send_hedged(
+        self, node_id: str, level: Level, jobs: list[Job[P, R]], operation: Operation[P, R], budget_s: float
     ) -> bool:
-        """Ask one node; return whether it was silent."""
+        """Send to one node, hedging if allowed; return whether it timed out."""
         me = self._routing.me
-        if level == Level.STRONG or node_id == me or not errand.read or not self._hedge.enabled:
-            return await self._send(node_id, level, jobs, errand, budget_s)
-        first = asyncio.ensure_future(self._send(node_id, level, jobs, errand, budget_s))
+        if level == Level.STRONG or node_id == me or not operation.read or not self._hedge.enabled:
+            return await self._send(node_id, level, jobs, operation, budget_s)
+        first = asyncio.ensure_future(self._send(node_id, level, jobs, operation, budget_s))
         try:
             await asyncio.wait([first], timeout=self._hedge.delay_s)
             if first.done():
                 return first.result()
-            seconds = self._second_choices(node_id, jobs, errand)
-            if not seconds:
+            hedges = self._hedge_targets(node_id, jobs, operation)
+            if not hedges:
                 return await first
-            return await self._race(first, seconds, jobs, errand, budget_s)
+            return await self._race(first, hedges, jobs, operation, budget_s)
         finally:
             first.cancel()
 
-    def _second_choices(
-        self, first: str, jobs: list[Job[P, R]], errand: Errand[P, R]
+    def _hedge_targets(
+        self, first: str, jobs: list[Job[P, R]], operation: Operation[P, R]
     ) -> dict[tuple[str, Level], list[Job[P, R]]]:
-        seconds: dict[tuple[str, Level], list[Job[P, R]]] = {}
+        hedges: dict[tuple[str, Level], list[Job[P, R]]] = {}
         for job in jobs:
-            target = self._target(job, errand, first)
+            target = self._target(job, operation, first)
             if target is not None:
-                seconds.setdefault(target, []).append(job)
-        return seconds
+                hedges.setdefault(target, []).append(job)
+        return hedges
 
     async def _race(
         self,
         first: asyncio.Future[bool],
-        seconds: dict[tuple[str, Level], list[Job[P, R]]],
+        hedges: dict[tuple[str, Level], list[Job[P, R]]],
         jobs: list[Job[P, R]],
-        errand: Errand[P, R],
+        operation: Operation[P, R],
         budget_s: float,
     ) -> bool:
-        """Let a slow node and others in its stead answer the same; each part takes the first answer it gets."""
+        """Race a slow node against other replicas; each subrequest takes its first response."""
         self.hedged += 1
         racing: set[asyncio.Future[bool]] = {first}
         racing |= {
-            asyncio.ensure_future(self._send(node_id, level, some, errand, budget_s))
-            for (node_id, level), some in seconds.items()
+            asyncio.ensure_future(self._send(node_id, level, subset, operation, budget_s))
+            for (node_id, level), subset in hedges.items()
         }
-        silent = False
+        timed_out = False
         try:
             left = set(racing)
-            while left and any(job.open for job in jobs):
+            while left and any(job.is_pending for job in jobs):
                 done, left = await asyncio.wait(left, return_when=asyncio.FIRST_COMPLETED)
                 for ended in done:
-                    silent = ended.result() or silent
-            return silent
+                    timed_out = ended.result() or timed_out
+            return timed_out
         finally:
-            for one in racing:
-                one.cancel()
+            for task in racing:
+                task.cancel()
 
     async def _send(
-        self, node_id: str, level: Level, jobs: list[Job[P, R]], errand: Errand[P, R], budget_s: float
+        self, node_id: str, level: Level, jobs: list[Job[P, R]], operation: Operation[P, R], budget_s: float
     ) -> bool:
         host = self._routing.host(node_id)
         if host is None:
             return False
-        ask = Ask(
+        request = Ask(
             self._routing.topology.epoch,
             max(int(budget_s * 1000), 1),
             tuple([job.part for job in jobs]),
             level,
-            errand.max_lag_ms,
-            errand.bytes_max,
+            operation.max_lag_ms,
+            operation.bytes_max,
         )
         remote = node_id != self._routing.me
         began_s = self._now_s()
@@ -356,86 +355,86 @@ class Reach:
             if remote:
                 self.forwarded += 1
             if remote and level == Level.STRONG:
-                answers = await self._ask_leader(host, node_id, jobs, ask, errand)
+                responses = await self._call_leader(host, node_id, jobs, request, operation)
             else:
-                answers = await errand.call(host, ask)
+                responses = await operation.call(host, request)
         except Lost as lost:
             for job in jobs:
-                if job.open:
-                    self._was_lost(job, node_id, lost, errand)
+                if job.is_pending:
+                    self._record_lost(job, node_id, lost, operation)
             return True
         except ThemisServerError as error:
             for job in jobs:
-                if job.open:
-                    self._failed(job, node_id, error)
+                if job.is_pending:
+                    self._record_failure(job, node_id, error)
             return False
         now_s = self._now_s()
-        if remote and errand.read:
+        if remote and operation.read:
             self._hedge.observe(now_s - began_s)
-        silent = False
-        for job, answer in zip(jobs, answers, strict=True):
-            if not job.open:
+        timed_out = False
+        for job, response in zip(jobs, responses, strict=True):
+            if not job.is_pending:
                 continue
-            if not isinstance(answer, Failure):
-                job.answer, job.answered_s, job.node_id, job.error = answer, now_s, node_id, None
-            elif answer.code == ErrorCode.OUTCOME_UNKNOWN and not answer.reason and errand.repeatable:
-                # It could not tell in the time it was given, which is no better than silence.
-                self._was_lost(job, node_id, Lost(answer.detail), errand)
-                silent = True
+            if not isinstance(response, Failure):
+                job.response, job.responded_s, job.node_id, job.error = response, now_s, node_id, None
+            elif response.code == ErrorCode.OUTCOME_UNKNOWN and not response.reason and operation.repeatable:
+                # The node ran out of time, which is the same as no response.
+                self._record_lost(job, node_id, Lost(response.detail), operation)
+                timed_out = True
             else:
-                self._failed(job, node_id, answer.error())
-        return silent
+                self._record_failure(job, node_id, response.error())
+        return timed_out
 
-    async def _ask_leader(
-        self, host: ShardHost, node_id: str, jobs: list[Job[P, R]], ask: Ask[P], errand: Errand[P, R]
+    async def _call_leader(
+        self, host: ShardHost, node_id: str, jobs: list[Job[P, R]], request: Ask[P], operation: Operation[P, R]
     ) -> list[R | Failure]:
-        """Ask another node that is taken for a leader. Raises `Lost` also once it is none and nothing comes of it."""
-        asked = self._waits.asked(node_id, [job.place for job in jobs])
+        """Call a presumed leader. Also raises `Lost` once it is deposed and stays silent."""
+        watched = self._leader_watch.watch(node_id, [job.place for job in jobs])
         try:
-            async with asked:
-                return await errand.call(host, ask)
+            async with watched:
+                return await operation.call(host, request)
         except TimeoutError:
-            if not asked.given_up:
+            if not watched.abandoned:
                 raise
-            raise Lost(f"node {node_id} was asked, leads no more and did not answer") from None
+            raise Lost(f"node {node_id} lost its leadership and did not answer") from None
 
-    def _failed(self, job: Job[P, R], node_id: str, error: ThemisServerError) -> None:
-        reason = _GIVES_UP.get(error.code)
+    def _record_failure(self, job: Job[P, R], node_id: str, error: ThemisServerError) -> None:
+        reason = _STEPPING_DOWN.get(error.code)
         if reason is not None and not isinstance(error, Refused) and len(job.place.nodes) > 1:
             error = Refused(reason, error.detail, 0, **error.fields)
         if isinstance(error, Refused):
             if error.reason in (Reason.NOT_LEADER, Reason.BUSY):
                 self._routing.hint(job.place.group, error.leader)
-            if error.reason not in _ABOUT_STATE:
+            if error.reason not in _STALENESS:
                 job.avoid = node_id
-            job.asked.add(node_id)
-            if _says_less(error, job.error):
+            job.tried.add(node_id)
+            if _is_less_informative(error, job.error):
                 return
         job.error = error
 
-    def _was_lost(self, job: Job[P, R], node_id: str, lost: Lost, errand: Errand[P, R]) -> None:
+    def _record_lost(self, job: Job[P, R], node_id: str, lost: Lost, operation: Operation[P, R]) -> None:
         job.avoid = node_id
-        job.asked.add(node_id)
-        job.doubtful = not errand.read
-        if errand.repeatable:
-            # It may have been carried out, which nobody minds; patience starts anew with who is asked next.
+        job.tried.add(node_id)
+        job.in_doubt = not operation.read
+        if operation.repeatable:
+            # It may have been applied, which is harmless; the retry period starts again.
             job.waits_until_s = None
             job.error = Refused(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
         else:
             job.error = outcome_unknown(f"{lost}; the write may or may not take effect")
 
 
-def _says_less(new: Refused, old: ThemisServerError | None) -> bool:
-    """Whether an earlier refusal tells a caller more: how far the replicas lag, rather than that one does not lead."""
+def _is_less_informative(new: Refused, old: ThemisServerError | None) -> bool:
+    """Whether the earlier rejection is more useful to the caller: replica lag rather than "not the leader"."""
     if not isinstance(old, Refused):
         return False
-    if old.reason in _ABOUT_STATE and new.reason not in _ABOUT_STATE:
+    if old.reason in _STALENESS and new.reason not in _STALENESS:
         return True
     old_ms, new_ms = old.fields.get("lag_ms"), new.fields.get("lag_ms")
     return isinstance(old_ms, int) and (not isinstance(new_ms, int) or new_ms >= old_ms)
 
 
-async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
+async def _run_all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
     if len(coroutines) == 1:
         await coroutines[0]
     elif coroutines:

@@ -15,7 +15,14 @@ from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.validation import UNCHECKED, Checked, check_patched, conforming, revision_of, violated
+from themis_server.gateway.validation import (
+    UNVALIDATED,
+    Validation,
+    replay_only,
+    revision_of,
+    validate_patch,
+    validate_put,
+)
 from themis_server.gateway.write import WritePath, is_rejection
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, Need
@@ -64,7 +71,7 @@ class Entities:
         self._shards = shards
         self._writes = writes
 
-    def read_here(self, context: RequestContext, prefix: str, uuid: str) -> Found | None:
+    def read_local(self, context: RequestContext, prefix: str, uuid: str) -> Found | None:
         """Do a strong read without waiting, if this node holds the lease and the entity exists; else return None."""
         handle = self._resolver.resolve_cached(context, prefix, _READ)
         if handle is None:
@@ -140,17 +147,17 @@ class Entities:
         self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
-        shard_id, checked, violation = self._router.shard_of(uuid), UNCHECKED, None
+        shard_id, validation, violation = self._router.shard_of(uuid), UNVALIDATED, None
         if collection.schema is not None and write.op != WriteOp.DELETE:
             try:
-                write, checked = await self._validate(handle, uuid, write)
+                write, validation = await self._validate(handle, uuid, write)
             except ThemisServerError as error:
                 if error.code != ErrorCode.SCHEMA_VIOLATION or key is None:
                     raise
                 # An earlier request with this key may have been applied under an earlier schema.
-                checked, violation = violated(write), error
+                validation, violation = replay_only(write), error
         scoped_key = key_in_collection(key, collection.id)
-        command = commands.command((write,), scoped_key, table_epoch=table_epoch, checked=checked)
+        command = commands.command((write,), scoped_key, table_epoch=table_epoch, validation=validation)
         proposed = await self._writes.propose_one(shard_id, command)
         if isinstance(proposed, ThemisServerError):
             if violation is not None and proposed.code == ErrorCode.SCHEMA_CHANGED:
@@ -164,15 +171,15 @@ class Entities:
             return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None
         return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
 
-    async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Checked]:
+    async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""
         collection, commands = handle.collection, self._writes.commands
         bytes_max = commands.limits.document_bytes_max
         if requested.op == WriteOp.PUT:
-            write = conforming(collection, requested, commands.now_ms(), bytes_max)
-            return write, Checked(revision_of(collection), said=(requested,))
+            write = validate_put(collection, requested, commands.now_ms(), bytes_max)
+            return write, Validation(revision_of(collection), requested=(requested,))
         found = await self._read(handle, uuid, STRONG)
-        return check_patched(collection, requested, found.stored, bytes_max)
+        return validate_patch(collection, requested, found.stored, bytes_max)
 
 
 _Result = tuple[Written | ThemisServerError, ThemisServerError | None]

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from themis_server.clock import Clock
 from themis_server.gateway.batch import Batches
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
-from themis_server.gateway.listing import Listing
-from themis_server.gateway.read_session import Reads
+from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
 from themis_server.gateway.router import Router
+from themis_server.gateway.scan import Scanner
 from themis_server.gateway.schemas import SchemaMonitor
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.write import WritePath
@@ -25,7 +25,7 @@ class Gateway:
 
     def __init__(
         self,
-        freshness: Freshness,
+        catalog_sync: CatalogSync,
         shards: Shards,
         clock: Clock,
         limits: WriteLimits,
@@ -36,14 +36,14 @@ class Gateway:
         self._shards = shards
         self._now_s = clock.monotonic_s
         self._request_timeout_s = request_timeout_s
-        self.freshness = freshness
+        self.catalog_sync = catalog_sync
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
-        self.resolver = resolver = Resolver(freshness, clock)
+        self.resolver = resolver = Resolver(catalog_sync, clock)
         self.writes = WritePath(resolver, router, shards, CommandBuilder(clock, limits), clock)
         self.entities = Entities(resolver, router, shards, self.writes)
         self.batches = Batches(resolver, router, shards, self.writes, clock, response_bytes_max=response_bytes_max)
-        self.listing = Listing(resolver, shards, page_bytes_max=response_bytes_max)
+        self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         self.records = Records(router, self.writes)
         self.schemas = SchemaMonitor(shards)
 
@@ -57,9 +57,9 @@ class Gateway:
         """Resolve a collection for a request that begins now."""
         return await self.resolver.resolve(self.context(consistency), name, action)
 
-    def read_session(self, consistency: Consistency) -> Reads:
+    def read_session(self, consistency: Consistency) -> ReadSession:
         """Return a read session for one query. Queries have a time limit of their own, so it has no deadline."""
-        return Reads(RequestContext(consistency), self.resolver, self.router, self._shards, self.listing)
+        return ReadSession(RequestContext(consistency), self.resolver, self.router, self._shards, self.scanner)
 
     def require(self, feature: Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""

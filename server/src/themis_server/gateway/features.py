@@ -1,7 +1,7 @@
-"""What can be asked of a cluster only when all of its nodes run a release that knows it.
+"""Feature gates: writes that are allowed only once every node runs a release that understands them.
 
-While a cluster is upgraded, a replica of the release before would pass over what is new in a write, and then differ
-from the others. So none of it is written until the last node has come back; see docs/internals/versions.md.
+During a rolling upgrade an older replica would ignore the new part of a write and diverge; see
+docs/internals/versions.md.
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ from themis_server.metadata import releases
 from themis_server.metadata.topology import Topology
 
 _UPGRADE_S: Final = 60
-"""When to ask again while nodes are upgraded: no client shall wait for that."""
+"""Retry-After during an upgrade: long enough that clients fail instead of waiting."""
 
 
 class Feature(Enum):
-    """What a write may have that replicas of an older release pass over, and since which release."""
+    """A gated feature: its description, and the release that introduced it."""
 
     NAMES = "names of entities", "0.2"
-    ATOMIC = "writes that are made together or not at all", "0.2"
+    ATOMIC = "atomic writes", "0.2"
     INDEXES = "indexes", "0.3"
     POINTS = "points of time series", "0.3"
     SCHEMAS = "schemas of collections", "0.3"
@@ -29,8 +29,8 @@ class Feature(Enum):
     RECORDS = "queries with an Idempotency-Key or the option exclusive", "0.4"
 
 
-def is_there(feature: Feature, topology: Topology) -> bool:
-    """Tell whether a feature can be used."""
+def is_enabled(feature: Feature, topology: Topology) -> bool:
+    """Whether a feature can be used."""
     return releases.at_least(topology.release, feature.value[1])
 
 
@@ -40,13 +40,13 @@ def require(feature: Feature, topology: Topology) -> None:
     Raises:
         ThemisServerError: not_ready, which names the nodes that have to be upgraded first.
     """
-    if is_there(feature, topology):
+    if is_enabled(feature, topology):
         return
     what, release = feature.value
     older = [
         f"{node.node_id} runs {node.version}" for node in topology.nodes if not releases.at_least(node.version, release)
     ]
-    why = ", ".join(older) if older else "the last one has just come back"
+    why = ", ".join(older) if older else "the last one has just restarted"
     raise not_ready(
         f"{what} can be used when all nodes have release {release}: {why}", retry_after_s=_UPGRADE_S if older else 1
     )

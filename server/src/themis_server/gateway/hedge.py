@@ -1,9 +1,10 @@
-"""When a read that another replica could answer as well is worth asking twice.
+"""Hedged reads: when to send a follower read to a second replica.
 
-After the time within which 95 of 100 reads of other nodes are answered: then one read in twenty is asked twice, and the
-slowest of them no longer wait for one slow node.
+The delay is the 95th percentile of remote read latency, so about one read in twenty is sent twice and one slow node
+does
+not set the tail latency.
 
-Source: Dean and Barroso, "The Tail at Scale" (2013), hedged requests.
+Source: Dean and Barroso, "The Tail at Scale" (2013).
 """
 
 from __future__ import annotations
@@ -24,20 +25,14 @@ class Hedge:
     """
 
     def __init__(self, *, shortest_s: float = 0.005, longest_s: float = 0.25, enabled: bool = True) -> None:
-        """Prepare.
-
-        Args:
-            shortest_s: a second request is sent after no less than this.
-            longest_s: and after no more than this.
-            enabled: False sends none.
-        """
+        """The delay stays between `shortest_s` and `longest_s`."""
         self._shortest_s = shortest_s
         self._longest_s = longest_s
         self._estimate_s = _FIRST_GUESS_S
         self.enabled = enabled
 
     def observe(self, duration_s: float) -> None:
-        """Take the duration of a read that another node answered."""
+        """Record the latency of a remote read."""
         share = _QUANTILE if duration_s > self._estimate_s else _QUANTILE - 1
         self._estimate_s = min(max(self._estimate_s * (1 + _STEP * share), 1e-4), 10.0)
 

@@ -1,7 +1,7 @@
-"""Requests that leaders are asked, and that are given up where another leads by now and who was asked says nothing.
+"""Abandons calls to a leader that has been deposed and does not respond.
 
-A node that stands still, or that was cut off, breaks no connection: only after `peer.silence_s` is it taken for lost.
-Its shards have other leaders long before that, so whoever waits for it is told at once, or asks one of them.
+A paused or partitioned node closes no connection, and is only declared lost after `peer.silence_s`. Its shards have new
+leaders long before that, so the waiting request is retried there, or fails, at once.
 """
 
 from __future__ import annotations
@@ -12,105 +12,103 @@ from types import TracebackType
 from typing import Final, Self
 
 from themis_server.clock import Clock
-from themis_server.gateway.routing import Place, Routing
+from themis_server.gateway.routing import Placement, Routing
 
-_LOOK_EVERY_S: Final = 0.05
-_YOUNG_S: Final = 0.2
-"""No request is looked at before: nobody is deposed within less, and most are answered by then."""
+_CHECK_INTERVAL_S: Final = 0.05
+_AGE_MIN_S: Final = 0.2
+"""Younger calls are not checked: no election is that fast, and most calls have finished by then."""
 PATIENCE_S: Final = 2.0
-"""How long a deposed leader that is heard of may take to answer: what became of a write it learns from its successor,
-on a slow disk within a few syncs."""
+"""How long a deposed but reachable leader may take to respond. It learns the outcome of a write from its
+successor, within a few syncs on a slow disk.
+"""
 
 
-class Asked:
-    """A request to a node, as a context: `given_up` says afterwards whether it was ended from here.
+class WatchedCall:
+    """The context of one call. If it is abandoned, its body is cancelled and it raises TimeoutError."""
 
-    Its body is then cancelled, and the context raises TimeoutError.
-    """
+    __slots__ = ("_began_s", "_elsewhere_since_s", "_leaders", "_limit", "_node_id", "_places", "_watch")
 
-    __slots__ = ("_began_s", "_elsewhere_since_s", "_leaders", "_limit", "_node_id", "_places", "_waits")
-
-    def __init__(self, waits: Waits, node_id: str, places: Sequence[Place]) -> None:
-        self._waits = waits
+    def __init__(self, watch: LeaderWatch, node_id: str, places: Sequence[Placement]) -> None:
+        self._watch = watch
         self._node_id = node_id
         self._places = places
-        self._leaders = [waits.routing.known_leader(place) for place in places]
-        self._began_s = waits.now_s()
+        self._leaders = [watch.routing.known_leader(place) for place in places]
+        self._began_s = watch.now_s()
         self._elsewhere_since_s: float | None = None
         self._limit = asyncio.timeout(None)
 
     @property
-    def given_up(self) -> bool:
-        """Whether nobody waits for the answer any more."""
+    def abandoned(self) -> bool:
+        """Whether the watch abandoned the call."""
         return self._limit.expired()
 
     async def __aenter__(self) -> Self:
         await self._limit.__aenter__()
-        self._waits.began(self)
+        self._watch.add(self)
         return self
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self._waits.ended(self)
+        self._watch.remove(self)
         await self._limit.__aexit__(kind, error, trace)
 
     def is_young(self, now_s: float) -> bool:
-        """Whether it is too early to ask."""
-        return now_s - self._began_s < _YOUNG_S
+        """Whether it is too early to check the call."""
+        return now_s - self._began_s < _AGE_MIN_S
 
-    def look(self, now_s: float) -> None:
-        """Give up if all that the node was asked for is led by others by now, and nothing is to be expected of it."""
-        routing = self._waits.routing
+    def check(self, now_s: float) -> None:
+        """Abandon the call if all its shards have other leaders and no response is to be expected."""
+        routing = self._watch.routing
         for place, before in zip(self._places, self._leaders, strict=True):
             leader = routing.known_leader(place)
-            # Only who came after the request began counts: what was believed before may be older than the node's word.
+            # Only a leader learned after the call began counts; an earlier belief may be outdated.
             if leader in (None, before, self._node_id):
                 self._elsewhere_since_s = None
                 return
         if self._elsewhere_since_s is None:
             self._elsewhere_since_s = now_s
         if routing.is_silent(self._node_id) or now_s - self._elsewhere_since_s >= PATIENCE_S:
-            self._limit.reschedule(self._waits.loop_time())
+            self._limit.reschedule(self._watch.loop_time())
 
 
-class Waits:
-    """All such requests of this node. Belongs to the event loop."""
+class LeaderWatch:
+    """Watches this node's calls to leaders. Runs on the event loop."""
 
     def __init__(self, routing: Routing, clock: Clock) -> None:
         self.routing = routing
         self.now_s = clock.monotonic_s
-        self._asked: dict[Asked, None] = {}
+        self._calls: dict[WatchedCall, None] = {}
         """The oldest first."""
         self._timer: asyncio.TimerHandle | None = None
 
-    def asked(self, node_id: str, places: Sequence[Place]) -> Asked:
-        """Return the context in which to ask a node, for the places that it is taken for the leader of."""
-        return Asked(self, node_id, places)
+    def watch(self, node_id: str, places: Sequence[Placement]) -> WatchedCall:
+        """Return the context for a call to the presumed leader of some shards."""
+        return WatchedCall(self, node_id, places)
 
     def loop_time(self) -> float:
         """Return the loop's time, seconds."""
         return asyncio.get_running_loop().time()
 
-    def began(self, asked: Asked) -> None:
-        """Look after a request from now on."""
-        self._asked[asked] = None
+    def add(self, call: WatchedCall) -> None:
+        """Start watching a call."""
+        self._calls[call] = None
         if self._timer is None:
-            self._later()
+            self._schedule()
 
-    def ended(self, asked: Asked) -> None:
-        """Forget a request."""
-        del self._asked[asked]
+    def remove(self, call: WatchedCall) -> None:
+        """Stop watching a call."""
+        del self._calls[call]
 
-    def _later(self) -> None:
-        self._timer = asyncio.get_running_loop().call_later(_LOOK_EVERY_S, self._look)
+    def _schedule(self) -> None:
+        self._timer = asyncio.get_running_loop().call_later(_CHECK_INTERVAL_S, self._check_all)
 
-    def _look(self) -> None:
+    def _check_all(self) -> None:
         self._timer = None
         now_s = self.now_s()
-        for asked in self._asked:
-            if asked.is_young(now_s):
+        for call in self._calls:
+            if call.is_young(now_s):
                 break
-            asked.look(now_s)
-        if self._asked:
-            self._later()
+            call.check(now_s)
+        if self._calls:
+            self._schedule()

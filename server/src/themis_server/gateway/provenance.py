@@ -1,4 +1,4 @@
-"""Who answered, and how much of each shard the answer has seen: for one shard, and put together for many."""
+"""Which replicas served a request, how stale they may be, and which shard versions the response reflects."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from themis_server.shard.read_guard import ROLES
 
 
 class ServedBy(msgspec.Struct, frozen=True, gc=False):
-    """The replica that answered for one shard. (A struct, because one is made for every read, and it is the cheapest.)
+    """The replica that served one shard: its maximum lag (None if unknown) and the shard version that it had.
 
-    `lag_ms` is how far behind it may be, None if that is not known; `version` what the answer has seen of the shard.
+    A struct, because one is created for every read.
     """
 
     node_id: str
@@ -21,10 +21,7 @@ class ServedBy(msgspec.Struct, frozen=True, gc=False):
 
 
 class Provenance:
-    """The replicas that answered for the shards of one request.
-
-    The answer as a whole is as weak as the weakest of them, and behind by as much as the one that lags most.
-    """
+    """The replicas that served one request. The response is as weak and as stale as the worst of them."""
 
     def __init__(self, me: str) -> None:
         self.local_node_id = me
@@ -33,10 +30,10 @@ class Provenance:
         self._role = 0
         self._lag_ms: int | None = 0
         self.session: dict[str, int] = {}
-        """From shard id to the version that was seen."""
+        """Shard id -> the version seen."""
 
     def add(self, served: ServedBy) -> None:
-        """Take one more answer; of several for one shard the session keeps the greatest version."""
+        """Record a response; the session keeps each shard's highest version."""
         self._nodes.add(served.node_id)
         self._role = max(self._role, ROLES.index(served.role) if served.role in ROLES else 1)
         if served.lag_ms is None or self._lag_ms is None:
@@ -47,17 +44,17 @@ class Provenance:
             self.session[served.shard_id] = served.version
 
     def add_write(self, node_id: str, shard_id: str, version: int) -> None:
-        """Take the answer to a write, which a leader gave."""
+        """Record a leader's response to a write."""
         self.add(ServedBy(node_id, shard_id, ROLES[0], 0, version))
 
     @property
     def empty(self) -> bool:
-        """Whether no replica answered anything."""
+        """Whether no replica has responded."""
         return not self._nodes
 
     @property
     def node_id(self) -> str:
-        """The node that answered; of several, this one, which put their answers together."""
+        """The node that served the request; if several did, this one, which merged their responses."""
         return next(iter(self._nodes)) if len(self._nodes) == 1 else self.local_node_id
 
     @property

@@ -1,7 +1,7 @@
-"""What one query reads by key, and how fresh that has to be.
+"""The reads of one query, and the consistency that each needs.
 
-A strong read proves once for each shard that it is current. Whatever the query reads of that shard afterwards includes
-what the proof was about, so any replica that has come as far may answer it.
+A strong query passes one read barrier per shard. After that the session holds the shard's version, so any replica that
+has reached it can serve the query's further reads.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from typing import Final, TypeVar
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, collection_not_found
 from themis_server.gateway.context import RequestContext
-from themis_server.gateway.listing import Listing
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.router import Router
-from themis_server.gateway.shards import PageWanted, Shards
-from themis_server.gateway.snapshot import Here, LocalView, intact_shards
+from themis_server.gateway.scan import Scanner
+from themis_server.gateway.shards import PageRequest, Shards
+from themis_server.gateway.snapshot import LocalState, LocalView, intact_shards
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.metadata import catalog
@@ -34,56 +34,56 @@ T = TypeVar("T")
 UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
 _collection: Final = lru_cache(1024)(Collection)
-"""The same object each time: that two of them are the same is then seen at once."""
+"""Interned, so that comparing two collections is an identity check."""
 
 
-class NotProven(Exception):
-    """What is here may be read once it is known to be current: see `Reads.prove_here`."""
+class BarrierRequired(Exception):
+    """The local replicas can serve the read after a read barrier: see `await_local_barriers`."""
 
 
-class Reads:
-    """Reads entities for one query, and remembers what it has seen of each shard."""
+class ReadSession:
+    """Reads data for one query, and tracks the version of each shard that it has seen."""
 
     def __init__(
-        self, context: RequestContext, resolver: Resolver, router: Router, shards: Shards, listing: Listing
+        self, context: RequestContext, resolver: Resolver, router: Router, shards: Shards, listing: Scanner
     ) -> None:
-        asked = context.consistency
+        requested = context.consistency
         self.context = context
         self._resolver = resolver
         self._listing = listing
         self._snapshot: tuple[Replica, ...] = ()
         self._router = router
         self._shards = shards
-        self._asked = asked
-        self._is_strong = is_strong(asked)
-        self.session = dict(asked.session)
-        """What later reads have to include."""
-        self._proven: set[str] = set()
-        self.sources = Provenance(shards.routing.me)
-        """Who answered, and what was seen of each shard."""
+        self._requested = requested
+        self._is_strong = is_strong(requested)
+        self.session = dict(requested.session)
+        """The versions that later reads must include."""
+        self._synced: set[str] = set()
+        self.provenance = Provenance(shards.routing.me)
+        """Which replicas served the query, and the versions for the client's session token."""
 
     def consistency(self, *shard_ids: str) -> Consistency:
-        """Return how fresh the next read of some shards has to be."""
-        if self._is_strong and not self._proven.issuperset(shard_ids):
-            return self._asked
-        level = Level.EVENTUAL if self._is_strong else self._asked.level
-        return Consistency(level, self._asked.max_lag_ms, self.session)
+        """Return the consistency that the next read of some shards needs."""
+        if self._is_strong and not self._synced.issuperset(shard_ids):
+            return self._requested
+        level = Level.EVENTUAL if self._is_strong else self._requested.level
+        return Consistency(level, self._requested.max_lag_ms, self.session)
 
     def refresh(self) -> None:
-        """Have the reads from now on include all that is acknowledged by now, whatever was asked for."""
-        self._asked, self._is_strong = STRONG, True
-        self._proven.clear()
+        """Make all later reads include every write acknowledged so far, whatever the requested level."""
+        self._requested, self._is_strong = STRONG, True
+        self._synced.clear()
 
-    def saw(self, served: ServedBy) -> None:
-        """Take note of an answer."""
-        self.sources.add(served)
+    def observe(self, served: ServedBy) -> None:
+        """Record a response."""
+        self.provenance.add(served)
         if self._is_strong:
-            self._proven.add(served.shard_id)
+            self._synced.add(served.shard_id)
             if served.version > self.session.get(served.shard_id, 0):
                 self.session[served.shard_id] = served.version
 
-    def fetch_now(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes] | None:
-        """Return entities that are there and that this node may answer without waiting; None if not all are."""
+    def fetch_local(self, collection: Collection, uuids: Sequence[bytes]) -> list[bytes] | None:
+        """Return entities if all exist and local replicas can serve them without waiting; else None."""
         found: list[bytes] = []
         for uuid in uuids:
             shard_id = self._router.shard_of(uuid_from_bytes(uuid))
@@ -91,40 +91,42 @@ class Reads:
             if hit is None:
                 return None
             found.append(hit[0])
-            self.saw(hit[1])
+            self.observe(hit[1])
         return found
 
-    def found_now(self, collection: Collection, index: int, spans: Sequence[Span], count_max: int) -> Pairs | None:
-        """Return the entities with entries in some spans of an index, as a scan would.
+    def index_lookup_local(
+        self, collection: Collection, index: int, spans: Sequence[Span], count_max: int
+    ) -> Pairs | None:
+        """Return the entities in some ranges of an index, in scan order, from local replicas.
 
-        None if this node cannot say it, or they are more than `count_max`.
+        None if this node cannot serve it, or there are more than `count_max`.
 
         Raises:
-            NotProven: it can, after a wait.
+            BarrierRequired: it can after a read barrier.
         """
 
         def read(view: LocalView) -> Pairs | None:
             groups = [group for group, _ in view.shards]
             return lookup_documents(view.engine, groups, collection.id, index, spans, count_max)
 
-        return self.all_now(collection, read)
+        return self.read_local(collection, read)
 
-    def all_now(self, collection: Collection, read_all: Callable[[LocalView], T | None]) -> T | None:
-        """Return what is read of a collection from replicas of all shards at once; None if that cannot be done here.
+    def read_local(self, collection: Collection, read_all: Callable[[LocalView], T | None]) -> T | None:
+        """Run `read_all` over local replicas of all shards under the read guard; None if this node cannot serve it.
 
         Raises:
-            NotProven: it can, after a wait.
+            BarrierRequired: it can after a read barrier.
         """
-        replicas = self._shards.routing.all_here()
+        replicas = self._shards.routing.local_replicas()
         if replicas is None:
             return None
         begun: list[tuple[Replica, Need, Before]] = []
-        same = None if self.session or self._proven else need_of("", self._asked)
+        same = None if self.session or self._synced else need_of("", self._requested)
         for replica in replicas:
             need = same or need_of(replica.shard_id, self.consistency(replica.shard_id))
             before = replica.begin_read(need)
             if before is None:
-                raise NotProven
+                raise BarrierRequired
             begun.append((replica, need, before))
         view = LocalView(replicas[0].engine, tuple([(one.group, before.installs) for one, _, before in begun]))
         found, seen = read_all(view), list[ServedBy]()
@@ -132,49 +134,53 @@ class Reads:
             for replica, need, before in begun:
                 read = replica.end_read(need, before)
                 if read is None:
-                    raise NotProven
+                    raise BarrierRequired
                 seen.append(
-                    ServedBy(self.sources.local_node_id, replica.shard_id, read.role, read.lag_ms, read.version)
+                    ServedBy(self.provenance.local_node_id, replica.shard_id, read.role, read.lag_ms, read.version)
                 )
         except Refused:
             return None
         if self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in replicas]):
-            return None  # this node has yet to hear of it, and of what has the name now
+            return None  # this node's catalog has not seen the drop yet
         if found is not None:
             for served in seen:
-                self.saw(served)
+                self.observe(served)
         return found
 
-    async def prove_here(self, here: Here, shards: Container[int], timeout_s: float) -> int:
+    async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
         wanted = [
             (replica, need_of(shard_id, self.consistency(shard_id)))
             for shard_id, replica in self._shards.routing.replicas.by_shard.items()
             if replica.group in shards
         ]
-        found = await here.readable(wanted, timeout_s)
+        found = await local_state.readable(wanted, timeout_s)
         for served in found.values():
-            self.saw(served)
+            self.observe(served)
         self._snapshot = tuple(found)
         return len(found)
 
     def snapshot_shards(self) -> dict[int, int]:
-        """Return those replicas of the last `prove_here` whose state is complete, as `intact_shards` does."""
+        """Return those replicas of the last `await_local_barriers` whose state is complete, as `intact_shards` does."""
         return intact_shards(self._snapshot)
+
+    def snapshot_key(self) -> tuple[tuple[int, int], ...]:
+        """Return the group and the installation count of each of those replicas, complete or not."""
+        return tuple(sorted([(replica.group, replica.view.installs) for replica in self._snapshot]))
 
     def find_cached(self, namespace: str, name: str) -> Collection | None:
         """Resolve a collection without waiting; None if this node's catalog does not have it."""
         handle = self._resolver.resolve_cached(self.context, QualifiedName(namespace, name), Action.READ)
-        return None if handle is None else as_known(handle.collection)
+        return None if handle is None else query_collection(handle.collection)
 
     async def scan_page(
         self, collection: int, group: int, after: bytes | None, count_max: int, bytes_max: int
     ) -> tuple[list[tuple[bytes, bytes]], bool]:
         """Return the next entities of one shard in uuid order, and whether there may be more."""
-        place = self._shards.routing.place(shard_name(group))
-        wanted = PageWanted(place, collection, after, count_max, bytes_max)
+        place = self._shards.routing.placement(shard_name(group))
+        wanted = PageRequest(place, collection, after, count_max, bytes_max)
         ((page, served),) = await self._shards.pages([wanted], self.consistency(place.shard_id))
-        self.saw(served)
+        self.observe(served)
         return page.pairs, page.more
 
     async def end_scan(self, collection: Collection, groups: Sequence[int], *, found_any: bool) -> Collection | None:
@@ -188,13 +194,13 @@ class Reads:
             return None
         if found_any:
             raise collection_not_found(collection.namespace, collection.name)
-        return await self.replaced(collection)
+        return await self.replacement(collection)
 
     async def index_lookup(
         self, collection: int, groups: Sequence[int], index: int, spans: Sequence[Span], count_max: int
     ) -> bytes | None:
         """Return the uuids in some ranges of an index; None if a shard lacks it, or has more than `count_max`."""
-        places = [self._shards.routing.place(shard_name(group)) for group in groups]
+        places = [self._shards.routing.placement(shard_name(group)) for group in groups]
         consistency = self.consistency(*[place.shard_id for place in places])
         seen = consistency.session
         wanted = [
@@ -202,26 +208,28 @@ class Reads:
             for place in places
         ]
         uuids = []
-        for found, served in await self._shards.found(wanted, consistency):
+        for found, served in await self._shards.index_lookup(wanted, consistency):
             if found.uuids is None:
                 return None
-            self.saw(served)
+            self.observe(served)
             uuids.append(found.uuids)
         return b"".join(uuids)
 
     async def count(self, collection: Collection, groups: Sequence[int]) -> int:
         """Return how many entities a collection has."""
         total = 0
-        for job, counted in self._shards.answered(await self._shards.count([collection.id], self.of_all_shards())):
+        for job, counted in self._shards.responses(
+            await self._shards.count([collection.id], self.consistency_of_all())
+        ):
             total += counted.counts[0]
-            self.saw(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+            self.observe(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
         if not total and (replacement := await self.end_scan(collection, groups, found_any=False)):
             return await self.count(replacement, groups)
         return total
 
-    def of_all_shards(self) -> Consistency:
+    def consistency_of_all(self) -> Consistency:
         """Return the consistency that the next read of every shard needs."""
-        return self.consistency(*[place.shard_id for place in self._shards.routing.places()])
+        return self.consistency(*[place.shard_id for place in self._shards.routing.placements()])
 
     def advance(self, provenance: Provenance) -> None:
         """Make later reads include the versions that another read or a write has seen."""
@@ -231,14 +239,14 @@ class Reads:
     async def include_latest(self) -> None:
         """Advance the client's session to the current version of every reachable shard."""
         for job in await self._shards.count((), STRONG):
-            if job.answer is not None:
-                self.sources.add_write(job.node_id, job.place.shard_id, job.answer.version)
+            if job.response is not None:
+                self.provenance.add_write(job.node_id, job.place.shard_id, job.response.version)
 
     async def fetch(self, collection: Collection, uuids: bytes) -> list[bytes | None]:
-        """Return entities in the order asked, fewer if they are too large; raises `ThemisServerError`."""
+        """Return entities in the requested order, fewer if they are too large; raises `ThemisServerError`."""
         values, dropped = await self._read(collection, uuids)
-        if dropped and (instead := await self.replaced(collection)) is not None:
-            values, _ = await self._read(instead, uuids)
+        if dropped and (replacement := await self.replacement(collection)) is not None:
+            values, _ = await self._read(replacement, uuids)
         return values
 
     async def _read(self, collection: Collection, uuids: bytes) -> tuple[list[bytes | None], bool]:
@@ -251,12 +259,12 @@ class Reads:
             shard = shard_of(uuid_from_bytes(uuid))
             wanted.setdefault(shard, []).append(prefix + uuid)
             order.append(shard)
-        places = {shard: b"".join(some) for shard, some in wanted.items()}
+        places = {shard: b"".join(keys) for shard, keys in wanted.items()}
         fetched = await self._shards.read_many(places, self.consistency(*wanted), _FETCHED_BYTES_MAX)
-        for got in fetched.values():
-            if got.served is not None:
-                self.saw(got.served)
-        found = {shard: iter(got.values) for shard, got in fetched.items()}
+        for result in fetched.values():
+            if result.served is not None:
+                self.observe(result.served)
+        found = {shard: iter(result.values) for shard, result in fetched.items()}
         values: list[bytes | None] = []
         nothing = object()
         for shard in order:
@@ -267,9 +275,9 @@ class Reads:
                     raise error
                 break
             values.append(value)  # type: ignore[arg-type]
-        return values, any(collection.id in got.dropped for got in fetched.values())
+        return values, any(collection.id in result.dropped for result in fetched.values())
 
-    async def replaced(self, collection: Collection) -> Collection | None:
+    async def replacement(self, collection: Collection) -> Collection | None:
         """Return the collection that has the name of one that a shard says was dropped; None if it is that one yet.
 
         Raises:
@@ -279,7 +287,7 @@ class Reads:
             self.context, QualifiedName(collection.namespace, collection.name), Action.READ
         )
         current = await self._resolver.replacement(handle) if handle.collection.id == collection.id else handle
-        return None if current is None else as_known(current.collection)
+        return None if current is None else query_collection(current.collection)
 
 
 def _key(found: catalog.Collection) -> tuple[str, ...]:
@@ -287,7 +295,7 @@ def _key(found: catalog.Collection) -> tuple[str, ...]:
     return () if found.schema is None or found.schema.generates_keys else found.schema.primary_key
 
 
-def as_known(found: catalog.Collection, *, finds_rows: bool = True) -> Collection:
+def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> Collection:
     """Return a collection as queries know it; `finds_rows`: by its primary key, where that leads to all rows."""
     schema = found.schema
     row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()

@@ -1,10 +1,10 @@
-"""Small replicated records that queries change by compare-and-swap: journals of idempotency keys, and locks."""
+"""Small replicated records with compare-and-swap, for query idempotency journals and locks."""
 
 from __future__ import annotations
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.commands import digest, rules_lacking
+from themis_server.gateway.commands import digest, rules_too_old
 from themis_server.gateway.features import Feature
 from themis_server.gateway.router import Router
 from themis_server.gateway.write import WritePath
@@ -13,26 +13,24 @@ from themis_server.statemachine.idempotency import checksum
 
 
 class Records:
-    """Each record is kept like an idempotency key, in the shard that owns the hash of its name."""
+    """Each record is stored like an idempotency key, in the shard that owns the hash of its name."""
 
     def __init__(self, router: Router, writes: WritePath) -> None:
         self._router = router
         self._writes = writes
 
     async def swap(self, name: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
-        """Set a record if it has the expected value (None: only read it); return its value afterwards.
-
-        A record that is not there has an empty value.
+        """Set a record if it has the expected value (None: only read it); return its value afterwards, empty if absent.
 
         Raises:
-            ThemisServerError: idempotency_key_reused, if it was made with another fingerprint; or the shard's error.
+            ThemisServerError: idempotency_key_reused, if it was created with another fingerprint; or the shard's error.
         """
         if expected is None and not self._router.has(Feature.RECORDS):
-            return b""  # there are none yet, and a query that only reads needs none
+            return b""  # none can exist yet, and a read-only query needs none
         self._router.require(Feature.RECORDS)
         place, limits = digest(f"record\n{name}"), self._writes.commands.limits
         command = Mutate(
-            (Write(WriteOp.CHECK, 0, place, b""),),  # by this the shard checks that it owns the hash
+            (Write(WriteOp.CHECK, 0, place, b""),),  # makes the shard check that it owns the hash
             limits.document_bytes_max,
             place,
             fingerprint,
@@ -47,5 +45,5 @@ class Records:
         result, _ = proposed
         (outcome,) = result.outcomes
         if outcome.status == Status.RULES_TOO_OLD:
-            raise rules_lacking()
+            raise rules_too_old()
         return wanted if outcome.status == Status.CHECKED else result.value

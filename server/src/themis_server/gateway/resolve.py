@@ -10,7 +10,7 @@ import msgspec
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.catalog_sync import MAY_BE_OLD, Freshness
+from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
 from themis_server.metadata.catalog import Collection
 
@@ -50,15 +50,15 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
 class Resolver:
     """Resolves names in this node's catalog, which may lag, and checks with the metadata store before it fails."""
 
-    def __init__(self, freshness: Freshness, clock: Clock) -> None:
-        self._freshness = freshness
-        self._catalog = freshness.catalog
+    def __init__(self, catalog_sync: CatalogSync, clock: Clock) -> None:
+        self._catalog_sync = catalog_sync
+        self._catalog = catalog_sync.catalog
         self._clock = clock
 
     @property
     def may_be_stale(self) -> bool:
         """Whether another node can have changed the catalog without this one knowing yet."""
-        return not self._freshness.is_current
+        return not self._catalog_sync.is_current
 
     def resolve_cached(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle | None:
         """Resolve without waiting; None if this node's catalog does not have the name."""
@@ -76,23 +76,23 @@ class Resolver:
                 store is unavailable and this node does not know the name.
         """
         if action is Action.DESCRIBE:
-            await self._freshness.confirm_all()
+            await self._catalog_sync.confirm_all()
         handle = self.resolve_cached(context, name, action)
         if handle is not None:
             return handle
         try:
             collection = await self._look_up(name, action)
         except ThemisServerError as error:
-            if error.code not in MAY_BE_OLD or not self.may_be_stale:
+            if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
                 raise
             parsed = parse_prefix(name) if isinstance(name, str) else name
-            await self._freshness.confirm(parsed.namespace, parsed.collection)
+            await self._catalog_sync.confirm(parsed.namespace, parsed.collection)
             collection = await self._look_up(name, action)
         return CollectionHandle(context, name, action, collection)
 
     async def resolve_all(self, context: RequestContext, namespace: str, action: Action) -> list[CollectionHandle]:
         """Resolve every collection of a namespace, sorted by name; raises namespace_not_found."""
-        await self._freshness.confirm_all()
+        await self._catalog_sync.confirm_all()
         self._catalog.namespace(namespace)
         names = [QualifiedName(namespace, name) for name in sorted(self._catalog.collections.get(namespace, {}))]
         return [await self.resolve(context, name, action) for name in names]
@@ -109,7 +109,7 @@ class Resolver:
         """
         dropped = handle.collection
         if self._has(dropped):
-            await self._freshness.confirm(dropped.namespace, dropped.name)
+            await self._catalog_sync.confirm(dropped.namespace, dropped.name)
         return None if self._has(dropped) else await self.refresh(handle)
 
     async def await_revision(self, revision: int) -> None:

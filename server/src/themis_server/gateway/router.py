@@ -12,7 +12,7 @@ from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
 
 _MOVES_S: Final = 3.0
-"""How long keys may be on their way from one shard to another, which then takes no writes to them."""
+"""How long a write waits for a new token table while its key is moving between shards."""
 
 
 class Router:
@@ -22,21 +22,20 @@ class Router:
         self._topology = topology
 
     def has(self, feature: Feature) -> bool:
-        """Tell whether all nodes of the cluster know a feature."""
-        return features.is_there(feature, self._topology.current)
+        """Whether every node's release has a feature."""
+        return features.is_enabled(feature, self._topology.current)
 
     def require(self, feature: Feature) -> None:
-        """Make sure that all nodes of the cluster know a feature; raises not_ready while some have to be upgraded."""
+        """Raise not_ready unless every node's release has a feature."""
         features.require(feature, self._topology.current)
 
     @property
     def table_epoch(self) -> int:
-        """Since when the token table is in force: read before a shard is looked up for a write, and sent along."""
+        """The epoch of the token table. A write reads it before routing, and sends it along."""
         return self._topology.table_epoch
 
     async def newer_table(self, epoch: int) -> bool:
-        """Wait for a token table that is newer than one of `epoch`, by which a write came to a shard that does not have
-        the key; False if none comes."""
+        """Wait for a token table newer than `epoch`; False if none arrives in time."""
         with suppress(TimeoutError):
             async with asyncio.timeout(_MOVES_S):
                 while self._topology.table_epoch <= epoch:
@@ -46,7 +45,7 @@ class Router:
 
     @property
     def table(self) -> TokenTable:
-        """Who owns which hashes at this moment."""
+        """The current token table."""
         return self._topology.table
 
     def shard_of(self, uuid: str) -> str:

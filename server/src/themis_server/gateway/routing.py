@@ -1,4 +1,4 @@
-"""From a shard to the nodes that can serve it: its leader for writes and strong reads, or the nearest replica."""
+"""Maps a shard to the nodes that can serve it: its leader for writes and strong reads, or the nearest replica."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 
 METADATA: Final = "metadata"
-"""What stands in for the id of a shard where the metadata is meant."""
+"""The pseudo shard id of the metadata group."""
 
 
-class Place(NamedTuple):
-    """A shard and the nodes that have a replica of it, or shall have one."""
+class Placement(NamedTuple):
+    """A shard and the nodes that have, or are getting, a replica of it."""
 
     shard_id: str
     group: int
@@ -27,7 +27,7 @@ class Place(NamedTuple):
 
 
 class Routing:
-    """Where shards are and who leads them, by what this node knows at this moment."""
+    """This node's current view of where shards are and which node leads each."""
 
     def __init__(
         self,
@@ -42,18 +42,18 @@ class Routing:
         is_silent: Callable[[int], bool],
         is_blind: Callable[[], bool] = lambda: False,
     ) -> None:
-        """Prepare.
+        """Create the routing table.
 
         Args:
             me: the id of this node.
             topology: as this node knows it.
             replicas: the replicas of this node.
-            host: what carries out requests here.
-            calls: what carries requests to other nodes; None on a node without a peer port.
-            leader_of: group -> the Raft id of its leader, by this node's replica or what other nodes announced.
-            is_down: node id -> whether it is known to be down: it is asked last, and only where nobody else is left.
-            is_silent: Raft id -> whether nothing was heard of a node for as long as followers wait for a leader.
-            is_blind: whether this node's own replicas know of no leader because its disk is full.
+            host: serves requests locally.
+            calls: sends requests to other nodes; None without a peer port.
+            leader_of: group -> the Raft id of its leader, from the local replica or from announcements.
+            is_down: node id -> whether it is known to be down; such a node is the last choice.
+            is_silent: Raft id -> whether the node has been silent for an election timeout.
+            is_blind: whether local replicas cannot learn of leaders because the disk is full.
         """
         self.me = me
         self.topology = topology
@@ -68,27 +68,27 @@ class Routing:
         self._turns = itertools.count()
         self._turn = 0
         self._hosts: dict[str, RemoteHost] = {}
-        self._learn(topology.current)
+        self._load(topology.current)
 
-    def _learn(self, topology: Topology) -> None:
+    def _load(self, topology: Topology) -> None:
         self._known = topology
         self._nodes = {node.node_id: node for node in topology.nodes}
         self._by_raft_id = {node.raft_id: node.node_id for node in topology.nodes}
-        self._places = {
-            shard.shard_id: Place(
+        self._placements = {
+            shard.shard_id: Placement(
                 shard.shard_id,
                 shard.group,
-                # Until a change of the replicas is made real, the old ones serve too.
+                # Until a membership change completes, the old replicas serve too.
                 tuple(dict.fromkeys([place.node_id for place in (*shard.replicas, *shard.before)])),
             )
             for shard in sorted(topology.shards, key=lambda shard: shard.shard_id)
         }
-        self._metadata = Place(METADATA, 0, tuple(place.node_id for place in topology.metadata))
+        self._metadata = Placement(METADATA, 0, tuple(place.node_id for place in topology.metadata))
         self._distances = {node.node_id: self._distance(node) for node in topology.nodes}
 
-    def _current(self) -> None:
+    def _refresh(self) -> None:
         if self.topology.current is not self._known:
-            self._learn(self.topology.current)
+            self._load(self.topology.current)
 
     def _distance(self, node: Node) -> int:
         if node.node_id == self.me:
@@ -98,34 +98,34 @@ class Routing:
             return 3
         return 1 if node.rack == here.rack else 2
 
-    def place(self, shard_id: str) -> Place:
-        """Return where a shard of the topology is."""
-        self._current()
-        return self._places[shard_id]
+    def placement(self, shard_id: str) -> Placement:
+        """Return the placement of a shard."""
+        self._refresh()
+        return self._placements[shard_id]
 
-    def places(self) -> list[Place]:
-        """Return where every shard is, in the order of their ids."""
-        self._current()
-        return list(self._places.values())
+    def placements(self) -> list[Placement]:
+        """Return the placement of every shard, ordered by id."""
+        self._refresh()
+        return list(self._placements.values())
 
-    def all_here(self) -> list[Replica] | None:
+    def local_replicas(self) -> list[Replica] | None:
         """Return this node's replica of every shard, in the order of their ids; None if it lacks one."""
-        self._current()
+        self._refresh()
         try:
-            return list(map(self.replicas.by_shard.__getitem__, self._places))
+            return list(map(self.replicas.by_shard.__getitem__, self._placements))
         except KeyError:
             return None
 
-    def metadata(self) -> Place:
-        """Return where the embedded metadata is."""
-        self._current()
+    def metadata(self) -> Placement:
+        """Return the placement of the embedded metadata group."""
+        self._refresh()
         return self._metadata
 
     def host(self, node_id: str) -> ShardHost | None:
-        """Return how to ask a node; None if that is not known."""
+        """Return the client for a node; None if its address is unknown."""
         if node_id == self.me:
             return self._host
-        self._current()
+        self._refresh()
         node = self._nodes.get(node_id)
         if node is None or not node.peer or self._calls is None:
             return None
@@ -140,65 +140,66 @@ class Routing:
 
     # Leaders
 
-    def leader(self, place: Place, avoid: str | None = None) -> str | None:
-        """Return the node that leads a group, as far as this node knows; never `avoid`, which has just denied it."""
+    def leader(self, place: Placement, avoid: str | None = None) -> str | None:
+        """Return the presumed leader of a group, but never `avoid`, which has just denied it."""
         replica = self.replicas.by_group.get(place.group)
         if replica is not None and replica.view.is_leader and avoid != self.me:
             return self.me
-        self._current()
+        self._refresh()
         for raft_id in (self._leader_of(place.group), self._hints.get(place.group)):
             node_id = self._by_raft_id.get(raft_id) if raft_id else None
             if node_id is not None and node_id not in (avoid, self.me):
                 return node_id
         return None
 
-    def known_leader(self, place: Place) -> str | None:
-        """Return the node that leads a group by what its replicas and its leader say, and by no refusal's hint."""
-        self._current()
+    def known_leader(self, place: Placement) -> str | None:
+        """Return the leader according to Raft and announcements, ignoring hints from rejections."""
+        self._refresh()
         raft_id = self._leader_of(place.group)
         return self._by_raft_id.get(raft_id) if raft_id else None
 
     def is_silent(self, node_id: str) -> bool:
-        """Whether nothing was heard of a node for as long as followers wait for a leader."""
-        self._current()
+        """Whether a node has been silent for an election timeout."""
+        self._refresh()
         node = self._nodes.get(node_id)
         return node is None or self._is_silent(node.raft_id)
 
     def hint(self, group: int, raft_id: int) -> None:
-        """Take it from a replica that somebody else leads (0: that nobody does)."""
+        """Record a replica's hint about the leader (0: there is none)."""
         if raft_id:
             self._hints[group] = raft_id
         else:
             self._hints.pop(group, None)
 
-    def anybody(self, place: Place, avoid: str | None) -> str | None:
-        """Return a replica that may know who leads; each call another one. None if this node would know by itself."""
+    def any_replica(self, place: Placement, avoid: str | None) -> str | None:
+        """Return a replica that may know the leader, round-robin; None if the local replica would know it."""
         if place.group in self.replicas.by_group and not self._is_blind():
             return None
-        able = [node for node in place.nodes if node not in (avoid, self.me) and not self._is_down(node)]
-        able = able or [node for node in place.nodes if node not in (avoid, self.me)]
-        return able[next(self._turns) % len(able)] if able else None
+        candidates = [node for node in place.nodes if node not in (avoid, self.me) and not self._is_down(node)]
+        candidates = candidates or [node for node in place.nodes if node not in (avoid, self.me)]
+        return candidates[next(self._turns) % len(candidates)] if candidates else None
 
     def endpoint(self, node_id: str | None) -> str | None:
-        """Return where clients reach a node."""
+        """Return the client URL of a node."""
         node = self._nodes.get(node_id) if node_id is not None else None
         return None if node is None else node.endpoint
 
     # Replicas
 
-    def nearest(self, place: Place, *, anew: bool = True) -> list[str]:
-        """Return the nodes with a replica: this one first, then same rack, same datacenter, others; the down ones last.
+    def nearest(self, place: Placement, *, anew: bool = True) -> list[str]:
+        """Return the nodes with a replica: this one, then the same rack, the same datacenter, others, and down nodes
+        last.
 
-        Among equals each call begins with another one, unless it is not `anew`: a second choice for the same request.
+        Equally near nodes are rotated on each call, except without `anew`: a second choice for the same request.
         """
-        self._current()
+        self._refresh()
         if anew:
             self._turn = next(self._turns)
         turn = self._turn
         nodes = place.nodes
         count = len(nodes)
-        turned = [nodes[(turn + at) % count] for at in range(count)]
-        if place.group not in self.replicas.by_group and self.me in turned:
-            turned.remove(self.me)
+        rotated = [nodes[(turn + at) % count] for at in range(count)]
+        if place.group not in self.replicas.by_group and self.me in rotated:
+            rotated.remove(self.me)
         distances = self._distances
-        return sorted(turned, key=lambda node: (self._is_down(node), distances.get(node, 9)))
+        return sorted(rotated, key=lambda node: (self._is_down(node), distances.get(node, 9)))

@@ -1,18 +1,18 @@
-"""Word that something moved: requests that could not be served a moment ago try again at once."""
+"""Wakes requests that are backing off when a leader or the topology changes."""
 
 from __future__ import annotations
 
 import asyncio
 
 
-class News:
-    """Wakes who waits for a leader or a topology. Belongs to the event loop; the node announces."""
+class RoutingChanges:
+    """A broadcast event, announced by the node. Runs on the event loop."""
 
     def __init__(self) -> None:
         self._event = asyncio.Event()
 
     def announce(self) -> None:
-        """Wake everybody: a leader changed, or the topology."""
+        """Wake all waiters."""
         self._event.set()
         self._event = asyncio.Event()
 

@@ -1,4 +1,4 @@
-"""How far the schema of a collection is in force, over all shards, and what was there before that violates it."""
+"""Schema rollout across shards: whether all enforce it, and which existing documents violate it."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ from themis_server.metadata.catalog import Collection
 from themis_server.shard.conforming import FIRST_MAX
 from themis_server.shard.read_guard import STRONG
 
-_TOLD_S: Final = 10.0
-_LOOK_EVERY_S: Final = 0.05
-_LEARN_EVERY_S: Final = 2.0
+_ROLLOUT_TIMEOUT_S: Final = 10.0
+_POLL_INTERVAL_S: Final = 0.05
+_KEY_CHECK_INTERVAL_S: Final = 2.0
 
 
-class Standing(NamedTuple):
-    """What all shards say of a schema."""
+class SchemaStatus(NamedTuple):
+    """The combined status of a schema."""
 
-    in_force: bool
-    """Whether every shard refuses what was not checked by it."""
+    is_active: bool
+    """Whether every shard rejects writes that were not validated against it."""
     is_checked: bool
-    """Whether all documents that were there before have been looked at."""
+    """Whether all existing documents have been validated."""
     violations: int
     first: Sequence[str]
-    """URNs of the first of them."""
+    """URNs of the first violations."""
 
 
 class SchemaMonitor:
@@ -38,47 +38,47 @@ class SchemaMonitor:
     def __init__(self, shards: Shards) -> None:
         self._shards = shards
 
-    async def status(self, collection: Collection) -> Standing:
-        """Ask all shards.
+    async def status(self, collection: Collection) -> SchemaStatus:
+        """Return the status.
 
         Raises:
-            ThemisServerError: some cannot be asked; it names them.
+            ThemisServerError: some shards are unreachable; it names them.
         """
         revision = revision_of(collection)
-        in_force, is_checked, violations = True, True, 0
+        is_active, is_checked, violations = True, True, 0
         first: list[bytes] = []
-        for _, counted in self._shards.answered(await self._shards.count([collection.id], STRONG, with_schemas=True)):
-            ((told, found),) = counted.schemas or ((0, None),)
-            in_force = in_force and told >= revision
+        for _, counted in self._shards.responses(await self._shards.count([collection.id], STRONG, with_schemas=True)):
+            ((enforced, found),) = counted.schemas or ((0, None),)
+            is_active = is_active and enforced >= revision
             if found is None or found.revision != revision:
                 is_checked = False
             else:
                 violations += found.violations
                 first += found.first
         urns = [collection.prefix.text + uuid_from_bytes(uuid) for uuid in sorted(first)[:FIRST_MAX]]
-        return Standing(in_force, is_checked, violations, urns)
+        return SchemaStatus(is_active, is_checked, violations, urns)
 
     async def check_primary_key(self, collection: Collection, now_s: float) -> None:
-        """Find out whether every row is under its primary key, unless that is known or was asked a moment ago."""
+        """Find out whether every row is stored under its primary key, unless that is known or was just checked."""
         schema = collection.schema
         if (
             schema is None
             or not schema.primary_key
             or schema.all_conform
-            or now_s < schema.conformance_checked_s + _LEARN_EVERY_S
+            or now_s < schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S
         ):
             return
         schema.conformance_checked_s = now_s
-        with suppress(ThemisServerError):  # whoever reads the collection will be told
-            standing = await self.status(collection)
-            schema.all_conform = standing.in_force and standing.is_checked and not standing.violations
+        with suppress(ThemisServerError):  # the read that follows reports the failure
+            status = await self.status(collection)
+            schema.all_conform = status.is_active and status.is_checked and not status.violations
 
-    async def wait_until_active(self, collection: Collection) -> Standing:
-        """Wait until every shard goes by the schema, but not for ever; return how it stands."""
-        standing = await self.status(collection)
+    async def wait_until_active(self, collection: Collection) -> SchemaStatus:
+        """Wait a limited time until every shard enforces the schema; return its status."""
+        status = await self.status(collection)
         waited_s = 0.0
-        while not standing.in_force and waited_s < _TOLD_S:
-            await asyncio.sleep(_LOOK_EVERY_S)
-            waited_s += _LOOK_EVERY_S
-            standing = await self.status(collection)
-        return standing
+        while not status.is_active and waited_s < _ROLLOUT_TIMEOUT_S:
+            await asyncio.sleep(_POLL_INTERVAL_S)
+            waited_s += _POLL_INTERVAL_S
+            status = await self.status(collection)
+        return status

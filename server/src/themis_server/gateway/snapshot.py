@@ -1,4 +1,4 @@
-"""Which shards a query may read from the files of this node."""
+"""Decides which shards a query may read directly from this node's RocksDB files."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ _FLUSH_EVERY_S: Final = 10.0
 _log = get_logger(__name__).limited()
 
 
-class State(WatchableEngine, Reader, Protocol):
-    """The state database of this node, as its files are concerned (see `storage.rocks.RocksEngine`)."""
+class StateDatabase(WatchableEngine, Reader, Protocol):
+    """The node's state database (see `storage.rocks.RocksEngine`)."""
 
     def sequence_number(self) -> int:
-        """Return the number of the last write."""
+        """Return the sequence number of the last write."""
         ...
 
     @property
     def unflushed_bytes(self) -> int:
-        """How much is in memory and in no table file."""
+        """The size of the memtables."""
         ...
 
     def flush(self) -> None:
-        """Write it to a table file. Takes its time; releases the GIL."""
+        """Flush the memtables. Slow; releases the GIL."""
         ...
 
 
@@ -50,17 +50,17 @@ def intact_shards(replicas: Iterable[Replica]) -> dict[int, int]:
     return {one.group: count for one in replicas if is_state_intact(one.view, count := one.view.installs)}
 
 
-class Here:
-    """Finds the replicas of this node that may answer a query. Belongs to the event loop."""
+class LocalState:
+    """Finds the local replicas that may serve a query. Runs on the event loop."""
 
-    def __init__(self, me: str, state: State) -> None:
+    def __init__(self, me: str, state: StateDatabase) -> None:
         self._me = me
         self._state = state
         self._flushed_s = -_FLUSH_EVERY_S
         self._flushing: asyncio.Task[None] | None = None
 
     async def readable(self, wanted: Iterable[tuple[Replica, Need]], timeout_s: float) -> dict[Replica, ServedBy]:
-        """Return the replicas whose state is now as fresh as it needs to be, and as what they answer."""
+        """Return the replicas that pass the read guard, after read barriers where needed."""
         found: dict[Replica, ServedBy] = {}
         waiting: list[tuple[Replica, Need, asyncio.Future[float]]] = []
 
@@ -72,7 +72,7 @@ class Here:
                 else:
                     found[replica] = self._served(replica, done[1])
             except ThemisServerError:
-                pass  # whoever may answer is found when its pages are asked for
+                pass  # its pages will go through the dispatcher instead
 
         for replica, need in wanted:
             take(replica, need, None)
@@ -81,7 +81,7 @@ class Here:
             level = proven[0][1].level
             leading = [proof for replica, _, proof in proven if replica.view.is_leader]
             await settled(leading, wait_for_proof_s(level, timeout_s))
-            # The others ask their leaders: if those do not answer soon, whoever leads by then is asked for pages.
+            # Followers need their leaders for a barrier; if that is slow, their pages go through the dispatcher.
             await settled([proof for *_, proof in proven], PROOF_WAIT_S)
             for replica, need, proof in proven:
                 take(replica, need, proof)
@@ -90,12 +90,12 @@ class Here:
     def _served(self, replica: Replica, served: Serve) -> ServedBy:
         return ServedBy(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
 
-    def landmark(self) -> int:
-        """Return the number of the last write to the state of this node; raises `EngineError`."""
+    def sequence_number(self) -> int:
+        """Return the sequence number of the last write; raises `EngineError`."""
         return self._state.sequence_number()
 
-    def spare_replay(self) -> None:
-        """Have what is in memory written to a file if it is much: every worker would keep it in its own memory."""
+    def flush_if_large(self) -> None:
+        """Flush large memtables, because every worker would replay them into its own memory."""
         now_s = asyncio.get_running_loop().time()
         if now_s - self._flushed_s >= _FLUSH_EVERY_S and self._state.unflushed_bytes >= _FLUSHED_BYTES_MIN:
             self._flushed_s = now_s
@@ -109,4 +109,4 @@ class Here:
 
 
 def _nothing() -> None:
-    """Read nothing: the state is read from its files, once it is known to be fresh enough."""
+    """Read nothing: the worker reads the files once the guard has passed."""

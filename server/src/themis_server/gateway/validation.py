@@ -1,4 +1,4 @@
-"""Documents are checked by the schema of their collection before they are written, and get what they leave to it."""
+"""Validates documents against their collection's schema before they are written, and fills in defaults."""
 
 from __future__ import annotations
 
@@ -15,31 +15,31 @@ from themis_server.schema.validator import Violation
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
 
-_NAMED: Final = 3
+_REPORTED_MAX: Final = 3
 
 
-class Checked(NamedTuple):
-    """What a command says of how its documents were checked (see statemachine.command.Mutate)."""
+class Validation(NamedTuple):
+    """What the documents of a command were validated against (see `statemachine.command.Mutate`)."""
 
     schema: int = 0
     merged_with: int = -1
-    said: tuple[Write, ...] | None = None
-    """The writes as the caller said them: a retry says the same, and something else may be added to it."""
+    requested: tuple[Write, ...] | None = None
+    """The writes as the client sent them, for the fingerprint: generated defaults differ between retries."""
 
 
-UNCHECKED: Final = Checked()
+UNVALIDATED: Final = Validation()
 
 
 def revision_of(collection: Collection) -> int:
-    """Return by which revision documents of a collection are checked here."""
+    """Return the revision of the collection's schema; 0 without one."""
     return 0 if collection.schema is None else collection.schema.revision
 
 
-def conforming(collection: Collection, write: Write, now_ms: int, bytes_max: int) -> Write:
-    """Return the write of a whole document with what the schema adds to it.
+def validate_put(collection: Collection, write: Write, now_ms: int, bytes_max: int) -> Write:
+    """Validate a put, and return it with the schema's defaults.
 
     Raises:
-        ThemisServerError: schema_violation; document_too_large, if that makes it larger than `bytes_max`.
+        ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`.
     """
     schema = collection.schema
     if schema is None or not schema.is_enforced or write.op != WriteOp.PUT:
@@ -51,37 +51,39 @@ def conforming(collection: Collection, write: Write, now_ms: int, bytes_max: int
     except TooLarge:
         raise _too_large(bytes_max) from None
     if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
-        _refuse(violations, key=key.name or key.uuid)
-    _refuse(violations)
+        _raise_violations(violations, key=key.name or key.uuid)
+    _raise_violations(violations)
     if document is write.document and name == write.name:
         return write
     return msgspec.structs.replace(write, document=document, name=write.name or name)
 
 
-def check_patched(collection: Collection, write: Write, stored: bytes | None, bytes_max: int) -> tuple[Write, Checked]:
-    """Return a patch with the defaults of the objects that it creates, and how it was checked against a stored entity.
+def validate_patch(
+    collection: Collection, write: Write, stored: bytes | None, bytes_max: int
+) -> tuple[Write, Validation]:
+    """Validate a patch against a stored entity, and return it with the defaults of the objects that it creates.
 
     Raises:
         ThemisServerError: schema_violation, document_too_large.
     """
     schema = collection.schema
     if schema is None or not schema.is_enforced:
-        return write, Checked(revision_of(collection))
+        return write, Validation(revision_of(collection))
     if stored is None:
-        return write, Checked(schema.revision, 0)
+        return write, Validation(schema.revision, 0)
     uuid = uuid_from_bytes(write.uuid)
     try:
         changes, violations = schema.prepare_patch(values.document_of(stored), write.document, uuid, bytes_max)
     except TooLarge:
         raise _too_large(bytes_max) from None
-    _refuse(violations)
-    checked = Checked(schema.revision, values.version_of(stored), said=(write,))
-    return msgspec.structs.replace(write, document=changes), checked
+    _raise_violations(violations)
+    validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
+    return msgspec.structs.replace(write, document=changes), validation
 
 
-def violated(said: Write) -> Checked:
-    """Return what a write says that cannot be made any more, but may have been made under its idempotency key."""
-    return Checked(VIOLATED, said=(said,))
+def replay_only(requested: Write) -> Validation:
+    """Mark a write that violates the schema, so that a shard only replays it from its idempotency record."""
+    return Validation(VIOLATED, requested=(requested,))
 
 
 def _too_large(bytes_max: int) -> ThemisServerError:
@@ -92,14 +94,16 @@ def _too_large(bytes_max: int) -> ThemisServerError:
     )
 
 
-def _refuse(violations: list[Violation], **said: str) -> None:
+def _raise_violations(violations: list[Violation], **fields: str) -> None:
     if not violations:
         return
-    first = "; ".join([f"{one.pointer or 'the document'}: {one.message}" for one in violations[:_NAMED]])
-    more = f", and {len(violations) - _NAMED} more" if len(violations) > _NAMED else ""
+    first = "; ".join(
+        [f"{violation.pointer or 'the document'}: {violation.message}" for violation in violations[:_REPORTED_MAX]]
+    )
+    more = f", and {len(violations) - _REPORTED_MAX} more" if len(violations) > _REPORTED_MAX else ""
     raise ThemisServerError(
         ErrorCode.SCHEMA_VIOLATION,
         f"the document does not conform to the schema of its collection: {first}{more}",
-        violations=[msgspec.structs.asdict(one) for one in violations],
-        **said,
+        violations=[msgspec.structs.asdict(violation) for violation in violations],
+        **fields,
     )

@@ -22,7 +22,7 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.validation import Checked, conforming, revision_of
+from themis_server.gateway.validation import Validation, revision_of, validate_put
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, Status, Write, WriteOp
@@ -203,7 +203,7 @@ class WritePath:
             requested = write = Write(op, collection.id, uuid, document, expect, change_feed, name)
             if collection.schema is not None:
                 try:
-                    write = conforming(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
+                    write = validate_put(collection, requested, self.commands.now_ms(), limits.document_bytes_max)
                 except ThemisServerError as error:
                     if not options.independent:
                         raise
@@ -243,9 +243,14 @@ class WritePath:
                 if (error := stopped or rejected.get(chunk.shard_id)) is not None:
                     results.update(dict.fromkeys(chunk.positions, error))
                     continue
-                checked = Checked(revision_of(collection), said=tuple(chunk.requested))
+                validation = Validation(revision_of(collection), requested=tuple(chunk.requested))
                 command = self.commands.command(
-                    tuple(chunk.writes), key, number, atomic=options.atomic, table_epoch=table_epoch, checked=checked
+                    tuple(chunk.writes),
+                    key,
+                    number,
+                    atomic=options.atomic,
+                    table_epoch=table_epoch,
+                    validation=validation,
                 )
                 chunks.append(chunk)
                 commands.append((chunk.shard_id, command))

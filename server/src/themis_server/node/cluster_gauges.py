@@ -61,7 +61,7 @@ class Transferring(Protocol):
 
 
 class Forwarding(Protocol):
-    """What the gateway shows: `Reach`."""
+    """What the gateway shows: `Dispatcher`."""
 
     forwarded: int
     repeated: int

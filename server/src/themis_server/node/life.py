@@ -22,14 +22,14 @@ from themis_server.api.edge import Edge
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError, disk_full, not_ready, shutting_down
-from themis_server.gateway.catalog_sync import Freshness
-from themis_server.gateway.cluster_health import Standing
-from themis_server.gateway.dispatcher import Reach, ReachLimits
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.node_calls import NodeCalls
 from themis_server.gateway.routing import METADATA, Routing
-from themis_server.gateway.routing_changes import News
+from themis_server.gateway.routing_changes import RoutingChanges
 from themis_server.gateway.shards import Shards
 from themis_server.ids import raft_id
 from themis_server.metadata import topology as topologies
@@ -260,7 +260,7 @@ class Node:
             command_bytes_max=limits.batch_bytes_max + _COMMAND_HEAD_BYTES,
             idempotency_retention_ms=config.idempotency.retention_s * 1000,
         )
-        self._news = News()
+        self._news = RoutingChanges()
         self._leaders = Leaders(thread)
         calls = self._port.calls if self._port else None
         # Each part may add an entity to an answer that is as large as it may be, and that has to fit a frame.
@@ -276,11 +276,11 @@ class Node:
             is_silent=thread.driver.is_silent,
             is_blind=lambda: self._observer.stalls,
         )
-        self._reach = Reach(
+        self._reach = Dispatcher(
             routing,
             self._news,
             clock,
-            ReachLimits(config.cluster.leader_wait_s, limits.request_timeout_s, parts_max),
+            DispatchLimits(config.cluster.leader_wait_s, limits.request_timeout_s, parts_max),
             Hedge(enabled=config.cluster.hedge_reads),
         )
         self._metadata_group = MetadataGroup(routing, self._reach, patience_s=config.cluster.leader_wait_s)
@@ -310,7 +310,7 @@ class Node:
                 informed=lambda: self._hears_metadata() and not self._doorman.is_behind,
                 transfer=self._transfer,
                 follow=self._follow,
-                ask=self._node_calls.ask,
+                ask=self._node_calls.read,
                 dial=self._dial,
                 find=lambda node_id, peer: self._port.find(node_id, peer, thread) if self._port else None,
             ),
@@ -330,7 +330,7 @@ class Node:
         )
         self._serve_replicas()
         if self._port is not None:
-            self._port.heard, self._port.lost = self._node_calls.heard, self._node_calls.lost
+            self._port.heard, self._port.lost = self._node_calls.mark_reachable, self._node_calls.mark_unreachable
             joining = JoinService(
                 self._knowledge.keeper, config.node.cluster, __version__, config.metadata.store, self._tokens.check
             )
@@ -363,7 +363,7 @@ class Node:
         await rules.begin(self._replicas.by_group.values(), self._view)
         self._begun.append(self._knowledge.stop)
         await self._knowledge.start()
-        self._standing = Standing(
+        self._standing = ClusterHealth(
             config.node.id, self._view, self._leaders.leader, lambda: self._knowledge.nodes.reports, self._report
         )
 
@@ -421,7 +421,7 @@ class Node:
         return 0 if view is None else view.applied
 
     def _serve(self) -> Edge:
-        freshness = Freshness(
+        freshness = CatalogSync(
             self._catalog,
             (lambda: self._metadata_group.is_alone) if self._external is None else (lambda: False),
             self._clock,

@@ -35,13 +35,13 @@ from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
-from themis_server.coordinator.data_service import DataOf
+from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
-from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryLimits
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.derived.recovery import DerivedFileRecovery
@@ -53,17 +53,17 @@ from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports
 from themis_server.files.spool import Spool
 from themis_server.gateway.catalog import CatalogChanges
-from themis_server.gateway.catalog_sync import Freshness
-from themis_server.gateway.cluster_health import Standing
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.node_calls import NodeCalls
-from themis_server.gateway.series.appending import Appending
-from themis_server.gateway.series.asking import Asking
-from themis_server.gateway.series.downsampling import Downsampling
-from themis_server.gateway.series.reading import Reading
+from themis_server.gateway.series.downsampling import Downsampler
+from themis_server.gateway.series.executor import SeriesExecutor
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.shards import Shards
-from themis_server.gateway.snapshot import Here, State, intact_shards
+from themis_server.gateway.snapshot import LocalState, StateDatabase, intact_shards
 from themis_server.indexes.fulltext import analyzers
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.store import MetadataStore
@@ -93,10 +93,10 @@ class Parts:
     topology: TopologyView
     shards: Shards
     catalog: Catalog
-    freshness: Freshness
+    freshness: CatalogSync
     store: MetadataStore
     keeper: TopologyManager
-    standing: Standing
+    standing: ClusterHealth
     status: StatusService
     groups: Callable[[], Awaitable[Sequence[GroupStatus]]]
     node_calls: NodeCalls
@@ -106,7 +106,7 @@ class Parts:
     why_not_ready: Callable[[], str | None]
     instruments: Instruments
     monitors: Monitors
-    state: State
+    state: StateDatabase
     cache: EntityCache
 
 
@@ -161,8 +161,8 @@ def serve(parts: Parts) -> Serving:
         coordinator=parts.coordinator,
         metadata=parts.metadata,
     )
-    reading = Reading(gateway, parts.shards)
-    asking = Asking(reading)
+    reading = PointReader(gateway, parts.shards)
+    asking = SeriesExecutor(reading)
     data = _data_of_queries(parts, gateway, rules, asking)
     workers = WorkerPool(
         config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_KEPT_WORKER_BYTES_MAX
@@ -178,7 +178,7 @@ def serve(parts: Parts) -> Serving:
         me,
         parts.topology,
         parts.catalog,
-        gateway.listing,
+        gateway.scanner,
         parts.groups,
         parts.standing,
         parts.node_calls,
@@ -187,7 +187,7 @@ def serve(parts: Parts) -> Serving:
         clock,
     )
     dropped = parts.instruments.points_dropped
-    appending = Appending(gateway, clock, dropped.labels("retention"))
+    appending = PointWriter(gateway, clock, dropped.labels("retention"))
 
     def admit(sock: socket.socket) -> None:
         edge.admit(sock)  # it is made last, of all handlers
@@ -223,7 +223,7 @@ def serve(parts: Parts) -> Serving:
             gateway,
             appending,
             asking,
-            Downsampling(gateway.resolver, asking, appending, clock),
+            Downsampler(gateway.resolver, asking, appending, clock),
             clock,
             strict_json=limits.strict_json,
         ),
@@ -262,14 +262,14 @@ def _endpoint(parts: Parts) -> str:
     return parts.config.http.endpoint() if node is None else node.endpoint
 
 
-def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, asking: Asking) -> DataOf:
+def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor) -> DataServices:
     """Make what queries read and write."""
     config, limits, query = parts.config, parts.config.limits, parts.config.query
     kept = config.node.data_path
-    return DataOf(
+    return DataServices(
         gateway,
-        Changes(gateway, lambda document: check_document(document, rules)),
-        Here(config.node.id, parts.state),
+        QueryWriter(gateway, lambda document: check_document(document, rules)),
+        LocalState(config.node.id, parts.state),
         parts.cache,
         DerivedFileRegistry(parts.state, kept / "columns", query.columns_bytes_max),
         {
@@ -282,7 +282,7 @@ def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, askin
     )
 
 
-def _lasting(parts: Parts, data: DataOf) -> list[DerivedFileRecovery]:
+def _lasting(parts: Parts, data: DataServices) -> list[DerivedFileRecovery]:
     """Take up the files that queries of an earlier run have made."""
 
     def installs() -> dict[int, int]:
@@ -290,8 +290,8 @@ def _lasting(parts: Parts, data: DataOf) -> list[DerivedFileRecovery]:
 
     return [
         DerivedFileRecovery(data.columns, parts.state, installs),
-        DerivedFileRecovery(data.kept["vectors"], parts.state, installs),
-        DerivedFileRecovery(data.kept["words"], parts.state, installs, made_by=analyzers.VERSION),
+        DerivedFileRecovery(data.derived["vectors"], parts.state, installs),
+        DerivedFileRecovery(data.derived["words"], parts.state, installs, made_by=analyzers.VERSION),
     ]
 
 

@@ -137,7 +137,7 @@ async def _calls(config: Config, directory: _Directory) -> AsyncIterator[NodeCal
 
 async def _asked(calls: NodeCalls, topology: Topology, me: str) -> dict[str, NodeStatus | None]:
     others = [node for node in topology.nodes if node.node_id != me]
-    return await calls.ask_each(others, STATUS, encode_status_request(()), decode_status)
+    return await calls.read_each(others, STATUS, encode_status_request(()), decode_status)
 
 
 async def _compared(config: Config, known: CachedMetadata, calls: NodeCalls, without: frozenset[str]) -> Comparison:

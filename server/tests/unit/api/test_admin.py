@@ -29,7 +29,7 @@ class _Listing:
     def __init__(self) -> None:
         self.counts: dict[str, int | None] = {"shard_001": 3, "shard_002": 4}
 
-    async def counts_known(self, collections: list[object]) -> dict[str, int | None]:
+    async def shard_totals(self, collections: list[object]) -> dict[str, int | None]:
         return self.counts
 
 

@@ -10,7 +10,7 @@ from aiohttp import StreamReader
 from aiohttp.base_protocol import BaseProtocol
 
 from server.tests.unit.api.test_call import call
-from server.tests.unit.gateway.test_shared_catalog import hold_back
+from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn

@@ -12,15 +12,15 @@ import pytest
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.data_service import DataOf, QueryData
+from themis_server.coordinator.data_service import DataServices, QueryDataService
 from themis_server.coordinator.locks import LockManager
-from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.series.asking import Asking
-from themis_server.gateway.series.reading import Reading
-from themis_server.gateway.snapshot import Here
+from themis_server.gateway.series.executor import SeriesExecutor
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.snapshot import LocalState
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
 from themis_server.storage import values
@@ -80,22 +80,22 @@ class _Worker:
     def __init__(self, node: InProcess) -> None:
         gateway, state = node.new_gateway(300), _State()
         nothing = DerivedFileRegistry(state, Path("never made"), 0)
-        here = Here("node-1", state)
-        of = DataOf(
+        here = LocalState("node-1", state)
+        of = DataServices(
             gateway,
-            Changes(gateway, _check),
+            QueryWriter(gateway, _check),
             here,
             EntityCache(node.state, 0),
             nothing,
             {"vectors": nothing, "words": nothing},
-            Asking(Reading(gateway, node.shards)),
+            SeriesExecutor(PointReader(gateway, node.shards)),
             1.0,
             LockManager(gateway.records.swap),
         )
         asked = QueryRequest(
             text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
         )
-        self.data = QueryData(of, asked, gateway.read_session(asked.consistency), None)
+        self.data = QueryDataService(of, asked, gateway.read_session(asked.consistency), None)
 
     async def ask(self, request: Request, kind: Any) -> Any:
         told = await self.data.serve(request)
@@ -211,4 +211,4 @@ async def test_no_files_are_read_while_the_disk_takes_no_landmark(
 async def test_a_query_tells_what_it_has_seen_of_each_shard(node: InProcess) -> None:
     worker = _Worker(node)
     (written,) = await worker.write(put(1))
-    assert worker.data.reads.sources.session == {node.router.shard_of(uuid(1)): written.version}
+    assert worker.data.reads.provenance.session == {node.router.shard_of(uuid(1)): written.version}

@@ -56,7 +56,7 @@ class _Node:
         rows = self.executor.try_execute(request, reads)
         if rows is None:
             return None
-        self.session, self.extra = session.render(reads.sources.session), msgspec.json.decode(rows.extra)
+        self.session, self.extra = session.render(reads.provenance.session), msgspec.json.decode(rows.extra)
         decoded = msgspec.json.decode(b"[%b]" % rows.json)
         assert (rows.rows, rows.count, rows.more) == (len(decoded), len(decoded), False)
         return decoded

@@ -99,9 +99,9 @@ class _Data:
         self.written = 0
         self.wrote = False
         self.serve = None
-        self.places = 1
-        self.has_all = True
-        self.is_preparing = self.wants_columns = False
+        self.fragment_count = 1
+        self.has_all_shards = True
+        self.is_building = self.wants_build = False
         self.closed = False
 
     def close(self) -> None:

@@ -138,7 +138,7 @@ async def test_a_large_batch_is_split_into_parts_and_loses_nothing() -> None:
         results, _ = await put(node, *items(b'{"a":"%b"}' % (b"x" * 50)))
 
         assert set(codes(results)) == {None}
-        counts, _ = await node.listing.count(node.handle(node.catalog.by_prefix[prefix().text], STRONG))
+        counts, _ = await node.scanner.count(node.handle(node.catalog.by_prefix[prefix().text], STRONG))
         assert sum(counts.values()) == len(NUMBERS)
 
 

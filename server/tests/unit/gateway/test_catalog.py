@@ -8,7 +8,7 @@ import pytest
 from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused, urn
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.catalog import Done, Remembered
+from themis_server.gateway.catalog import DdlResponse, ResponseRecorder
 from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions, NamespaceOptions
 from themis_server.shard.read_guard import STRONG
@@ -22,8 +22,8 @@ async def node() -> AsyncIterator[InProcess]:
         yield started
 
 
-async def create(node: InProcess, name: str, key: str | None, request: bytes = b"create") -> Done:
-    async def change(remembered: Remembered) -> tuple[int, bytes]:
+async def create(node: InProcess, name: str, key: str | None, request: bytes = b"create") -> DdlResponse:
+    async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
         answer = (201, name.encode())
         await node.catalog.create_namespace(name, NamespaceOptions(), 5, remembered(answer))
         return answer
@@ -51,9 +51,9 @@ async def filled(node: InProcess, *collections: str) -> None:
 
 
 async def test_a_retry_is_answered_as_the_first_request(node: InProcess) -> None:
-    assert await create(node, "app", "k") == Done(201, b"app", False)
+    assert await create(node, "app", "k") == DdlResponse(201, b"app", False)
 
-    assert await create(node, "app", "k") == Done(201, b"app", True)
+    assert await create(node, "app", "k") == DdlResponse(201, b"app", True)
 
 
 async def test_without_a_key_a_second_request_is_a_second_request(node: InProcess) -> None:
@@ -81,7 +81,7 @@ async def test_a_retry_after_a_crash_is_still_a_retry(node: InProcess) -> None:
 async def test_a_request_that_failed_is_not_remembered(node: InProcess) -> None:
     await create(node, "app", None)
     await refused(create(node, "app", "k"), ErrorCode.NAMESPACE_EXISTS)
-    await node.changes.drop_namespace("app", force=False, alongside=NO_EXTRAS)
+    await node.changes.drop_namespace("app", force=False, extras=NO_EXTRAS)
 
     assert not (await create(node, "app", "k")).replayed
 
@@ -93,8 +93,8 @@ async def test_the_same_request_twice_at_once_is_made_once_and_both_are_told_so(
     assert sorted(one.replayed for one in done) == [False, True, True]
 
 
-async def create_collection(node: InProcess, name: str, key: str | None) -> Done:
-    async def change(remembered: Remembered) -> tuple[int, bytes]:
+async def create_collection(node: InProcess, name: str, key: str | None) -> DdlResponse:
+    async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
         answer = (201, name.encode())
         await node.catalog.create_collection(prefix(name), CollectionOptions(), 5, lambda record: remembered(answer))
         return answer
@@ -114,7 +114,7 @@ async def test_changes_at_once_that_do_not_contradict_each_other_all_happen(node
 async def test_a_change_that_is_overtaken_time_after_time_is_given_up_and_says_so(node: InProcess) -> None:
     tries = 0
 
-    async def overtaken(remembered: Remembered) -> tuple[int, bytes]:
+    async def overtaken(remembered: ResponseRecorder) -> tuple[int, bytes]:
         nonlocal tries
         tries += 1
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "somebody was faster")
@@ -151,7 +151,7 @@ async def test_a_drop_removes_the_data_from_every_shard(node: InProcess) -> None
 async def test_a_namespace_dropped_by_force_takes_all_its_data_along(node: InProcess) -> None:
     await filled(node, "users", "orders")
 
-    await node.changes.drop_namespace("app", force=True, alongside=NO_EXTRAS)
+    await node.changes.drop_namespace("app", force=True, extras=NO_EXTRAS)
 
     assert entities(node) == 0
     assert node.catalog.namespaces == {}
@@ -189,6 +189,6 @@ async def test_a_new_collection_of_the_name_never_sees_what_the_old_one_has_left
     collection = await node.catalog.ensure(prefix("users"), 5)
 
     assert entities(node) == 20
-    counts, _ = await node.listing.count(node.handle(collection, STRONG))
+    counts, _ = await node.scanner.count(node.handle(collection, STRONG))
     assert sum(counts.values()) == 0
     assert node.document(urn(1)) is None

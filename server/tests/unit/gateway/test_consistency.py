@@ -50,7 +50,7 @@ async def test_a_new_replica_that_was_sent_no_state_yet_leaves_reads_to_others(c
 
     found = await get(newcomer, 1, EVENTUAL)
     batch, _ = await newcomer.batches.read(RequestContext(EVENTUAL), [urn(1)])
-    counts, _ = await newcomer.listing.count(newcomer.handle(collection, EVENTUAL))
+    counts, _ = await newcomer.scanner.count(newcomer.handle(collection, EVENTUAL))
 
     assert document(found) == b'{"n":1}'
     assert batch == [(urn(1), found.stored, None)]

@@ -10,7 +10,7 @@ from server.tests.unit.inprocess import InProcess, prefix, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.features import Feature, is_there, require
+from themis_server.gateway.features import Feature, is_enabled, require
 from themis_server.metadata import topology as topologies
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
@@ -27,9 +27,9 @@ def test_a_feature_is_refused_with_the_nodes_that_have_to_be_upgraded_first() ->
     assert "release 0.2" in refused.value.detail
     assert "n002 runs 0.1.7" in refused.value.detail
     assert "n001" not in refused.value.detail
-    assert not is_there(Feature.NAMES, cluster)
+    assert not is_enabled(Feature.NAMES, cluster)
     require(Feature.NAMES, replace(cluster, release="0.2"))
-    assert is_there(Feature.NAMES, replace(cluster, release="0.2"))
+    assert is_enabled(Feature.NAMES, replace(cluster, release="0.2"))
 
 
 async def test_a_new_cluster_takes_names_and_atomic_writes_at_once() -> None:

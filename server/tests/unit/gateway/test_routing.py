@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess_cluster import InProcessCluster
-from themis_server.gateway.routing import Place
+from themis_server.gateway.routing import Placement
 
 
 @pytest.fixture
@@ -18,7 +18,7 @@ async def cluster() -> AsyncIterator[InProcessCluster]:
 
 def nearest(cluster: InProcessCluster, group: int, times: int = 8) -> list[list[str]]:
     routing = cluster.nodes["node-1"].routing
-    return [routing.nearest(routing.places()[group - 1]) for _ in range(times)]
+    return [routing.nearest(routing.placements()[group - 1]) for _ in range(times)]
 
 
 async def test_the_replica_at_hand_is_nearest_then_the_rack_then_the_others(cluster: InProcessCluster) -> None:
@@ -41,12 +41,12 @@ async def test_who_is_known_to_be_down_comes_last(cluster: InProcessCluster) -> 
 
 async def test_a_leader_that_has_just_denied_it_is_not_asked_again_at_once(cluster: InProcessCluster) -> None:
     routing = cluster.nodes["node-1"].routing
-    place = routing.places()[1]
+    place = routing.placements()[1]
     leader = routing.leader(place)
     assert leader is not None
 
     assert routing.leader(place, leader) is None
-    assert routing.anybody(place, leader) not in (leader, "node-1", None)
+    assert routing.any_replica(place, leader) not in (leader, "node-1", None)
     other = next(node for node in cluster.nodes.values() if node.me.node_id not in (leader, "node-1"))
     routing.hint(place.group, other.me.raft_id)
     assert routing.leader(place, leader) == other.me.node_id
@@ -60,7 +60,7 @@ async def test_while_replicas_change_the_old_ones_serve_too(cluster: InProcessCl
 
     node.topology.update(msgspec.structs.replace(topology, epoch=99, shards=(moved, *topology.shards[1:])))
 
-    assert sorted(node.routing.place(first.shard_id).nodes) == ["node-1", "node-2", "node-3", "node-4"]
+    assert sorted(node.routing.placement(first.shard_id).nodes) == ["node-1", "node-2", "node-3", "node-4"]
 
 
 async def test_a_node_is_asked_where_the_topology_says_it_is(cluster: InProcessCluster) -> None:
@@ -76,4 +76,4 @@ async def test_a_node_is_asked_where_the_topology_says_it_is(cluster: InProcessC
 
     assert node.routing.host("node-2") is not before
     assert node.routing.host("nobody") is None
-    assert node.routing.leader(Place("shard_001", 1, ())) is not None
+    assert node.routing.leader(Placement("shard_001", 1, ())) is not None

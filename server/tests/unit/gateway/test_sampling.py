@@ -9,7 +9,7 @@ import msgspec
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server.api.previews import preview
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.sampling import FIELDS_MAX, fields_of, sampled
+from themis_server.gateway.sampling import FIELDS_MAX, fields_of, sample_fields_of
 from themis_server.statemachine.command import WriteOp
 
 
@@ -53,8 +53,8 @@ async def test_documents_are_taken_from_all_over_the_collection() -> None:
                 BACKGROUND, WriteOp.PUT, prefix("people").text, place, b'{"n":%d}' % number, None, None, ""
             )
         collection = node.catalog.collection("app", "people")
-        assert (await sampled(node.listing, node.handle(collection), 8))[0] == 8
-        count, fields = await sampled(node.listing, node.handle(collection), 1000)
+        assert (await sample_fields_of(node.scanner, node.handle(collection), 8))[0] == 8
+        count, fields = await sample_fields_of(node.scanner, node.handle(collection), 1000)
         assert (count, fields[0].documents) == (64, 64)
 
 

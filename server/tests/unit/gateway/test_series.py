@@ -12,10 +12,10 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.series import surrounding
-from themis_server.gateway.series.appending import BeyondRetention, GivenSamples, GivenSeries
-from themis_server.gateway.series.asking import Asked
-from themis_server.gateway.series.downsampling import Downsampling
+from themis_server.gateway.series import range_extension
+from themis_server.gateway.series.downsampling import Downsampler
+from themis_server.gateway.series.executor import SeriesRequest
+from themis_server.gateway.series.writer import BeyondRetention, SamplesInput, SeriesInput
 from themis_server.timeseries.json_input import parse_points, parse_samples
 
 NOW = 20_089 * DAY_MS
@@ -30,8 +30,8 @@ async def node() -> AsyncIterator[SeriesNode]:
 
 
 async def downsample(node: SeriesNode, every: str, *aggregates: str, **more: Any) -> int:
-    asked = Asked(namespace="app", collection="raw", tags={}, every=every, aggregates=aggregates, **more)
-    return await Downsampling(node.resolver, node.asking(), node.appending(), node.clock).run(BACKGROUND, asked, "kept")
+    asked = SeriesRequest(namespace="app", collection="raw", tags={}, every=every, aggregates=aggregates, **more)
+    return await Downsampler(node.resolver, node.asking(), node.appending(), node.clock).run(BACKGROUND, asked, "kept")
 
 
 async def values(node: SeriesNode, collection: str, **options: Any) -> list[dict[str, list[Any]]]:
@@ -59,7 +59,7 @@ async def test_retention_is_checked_where_each_series_has_one_point(node: Series
     assert alike is not None
 
     await refused(
-        node.appending().append_given(BACKGROUND, "app", "raw", GivenSamples(*alike)), ErrorCode.UNREADABLE_POINTS
+        node.appending().append_input(BACKGROUND, "app", "raw", SamplesInput(*alike)), ErrorCode.UNREADABLE_POINTS
     )
 
     assert [series["tags"]["host"] for series in await node.find("raw")] == ["a", "c"]
@@ -94,8 +94,8 @@ async def test_a_longer_retention_does_not_make_a_cut_window_whole(node: SeriesN
 
 async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> None:
     written = {f"h{n}": {"all": [n, n], f"own{n // 2}": [None, str(n) if n % 2 else n]} for n in range(400)}
-    series = [GivenSeries({"host": host}, parse_points([2, 1], "ms", columns)) for host, columns in written.items()]
-    await node.appending().append_given(BACKGROUND, "app", "raw", series)
+    series = [SeriesInput({"host": host}, parse_points([2, 1], "ms", columns)) for host, columns in written.items()]
+    await node.appending().append_input(BACKGROUND, "app", "raw", series)
     await node.write("raw", {"host": "h0"}, [1], own0=["again"])
     written["h0"]["own0"] = [None, "again"]
     expected = {host: {name: column[::-1] for name, column in columns.items()} for host, columns in written.items()}
@@ -106,8 +106,8 @@ async def test_series_with_fields_of_their_own_keep_them(node: SeriesNode) -> No
 
 
 async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(node: SeriesNode) -> None:
-    series = [GivenSeries({"host": str(n)}, parse_points([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
-    await node.appending().append_given(BACKGROUND, "app", "raw", series)
+    series = [SeriesInput({"host": str(n)}, parse_points([1], "ms", {f"own{n}": [n]})) for n in range(1500)]
+    await node.appending().append_input(BACKGROUND, "app", "raw", series)
 
     error = await refused(node.find("raw", aggregates=("sum",)), ErrorCode.INVALID_BODY)
 
@@ -117,8 +117,8 @@ async def test_aggregates_of_many_series_with_fields_of_their_own_need_names(nod
 
 async def test_the_last_value_in_a_request_counts_whatever_fields_come_with_it(node: SeriesNode) -> None:
     sent: list[dict[str, list[Any]]] = [{"n": [1], "m": [1]}, {"n": [2]}, {"n": [3], "m": [3]}]
-    await node.appending().append_given(
-        BACKGROUND, "app", "raw", [GivenSeries(HOST, parse_points([1], "ms", one)) for one in sent]
+    await node.appending().append_input(
+        BACKGROUND, "app", "raw", [SeriesInput(HOST, parse_points([1], "ms", one)) for one in sent]
     )
     assert await values(node, "raw") == [{"n": [3], "m": [3]}]
 
@@ -173,7 +173,7 @@ async def test_a_wrong_option_is_refused_where_no_points_are(node: SeriesNode, w
 async def test_a_value_is_carried_over_years_of_other_points(
     node: SeriesNode, fields: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(surrounding, "_STEP_BYTES", 300)  # steps that meet several days are taken again
+    monkeypatch.setattr(range_extension, "_STEP_BYTES", 300)  # steps that meet several days are taken again
     await node.write("raw", HOST, [-DAY_MS, 0], state=["off", "on"])
     await node.write("raw", HOST, [day * DAY_MS for day in range(1000, 1020)], n=[1] * 20)
 

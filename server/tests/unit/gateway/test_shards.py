@@ -88,7 +88,7 @@ async def test_writes_go_on_when_a_leader_is_gone(cluster: InProcessCluster) -> 
 
     assert written.served.node_id != leader.me.node_id
     assert document(await get(origin, 1)) == b'{"n":2}'
-    assert origin.reach.repeated > 0
+    assert origin.dispatcher.repeated > 0
 
 
 async def test_reads_go_on_when_a_leader_is_silent(cluster: InProcessCluster) -> None:
@@ -258,12 +258,12 @@ async def test_a_listing_is_put_together_from_all_nodes_in_key_order(cluster: In
         found: list[str] = []
         after = None
         while True:
-            page = await node.listing.page(node.handle(collection, STRONG), after, 7)
+            page = await node.scanner.page(node.handle(collection, STRONG), after, 7)
             found += [uuid_from_bytes(raw) for raw, _ in page.entities]
             after = page.next_after
             if after is None:
                 break
-        counts, _ = await node.listing.count(node.handle(collection, STRONG))
+        counts, _ = await node.scanner.count(node.handle(collection, STRONG))
 
         assert found == [uuid(number) for number in NUMBERS]
         assert sum(counts.values()) == len(NUMBERS)
@@ -275,7 +275,7 @@ async def test_counts_for_an_overview_do_not_wait_long_for_a_leader() -> None:
         cluster.cut.add(origin.me.node_id)
 
         async with asyncio.timeout(8):  # less than a request may take
-            assert list((await origin.listing.counts_known([])).values()) == [None] * 4
+            assert list((await origin.scanner.shard_totals([])).values()) == [None] * 4
 
 
 async def test_a_listing_that_cannot_be_complete_names_the_shards_that_are_missing() -> None:
@@ -290,10 +290,10 @@ async def test_a_listing_that_cannot_be_complete_names_the_shards_that_are_missi
         await cluster.settled("node-3")
 
         for reading in (
-            origin.listing.page(origin.handle(collection, STRONG), None, 10),
-            origin.listing.count(origin.handle(collection, STRONG)),
+            origin.scanner.page(origin.handle(collection, STRONG), None, 10),
+            origin.scanner.count(origin.handle(collection, STRONG)),
         ):
             with pytest.raises(Exception, match="shard_004") as raised:
                 await reading
             assert "shard_001" not in str(raised.value)
-        assert (await origin.listing.counts_known([collection]))["shard_004"] is None
+        assert (await origin.scanner.shard_totals([collection]))["shard_004"] is None

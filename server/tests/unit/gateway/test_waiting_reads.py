@@ -27,13 +27,13 @@ Reading = Callable[[InProcess, Consistency], Coroutine[None, None, tuple[int, Pr
 
 
 async def count(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
-    counts, sources = await node.listing.count(node.handle(await node.collection(prefix().text), consistency))
+    counts, sources = await node.scanner.count(node.handle(await node.collection(prefix().text), consistency))
     return sum(counts.values()), sources
 
 
 async def page(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:
-    found = await node.listing.page(node.handle(await node.collection(prefix().text), consistency), None, 100)
-    return len(found.entities), found.sources
+    found = await node.scanner.page(node.handle(await node.collection(prefix().text), consistency), None, 100)
+    return len(found.entities), found.provenance
 
 
 async def batch(node: InProcess, consistency: Consistency) -> tuple[int, Provenance]:

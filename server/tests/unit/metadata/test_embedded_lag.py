@@ -16,7 +16,7 @@ from themis_server.clock import SystemClock
 from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.coordinator.vector_search import VectorSearch
 from themis_server.errors import ErrorCode
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata import catalog as catalogs
 from themis_server.metadata.catalog import Catalog, CollectionOptions, NamespaceOptions
 from themis_server.metadata.local_cache import CachingStore, InMemoryCache
@@ -280,7 +280,7 @@ async def test_searches_in_all_collections_include_one_that_the_node_has_not_hea
 ) -> None:
     leading, lagging = pair
     await lagging.create_collection(USERS, CollectionOptions(), 5)
-    freshness = Freshness(lagging, lambda: False, SystemClock())
+    freshness = CatalogSync(lagging, lambda: False, SystemClock())
     found = {"urn": "u", "score": 1.0}
     questions = AsyncMock()
     questions.rows.side_effect = [["users/b"], [found]]

@@ -97,7 +97,7 @@ async def test_versions_of_collections_are_told_between_nodes(asked: int) -> Non
 
         async def versions() -> dict[str, int]:
             jobs = await shards.count([collection.id], STRONG)
-            return {job.place.shard_id: (counted.versions or [-1])[0] for job, counted in shards.answered(jobs)}
+            return {job.place.shard_id: (counted.versions or [-1])[0] for job, counted in shards.responses(jobs)}
 
         before = await versions()
         written = await put(node, 1)

@@ -8,8 +8,8 @@ import pytest
 from server.tests.unit.inprocess import SHARDS
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.series.appending import GivenSeries
-from themis_server.gateway.series.reading import Reading
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.writer import SeriesInput
 from themis_server.metadata.catalog import CollectionOptions
 from themis_server.shard import packing
 from themis_server.shard.packing import Packing
@@ -26,14 +26,14 @@ class Measured(SeriesNode):
     async def append(self, days: int, *, part_bytes_max: int = 1 << 20) -> None:
         times = [day * DAY_MS + second * 1000 for day in range(days) for second in range(50)]
         series = [
-            GivenSeries({"host": host}, parse_points(times, "ms", {"n": list(range(number, number + len(times)))}))
+            SeriesInput({"host": host}, parse_points(times, "ms", {"n": list(range(number, number + len(times)))}))
             for number, host in enumerate(HOSTS)
         ]
-        appended, _ = await self.appending(part_bytes_max).append_given(BACKGROUND, "app", "cpu", series)
+        appended, _ = await self.appending(part_bytes_max).append_input(BACKGROUND, "app", "cpu", series)
         assert appended == len(HOSTS) * len(times)
 
     async def read(self) -> dict[str, tuple[list[int], list[int]]]:
-        found, _ = await Reading(self.gateway, self.shards).read(BACKGROUND, "app", "cpu", {})
+        found, _ = await PointReader(self.gateway, self.shards).read(BACKGROUND, "app", "cpu", {})
         return {
             str(one.tags["host"]): (one.points.times.tolist(), one.points.fields["n"].values.tolist()) for one in found
         }

@@ -15,9 +15,9 @@ from themis_server.api.call import Call
 from themis_server.api.handlers.cluster import unreachable_nodes
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.gateway.cluster_health import Standing
-from themis_server.gateway.listing import Listing
+from themis_server.gateway.cluster_health import ClusterHealth
 from themis_server.gateway.node_calls import NodeCalls
+from themis_server.gateway.scan import Scanner
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found
@@ -58,9 +58,9 @@ class AdminHandlers:
         node_id: str,
         topology: TopologyView,
         catalog: Catalog,
-        listing: Listing,
+        listing: Scanner,
         groups: Callable[[], Awaitable[Sequence[GroupStatus]]],
-        standing: Standing,
+        standing: ClusterHealth,
         calls: NodeCalls,
         instruments: Instruments,
         monitors: Monitors,
@@ -114,8 +114,8 @@ class AdminHandlers:
         collections = [each for named in self._catalog.collections.values() for each in named.values()]
         # Nodes are asked, too: without its majority the metadata calls nobody down any more.
         counts, statuses = await asyncio.gather(
-            self._listing.counts_known(collections),
-            self._calls.ask_each(self._others(), STATUS, encode_status_request(()), decode_status),
+            self._listing.shard_totals(collections),
+            self._calls.read_each(self._others(), STATUS, encode_status_request(()), decode_status),
         )
         down = {node.node_id for node in topology.nodes if self._standing.health(node.node_id).health == "down"}
         silent = {node_id for node_id, status in statuses.items() if status is None}
@@ -164,7 +164,7 @@ class AdminHandlers:
         node = self._topology.current.node(node_id)
         if node is None:
             raise node_not_found(node_id)
-        return await self._calls.ask(node, METRICS, b"")
+        return await self._calls.read(node, METRICS, b"")
 
     async def figures(self) -> bytes:
         """Return the figures of this node as JSON."""
@@ -192,7 +192,7 @@ class AdminHandlers:
 
     async def _history(self, minutes: int, *, only: str | None = None) -> models.AdminHistory:
         others = [node for node in self._others() if only in (None, node.node_id)]
-        known = await self._calls.ask_each(others, NAMED_HISTORY, _encode_pack(minutes), _rows, formerly=HISTORY)
+        known = await self._calls.read_each(others, NAMED_HISTORY, _encode_pack(minutes), _rows, formerly=HISTORY)
         if only in (None, self._node_id):
             known[self._node_id] = self._rows(minutes)
         return models.AdminHistory(

@@ -16,8 +16,8 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.series.appending import MODEL, Appending, BeyondRetention, GivenSeries
-from themis_server.gateway.series.reading import Reading
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.writer import MODEL, BeyondRetention, PointWriter, SeriesInput
 from themis_server.observability.metrics import Counter, Family
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
@@ -52,7 +52,7 @@ class AgentHandlers:
     """Serves agents."""
 
     def __init__(
-        self, gateway: Gateway, appending: Appending, reading: Reading, clock: Clock, dropped: Family[Counter]
+        self, gateway: Gateway, appending: PointWriter, reading: PointReader, clock: Clock, dropped: Family[Counter]
     ) -> None:
         self._histograms = dropped.labels("histogram")
         self._exemplars = dropped.labels("exemplar")
@@ -146,8 +146,8 @@ class AgentHandlers:
         return lacking
 
     async def _append(self, namespace: str, collection: str, series: Sequence[IncomingSeries]) -> None:
-        await self._appending.append_given(
-            self._context(), namespace, collection, [GivenSeries(*one) for one in series]
+        await self._appending.append_input(
+            self._context(), namespace, collection, [SeriesInput(*one) for one in series]
         )
 
     async def prometheus_write(self, call: Call) -> Answer:

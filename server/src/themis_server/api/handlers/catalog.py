@@ -18,11 +18,11 @@ from themis_server.api.previews import preview
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.listing import Page
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.sampling import ANY_REPLICA, sampled
+from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
+from themis_server.gateway.scan import Page
 from themis_server.metadata.catalog import (
     Catalog,
     Collection,
@@ -53,11 +53,11 @@ class CatalogHandlers:
         auto_create_collections: bool,
         strict_json: bool,
     ) -> None:
-        self._catalog: Catalog = gateway.freshness.catalog
-        self._freshness = gateway.freshness
+        self._catalog: Catalog = gateway.catalog_sync.catalog
+        self._freshness = gateway.catalog_sync
         self._gateway = gateway
         self._changes = changes
-        self._listing = gateway.listing
+        self._listing = gateway.scanner
         self._clock = clock
         self._strict_json = strict_json
         self._namespace_defaults = NamespaceOptions(auto_create_collections)
@@ -94,7 +94,7 @@ class CatalogHandlers:
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
         options = _changed(self._namespace_defaults, body.options)
 
-        async def create(remembered: Remembered) -> tuple[int, bytes]:
+        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
             now_ms = self._clock.unix_ms()
             preview = models.Namespace(name=body.name, options=_namespace_options(options), created_at=time_of(now_ms))
             answer = (201, _encode(preview))
@@ -107,7 +107,7 @@ class CatalogHandlers:
         """Describe a namespace."""
         call.query()
         (name,) = call.path_values()
-        namespace = await self._freshness.found(lambda: self._catalog.namespace(name), name)
+        namespace = await self._freshness.look_up(lambda: self._catalog.namespace(name), name)
         return Answer(200, _encode(_namespace(namespace)))
 
     async def alter_namespace(self, call: Call) -> Answer:
@@ -117,7 +117,7 @@ class CatalogHandlers:
         raw = await call.body()
         body = decode_body(_alter_namespace, raw, strict=self._strict_json)
 
-        async def alter(remembered: Remembered) -> tuple[int, bytes]:
+        async def alter(remembered: ResponseRecorder) -> tuple[int, bytes]:
             old = self._catalog.namespace(name)
             options = _changed(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
@@ -132,9 +132,9 @@ class CatalogHandlers:
         force = bool(call.query().get("force", False))
         (name,) = call.path_values()
 
-        async def drop(remembered: Remembered) -> tuple[int, bytes]:
+        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
             answer = (200, _encode(models.Dropped(dropped=name)))
-            await self._changes.drop_namespace(name, force=force, alongside=remembered(answer))
+            await self._changes.drop_namespace(name, force=force, extras=remembered(answer))
             return answer
 
         return await once(self._changes, call, b"force" if force else b"", drop)
@@ -160,7 +160,7 @@ class CatalogHandlers:
         def answer(record: CollectionRecord) -> tuple[int, bytes]:
             return 201, _encode(_described(namespace, body.name, record))
 
-        async def create(remembered: Remembered) -> tuple[int, bytes]:
+        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: remembered(answer(record))
@@ -181,7 +181,7 @@ class CatalogHandlers:
         raw = await call.body()
         body = decode_body(_alter_collection, raw, strict=self._strict_json)
 
-        async def alter(remembered: Remembered) -> tuple[int, bytes]:
+        async def alter(remembered: ResponseRecorder) -> tuple[int, bytes]:
             old = (await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)).collection
             options = _changed(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
@@ -196,7 +196,7 @@ class CatalogHandlers:
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: Remembered) -> tuple[int, bytes]:
+        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
             answer = (200, _encode(models.Dropped(dropped=name)))
             await self._changes.drop_collection(namespace, name, remembered(answer))
             return answer
@@ -228,13 +228,13 @@ class CatalogHandlers:
         include = str(query["include"])
         items = [_listed(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]
         next_cursor = None if page.next_after is None else encode_cursor(scope, uuid_from_bytes(page.next_after))
-        return Answer(200, _encode(models.EntityList(items=items, cursor=next_cursor)), head_of_many(page.sources))
+        return Answer(200, _encode(models.EntityList(items=items, cursor=next_cursor)), head_of_many(page.provenance))
 
     async def sample_fields(self, call: Call) -> Answer:
         """Look into some documents for their fields."""
         count = call.query()["sample"]
         assert isinstance(count, int)
-        documents, fields = await sampled(self._listing, await self._named(call, ANY_REPLICA), count)
+        documents, fields = await sample_fields_of(self._listing, await self._named(call, ANY_REPLICA), count)
         found = [
             models.SampledField(path=one.path, documents=one.documents, types=_map(one.types), names=one.names)
             for one in fields

@@ -72,7 +72,7 @@ class EntityHandlers:
     async def _get(self, call: Call, prefix: str, uuid: str) -> Answer:
         consistency = consistency_of(call, call.query())
         context = self._context(consistency)
-        found = self._entities.read_here(context, prefix, uuid) if consistency is STRONG else None
+        found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
         if found is None:
             found = await self._entities.read(context, prefix, uuid)
         stored = found.stored

@@ -15,9 +15,9 @@ from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.graph_search import GraphSearch
-from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.catalog_sync import Freshness
-from themis_server.gateway.graphs import GraphChanges, graph_of
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.graphs import GraphChanges, find_graph
 from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
 
 _NAMESPACE: Final = "default"
@@ -34,7 +34,7 @@ class GraphHandlers:
 
     def __init__(
         self,
-        freshness: Freshness,
+        freshness: CatalogSync,
         changes: CatalogChanges,
         questions: GraphSearch,
         clock: Clock,
@@ -76,7 +76,7 @@ class GraphHandlers:
         orphans = () if body.orphan_collections is msgspec.UNSET else tuple(body.orphan_collections)
         edges = [EdgeDefinition(one.collection, tuple(one.from_), tuple(one.to)) for one in body.edge_definitions]
 
-        async def create(remembered: Remembered) -> tuple[int, bytes]:
+        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
             record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms())
             answer = (201, _encode(_described(Graph(namespace, body.name, record, 0))))
             await self._graphs.create(namespace, body.name, record, remembered(answer))
@@ -88,15 +88,15 @@ class GraphHandlers:
         """Describe a graph."""
         call.query()
         namespace, name = call.path_values()
-        await self._freshness.found(lambda: self._freshness.catalog.namespace(namespace), namespace)
-        return Answer(200, _encode(_described(await graph_of(self._freshness, namespace, name))))
+        await self._freshness.look_up(lambda: self._freshness.catalog.namespace(namespace), namespace)
+        return Answer(200, _encode(_described(await find_graph(self._freshness, namespace, name))))
 
     async def drop(self, call: Call) -> Answer:
         """Drop a graph; its collections stay."""
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: Remembered) -> tuple[int, bytes]:
+        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
             answer = (200, _encode(models.Dropped(dropped=name)))
             await self._graphs.drop(namespace, name, remembered(answer))
             return answer

@@ -20,7 +20,7 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, QualifiedName
@@ -50,7 +50,7 @@ class IndexHandlers:
         strict_json: bool,
     ) -> None:
         self._gateway = gateway
-        self._catalog = gateway.freshness.catalog
+        self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._verifying = verifying
         self._clock = clock
@@ -71,7 +71,7 @@ class IndexHandlers:
         call.query()
         handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
         collection = handle.collection
-        built = await self._gateway.listing.index_progress(handle)
+        built = await self._gateway.scanner.index_progress(handle)
         found = indexes.indexes_of(self._catalog, collection)
         return Answer(200, _encode(models.IndexList(items=[_described(index, built) for index in found])))
 
@@ -98,7 +98,7 @@ class IndexHandlers:
         stored = () if body.stored is msgspec.UNSET else _checked_stored(body.stored, kind)
         self._gateway.require(Feature.INDEXES)
 
-        async def create(remembered: Remembered) -> tuple[int, bytes]:
+        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
             wanted = IndexRecord(
@@ -113,7 +113,7 @@ class IndexHandlers:
             )
             there = indexes.find_identical(self._catalog, collection, wanted)
             if there is not None:
-                return 202, _encode(_described(there, await self._gateway.listing.index_progress(handle)))
+                return 202, _encode(_described(there, await self._gateway.scanner.index_progress(handle)))
             made = await indexes.create(
                 self._catalog, collection, wanted, lambda index: remembered((202, _encode(_described(index, {}))))
             )
@@ -128,14 +128,14 @@ class IndexHandlers:
         handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
         collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
-        return Answer(200, _encode(_described(found, await self._gateway.listing.index_progress(handle))))
+        return Answer(200, _encode(_described(found, await self._gateway.scanner.index_progress(handle))))
 
     async def drop_index(self, call: Call) -> Answer:
         """Drop an index."""
         call.query()
         namespace, name, index = call.path_values()
 
-        async def drop(remembered: Remembered) -> tuple[int, bytes]:
+        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
             answer = (200, _encode(models.Dropped(dropped=index)))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection

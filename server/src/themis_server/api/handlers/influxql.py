@@ -15,7 +15,7 @@ from themis_server.api.handlers.agents import check_database, for_influxdb
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.catalog import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)
@@ -25,7 +25,7 @@ _CREATE: Final = re.compile(r'CREATE\s+DATABASE\s+(?:"([^"]*)"|(\w+))', re.IGNOR
 class InfluxqlHandlers:
     """Serves InfluxDB's `/query`, where a database is a namespace."""
 
-    def __init__(self, freshness: Freshness, clock: Clock, *, auto_create_collections: bool) -> None:
+    def __init__(self, freshness: CatalogSync, clock: Clock, *, auto_create_collections: bool) -> None:
         self._freshness = freshness
         self._clock = clock
         self._options = NamespaceOptions(auto_create_collections)

@@ -15,8 +15,8 @@ from themis_server.api.codec import decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, Remembered
-from themis_server.gateway.catalog_sync import Freshness
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.registry import Entry
 from themis_server.metadata.saved_queries import QueryRecord
 from themis_server.metadata.store import Delete, Put
@@ -30,7 +30,7 @@ _to_save: Final = msgspec.json.Decoder(models.QueryToSave)
 class SavedQueryHandlers:
     """Serves saved queries."""
 
-    def __init__(self, freshness: Freshness, changes: CatalogChanges, clock: Clock, *, strict_json: bool) -> None:
+    def __init__(self, freshness: CatalogSync, changes: CatalogChanges, clock: Clock, *, strict_json: bool) -> None:
         self._freshness = freshness
         self._changes = changes
         self._clock = clock
@@ -62,7 +62,7 @@ class SavedQueryHandlers:
             changed_ms=self._clock.unix_ms(),
         )
 
-        async def save(remembered: Remembered) -> tuple[int, bytes]:
+        async def save(remembered: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
             known = catalog.queries.in_namespace(namespace)
@@ -82,7 +82,7 @@ class SavedQueryHandlers:
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: Remembered) -> tuple[int, bytes]:
+        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
             found = catalog.queries.get(namespace, name)

@@ -16,12 +16,12 @@ from themis_server.api.codec import check_integers, decode_body
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, Remembered
+from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.gateway.schemas import Standing
-from themis_server.gateway.series.appending import MODEL as SERIES_MODEL
+from themis_server.gateway.schemas import SchemaStatus
+from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.metadata import schemas
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import NOW, UUID
@@ -49,7 +49,7 @@ class SchemaHandlers:
         strict_json: bool,
     ) -> None:
         self._gateway = gateway
-        self._catalog = gateway.freshness.catalog
+        self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._clock = clock
         self._strict_json = strict_json
@@ -76,14 +76,14 @@ class SchemaHandlers:
         if not is_usable_by_0_3(record.schema or {}):
             self._gateway.require(Feature.SCHEMA_SYNTAX)
 
-        async def change(remembered: Remembered) -> tuple[int, bytes]:
+        async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
             if collection.record.model == SERIES_MODEL:
                 raise ThemisServerError(
                     ErrorCode.COLLECTION_MODEL_MISMATCH, "a collection of time series makes its documents itself"
                 )
-            answer = 200, _encode(_described(Schema(record, 0), Standing(True, False, 0, ())))
+            answer = 200, _encode(_described(Schema(record, 0), SchemaStatus(True, False, 0, ())))
             await self._catalog.set_schema(collection, record, remembered(answer))
             return answer
 
@@ -98,7 +98,7 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
 
-        async def change(remembered: Remembered) -> tuple[int, bytes]:
+        async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
             answer = 200, _encode(models.Dropped(dropped=name))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
@@ -168,10 +168,10 @@ def _invalid(why: str, pointer: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.INVALID_BODY, why, pointer=pointer)
 
 
-def _described(schema: Schema, standing: Standing) -> models.CollectionSchema:
+def _described(schema: Schema, standing: SchemaStatus) -> models.CollectionSchema:
     record = schema.record
     state = "violated" if standing.violations else "valid"
-    if not standing.in_force:
+    if not standing.is_active:
         state = "beginning"
     elif not standing.is_checked:
         state = "checking"

@@ -17,8 +17,8 @@ from themis_server.api.call import Call
 from themis_server.api.codec import matches_etag
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.cluster_health import Standing
-from themis_server.gateway.features import Feature, is_there
+from themis_server.gateway.cluster_health import ClusterHealth
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
 from themis_server.observability import exposition
 from themis_server.observability.instruments import Instruments
@@ -47,7 +47,7 @@ class SystemHandlers:
     def __init__(
         self,
         topology: TopologyView,
-        standing: Standing,
+        standing: ClusterHealth,
         why_not_ready: Callable[[], str | None],
         instruments: Instruments,
     ) -> None:
@@ -130,7 +130,7 @@ class SystemHandlers:
     async def version(self, call: Call) -> Answer:
         """Answer the versions of server and API."""
         call.query()
-        names = ["names"] if is_there(Feature.NAMES, self._topology.current) else []
+        names = ["names"] if is_enabled(Feature.NAMES, self._topology.current) else []
         features = [*FEATURES, *names]
         return Answer(200, _encode(models.VersionInfo(server=__version__, api=API_VERSION, features=features)))
 

@@ -17,9 +17,9 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.series.appending import Appending, GivenSamples, GivenSeries
-from themis_server.gateway.series.asking import Asked, Asking
-from themis_server.gateway.series.downsampling import Downsampling
+from themis_server.gateway.series.downsampling import Downsampler
+from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.writer import PointWriter, SamplesInput, SeriesInput
 from themis_server.timeseries.json_input import InvalidValues, parse_points, parse_samples, with_infinities
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
@@ -46,9 +46,9 @@ class TimeSeriesHandlers:
     def __init__(
         self,
         gateway: Gateway,
-        appending: Appending,
-        asking: Asking,
-        downsampling: Downsampling,
+        appending: PointWriter,
+        asking: SeriesExecutor,
+        downsampling: Downsampler,
         clock: Clock,
         *,
         strict_json: bool,
@@ -71,8 +71,8 @@ class TimeSeriesHandlers:
         body = decode_body(_append, raw, strict=self._strict_json)
         alike = parse_samples(bytes(body.series), body.unit, _SLICE_OF_SAMPLES)
         try:
-            found = await self._read_all(raw) if alike is None else GivenSamples(*alike)
-            appended, sources = await self._appending.append_given(
+            found = await self._read_all(raw) if alike is None else SamplesInput(*alike)
+            appended, sources = await self._appending.append_input(
                 self._context(), body.namespace, body.collection, found
             )
         except msgspec.DecodeError:
@@ -81,14 +81,14 @@ class TimeSeriesHandlers:
         return Answer(200, b'{"points":%d}' % appended, head_of_many(sources, read=False))
 
     @staticmethod
-    async def _read_all(raw: bytes) -> Sequence[GivenSeries]:
+    async def _read_all(raw: bytes) -> Sequence[SeriesInput]:
         body = decode_body(_append_series, raw, strict=False)
         series = body.series
         check_count(series, "/series", _POINTS_MAX)
         points = sum([len(one.time) for one in series])
         if points > _POINTS_MAX:
             raise too_many_items(points, _POINTS_MAX)
-        found: list[GivenSeries] = []
+        found: list[SeriesInput] = []
         for number, one in enumerate(series):
             if number % _SLICE == _SLICE - 1:
                 await asyncio.sleep(0)
@@ -99,7 +99,7 @@ class TimeSeriesHandlers:
         """Answer points, or aggregates of them."""
         call.query()
         body = decode_body(_query, await call.body(), strict=self._strict_json)
-        asked = Asked(
+        asked = SeriesRequest(
             namespace=body.namespace,
             collection=body.collection,
             tags={name: (wanted,) if isinstance(wanted, str) else wanted for name, wanted in body.tags.items()},
@@ -112,14 +112,14 @@ class TimeSeriesHandlers:
             by=None if body.by is msgspec.UNSET else tuple(body.by),
             zone=body.zone,
         )
-        found, sources = await call.while_wanted(self._asking.ask(self._context(), asked))
+        found, sources = await call.while_wanted(self._asking.run(self._context(), asked))
         return Answer(200, await asyncio.to_thread(as_json, found, body.unit), head_of_many(sources))
 
     async def downsample(self, call: Call) -> Answer:
         """Keep aggregates of points in another collection."""
         call.query()
         body = decode_body(_downsample, await call.body(), strict=self._strict_json)
-        asked = Asked(
+        asked = SeriesRequest(
             namespace=body.namespace,
             collection=body.collection,
             tags={},
@@ -141,11 +141,11 @@ class TimeSeriesHandlers:
             raise _unfit(str(error), f"/{name}") from None
 
 
-def _read(one: GivenPoints[msgspec.Raw], number: int, unit: Unit) -> GivenSeries:
+def _read(one: GivenPoints[msgspec.Raw], number: int, unit: Unit) -> SeriesInput:
     """Return points of a series as the gateway takes them; raises invalid_body, which says where it is wrong."""
     try:
         columns = with_infinities(one.values, one.infinite_fields) if one.infinite_fields else one.values
-        return GivenSeries(_tags(_or(one.tags, _NO_TAGS)), parse_points(one.time, unit, columns))
+        return SeriesInput(_tags(_or(one.tags, _NO_TAGS)), parse_points(one.time, unit, columns))
     except InvalidTime as error:
         raise _unfit(str(error), f"/series/{number}/time/{error.index}") from None
     except InvalidValues as error:

@@ -1,4 +1,4 @@
-"""Points of time series over all shards: appending them, and reading them back by the tags of their series.
+"""Time series across shards: appending points, querying them by tags and time, and downsampling.
 
-Knows nothing of HTTP. Which points a shard has is in `statemachine.points`, how they are stored in `timeseries`.
+Must not know: HTTP. A shard's points are in `statemachine.points`, their encoding in `timeseries`.
 """

@@ -1,7 +1,7 @@
-"""What points come to by windows of time, kept as the points of another collection.
+"""Downsampling: window aggregates of one collection, written as points of another.
 
-What is written of a window replaces what was there. So only whole windows are read, only such aggregates are kept as
-need nothing from outside of theirs, and a window that retention has cut into replaces nothing.
+A written window replaces the stored one. So only complete windows are read, only aggregates that need no points outside
+their window are allowed, and a window that retention has cut into replaces nothing.
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.resolve import Action, QualifiedName, Resolver
-from themis_server.gateway.series.appending import Appending, BeyondRetention
-from themis_server.gateway.series.asking import Asked, Asking
+from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.writer import BeyondRetention, PointWriter
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
 from themis_server.timeseries.grids import InvalidWindow, parse_window_size, window_start
 from themis_server.timeseries.merging import take_points
@@ -30,60 +30,62 @@ from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, iso_text
 
 _POINTS: Final = 20_000
-"""About so many are appended at once: nothing else is served while they are sorted into their shards."""
+"""Points per append; partitioning them blocks the event loop."""
 _NS_PER_MS: Final = 1_000_000
 
 
-class Downsampling:
+class Downsampler:
     """Appends the result of a query to another collection."""
 
-    def __init__(self, resolver: Resolver, asking: Asking, appending: Appending, clock: Clock) -> None:
+    def __init__(self, resolver: Resolver, executor: SeriesExecutor, writer: PointWriter, clock: Clock) -> None:
         self._resolver = resolver
-        self._asking = asking
-        self._appending = appending
+        self._executor = executor
+        self._writer = writer
         self._clock = clock
 
-    async def run(self, context: RequestContext, asked: Asked, into: str) -> int:
+    async def run(self, context: RequestContext, request: SeriesRequest, into: str) -> int:
         """Return how many points were written; raises `ThemisServerError`."""
-        if into == asked.collection:
-            raise _invalid("windows are kept in another collection", "/into")
-        if grown := [name for name in asked.aggregates if name in COUNTER_FUNCTIONS]:
-            detail = f"{grown[0]} depends on the window before: keep last, and ask that for its {grown[0]}"
+        if into == request.collection:
+            raise _invalid("into must name another collection than the source", "/into")
+        if grown := [name for name in request.aggregates if name in COUNTER_FUNCTIONS]:
+            detail = (
+                f"{grown[0]} depends on the previous window: downsample with last, and query {grown[0]} on the result"
+            )
             raise _invalid(detail, "/aggregates")
         try:
-            every = parse_window_size(asked.every or "", asked.zone)
-            start = TIME_MIN if asked.start == TIME_MIN else window_start(every, asked.start)
-            end = TIME_MAX if asked.end == TIME_MAX else window_start(every, asked.end)
+            every = parse_window_size(request.every or "", request.zone)
+            start = TIME_MIN if request.start == TIME_MIN else window_start(every, request.start)
+            end = TIME_MAX if request.end == TIME_MAX else window_start(every, request.end)
             if start == end:
                 return 0
             last_window = window_start(every, max(start, min(end - 1, self._clock.unix_ms() * _NS_PER_MS)))
         except InvalidWindow as error:
             raise _invalid(str(error), "/every") from None
-        found, _ = await self._asking.ask(context, replace(asked, start=start, end=end))
-        windows = await asyncio.to_thread(_with_text_tags, found, asked.by)
-        # Looked at after the reading: whatever retention has removed meanwhile is before this time.
-        name = QualifiedName(asked.namespace, asked.collection)
+        found, _ = await self._executor.run(context, replace(request, start=start, end=end))
+        windows = await asyncio.to_thread(_with_string_tags, found, request.by)
+        # Read after the points, so that it covers whatever retention removed meanwhile.
+        name = QualifiedName(request.namespace, request.collection)
         source = (await self._resolver.resolve(context, name, Action.READ)).collection.record
         earliest = complete_from(source.options.points_retention_days, source.points_expired_ms, self._clock.unix_ms())
         first = min([int(series.points.times[0]) for series in windows.values()], default=earliest)
         if first >= earliest:
-            return await self._append(context, asked.namespace, into, windows.values())
-        kept = await self._kept(
-            context, Asked(namespace=asked.namespace, collection=into, tags={}, start=first, end=earliest)
+            return await self._append(context, request.namespace, into, windows.values())
+        stored = await self._stored(
+            context, SeriesRequest(namespace=request.namespace, collection=into, tags={}, start=first, end=earliest)
         )
-        new, is_any_kept = await asyncio.to_thread(_without_kept, windows, kept)
-        if is_any_kept and last_window < earliest:
+        new, any_stored = await asyncio.to_thread(_without_stored, windows, stored)
+        if any_stored and last_window < earliest:
             raise _invalid(
                 f"the window of {iso_text(last_window)} cannot be brought up to date, as the retention of "
-                f"{asked.collection!r} has left points only from {iso_text(earliest)} on; downsample to windows that "
+                f"{request.collection!r} has left points only from {iso_text(earliest)} on; downsample to windows that "
                 "are shorter than what it keeps, and make the longer ones of those",
                 "/every",
             )
-        return await self._append(context, asked.namespace, into, new)
+        return await self._append(context, request.namespace, into, new)
 
-    async def _kept(self, context: RequestContext, asked: Asked) -> list[Series]:
+    async def _stored(self, context: RequestContext, request: SeriesRequest) -> list[Series]:
         try:
-            return (await self._asking.ask(context, asked))[0]
+            return (await self._executor.run(context, request))[0]
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND:
                 raise
@@ -93,19 +95,19 @@ class Downsampling:
         written, expired = 0, None
         for portion in _portions(windows):
             try:
-                written += await self._appending.append(context, namespace, into, portion)
-            except BeyondRetention as error:  # the other portions are written all the same
+                written += await self._writer.append(context, namespace, into, portion)
+            except BeyondRetention as error:  # the other portions are still written
                 expired = error
         if expired is not None:
             raise expired
         return written
 
 
-def _with_text_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[bytes, Series]:
-    """Return series by their tags. The document of a series may have been given any value, but tags are texts."""
+def _with_string_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[bytes, Series]:
+    """Key series by their tags as strings; the document of a series may hold any value."""
     windows: dict[bytes, Series] = {}
     for series in found:
-        tags = _text_tags(series.tags, by or ())
+        tags = _string_tags(series.tags, by or ())
         try:
             key = identify_series(tags).document
         except InvalidTags as error:
@@ -117,7 +119,7 @@ def _with_text_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[b
     return windows
 
 
-def _text_tags(document: Mapping[str, Any], by: Sequence[str]) -> dict[str, str]:
+def _string_tags(document: Mapping[str, Any], by: Sequence[str]) -> dict[str, str]:
     return {
         name: value if isinstance(value, str) else orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
         for name, value in document.items()
@@ -125,23 +127,23 @@ def _text_tags(document: Mapping[str, Any], by: Sequence[str]) -> dict[str, str]
     }
 
 
-def _without_kept(windows: Mapping[bytes, Series], kept: Sequence[Series]) -> tuple[list[Series], bool]:
-    """Return windows without the values that are kept already, and whether there were any."""
-    new, is_any_kept = dict(windows), False
-    for old in kept:
-        key = orjson.dumps(_text_tags(old.tags, ()), option=orjson.OPT_SORT_KEYS)
+def _without_stored(windows: Mapping[bytes, Series], stored: Sequence[Series]) -> tuple[list[Series], bool]:
+    """Return windows without the values that are already stored, and whether there were any."""
+    new, any_stored = dict(windows), False
+    for old in stored:
+        key = orjson.dumps(_string_tags(old.tags, ()), option=orjson.OPT_SORT_KEYS)
         if key not in new:
             continue
         points = new[key].points
         fields, is_left = {}, np.zeros(len(points.times), bool)
         for name, column in points.fields.items():
-            is_kept = np.isin(points.times, _times_of(old.points, name))
-            present = ~is_kept if column.present is None else column.present & ~is_kept
+            is_stored = np.isin(points.times, _times_of(old.points, name))
+            present = ~is_stored if column.present is None else column.present & ~is_stored
             fields[name] = Column(column.values, present)
             is_left |= present
-            is_any_kept |= bool(is_kept.any())
+            any_stored |= bool(is_stored.any())
         new[key] = Series(new[key].tags, take_points(Points(points.times, fields), is_left))
-    return list(new.values()), is_any_kept
+    return list(new.values()), any_stored
 
 
 def _times_of(points: Points, field: str) -> NDArray[np.int64]:
@@ -152,15 +154,15 @@ def _times_of(points: Points, field: str) -> NDArray[np.int64]:
 
 
 def _portions(found: Iterable[Series]) -> Iterator[list[Series]]:
-    some, count = list[Series](), 0
+    portion, count = list[Series](), 0
     for series in found:
-        some.append(series)
+        portion.append(series)
         count += len(series.points.times)
         if count >= _POINTS:
-            yield some
-            some, count = [], 0
-    if some:
-        yield some
+            yield portion
+            portion, count = [], 0
+    if portion:
+        yield portion
 
 
 def _invalid(detail: str, pointer: str) -> ThemisServerError:

@@ -1,4 +1,4 @@
-"""The ends of edges are stored with their names in NFC, like the keys that they refer to."""
+"""Normalizes the `_from` and `_to` of edges to NFC, like the keys that they refer to."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 
 def with_normalized_ends(write: Write) -> Write:
-    """Return a put or a patch whose `_from` and `_to` lead to the entities that they name."""
+    """Return a put or a patch with normalized `_from` and `_to`."""
     document = write.document
     if (document.isascii() and b"\\u" not in document) or (b'"_from"' not in document and b'"_to"' not in document):
         return write

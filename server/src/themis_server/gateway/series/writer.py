@@ -1,4 +1,4 @@
-"""Points on their way to their shards: one command for each, however many series they are of."""
+"""Appends points: one command per shard, however many series a request has."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
-from themis_server.gateway.commands import ABSENT, rules_lacking
+from themis_server.gateway.commands import ABSENT, rules_too_old
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
@@ -31,32 +31,32 @@ from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, iso_text
 
 MODEL: Final = "timeseries"
-_KNOWN_MAX: Final = 100_000
+_CACHED_MAX: Final = 100_000
 _SHARES_BYTES_MAX: Final = 16 << 20
 _SHARE_BYTES: Final = 200
-"""About what it takes to remember where a sample goes, beside its tags."""
+"""The approximate size of a cached sample route, without its tags."""
 _SLICE: Final = 500
-"""After so many series others get their turn."""
+"""Series between yields to the event loop."""
 _NUMBER_BYTES: Final = 8
 _tags: Final = msgspec.json.Decoder(dict[str, str]).decode
 
 
-class GivenSeries(NamedTuple):
-    """Points of a series as they came."""
+class SeriesInput(NamedTuple):
+    """The points of one series, as received."""
 
     tags: Mapping[str, Any]
     points: RawPoints
 
 
-class GivenSamples(NamedTuple):
-    """Points of series that have one each, and the same fields; the tags of each are JSON, as they came."""
+class SamplesInput(NamedTuple):
+    """One point for each of many series with the same fields; the tags are raw JSON."""
 
     tags: Sequence[bytes]
     samples: Samples
 
 
 class BeyondRetention(ThemisServerError):
-    """Some points were not written, as the retention of their collection would remove them at once; the others were."""
+    """Points older than the retention period were not written; the others were."""
 
     __slots__ = ("dropped", "written")
 
@@ -66,50 +66,50 @@ class BeyondRetention(ThemisServerError):
         self.written = written
 
 
-class _Known:
-    """A series that this node has written to: where it is, and whether its entity is there."""
+class _CachedSeries:
+    """A cached series: its shard, and whether its entity is known to exist."""
 
-    __slots__ = ("document", "epoch", "is_there", "name", "shard_id", "uuid", "uuid_text")
+    __slots__ = ("document", "epoch", "exists", "name", "shard_id", "uuid", "uuid_text")
 
     def __init__(self, tags: Mapping[str, Any]) -> None:
         self.uuid_text, self.name, self.document = identify_series(tags)
         self.uuid = uuid_to_bytes(self.uuid_text)
         self.epoch = -1
         self.shard_id = ""
-        self.is_there = False
+        self.exists = False
 
 
-class _Going(NamedTuple):
-    """What goes to a shard in one command."""
+class _Payload(NamedTuple):
+    """The contents of one command."""
 
-    series: Mapping[bytes, _Known]
+    series: Mapping[bytes, _CachedSeries]
     rows: Callable[[], list[tuple[int, bytes]]]
 
 
-class _Part:
-    """The same while it is gathered."""
+class _PayloadBuilder:
+    """A command's contents while they are collected."""
 
     __slots__ = ("gathered", "series", "size_bytes", "wave")
 
     def __init__(self, wave: int) -> None:
         self.wave = wave
         self.gathered = RowBuilder()
-        self.series: dict[bytes, _Known] = {}
+        self.series: dict[bytes, _CachedSeries] = {}
         self.size_bytes = 0
 
 
-class _Share(NamedTuple):
+class _ShardSamples(NamedTuple):
     """The samples of a request that go to one shard."""
 
-    series: dict[bytes, _Known]
+    series: dict[bytes, _CachedSeries]
     owners: NDArray[np.uint32]
-    """Which of these series each is of."""
+    """The index into `series` of each sample."""
     places: NDArray[np.intp]
-    """Where in the request each is."""
+    """The position of each sample in the request."""
 
 
-class Appending:
-    """Appends points. Belongs to the event loop."""
+class PointWriter:
+    """Appends points. Runs on the event loop."""
 
     def __init__(self, gateway: Gateway, clock: Clock, expired: Counter) -> None:
         self._clock = clock
@@ -119,28 +119,28 @@ class Appending:
         self._router = gateway.router
         self._writes = gateway.writes
         self._part_bytes_max = gateway.writes.commands.limits.command_bytes_max
-        self._known: dict[tuple[int, tuple[tuple[str, Any], ...]], _Known] = {}
-        self._known_texts: dict[tuple[int, bytes], _Known] = {}
-        """The same series by the texts of their tags: agents send the same ones again and again."""
-        self._shares: dict[tuple[int, int, bytes], dict[str, _Share]] = {}
-        """And in the same order: how whole requests are shared out, by collection, epoch and all their tags."""
+        self._known: dict[tuple[int, tuple[tuple[str, Any], ...]], _CachedSeries] = {}
+        self._known_texts: dict[tuple[int, bytes], _CachedSeries] = {}
+        """The same series by their raw tags, which agents repeat in every request."""
+        self._shares: dict[tuple[int, int, bytes], dict[str, _ShardSamples]] = {}
+        """The partitioning of whole requests, by collection, epoch and all their tags: agents also repeat the order."""
         self._shares_bytes = 0
 
     async def append(self, context: RequestContext, namespace: str, collection: str, series: Iterable[Series]) -> int:
-        """Append points that were parsed; return how many they were, and raise as `append_given`."""
-        return (await self.append_given(context, namespace, collection, [_given(one) for one in series]))[0]
+        """Append parsed points and return their number; raises as `append_input`."""
+        return (await self.append_input(context, namespace, collection, [_as_input(item) for item in series]))[0]
 
-    async def append_given(
-        self, context: RequestContext, namespace: str, collection: str, series: Sequence[GivenSeries] | GivenSamples
+    async def append_input(
+        self, context: RequestContext, namespace: str, collection: str, series: Sequence[SeriesInput] | SamplesInput
     ) -> tuple[int, Provenance]:
-        """Append points to a collection of model timeseries, which is made if it may be; return how many they were.
+        """Append points to a time series collection, creating it if allowed; return their number.
 
-        Repeating it changes nothing. Of the same series and time the last value of each field counts.
+        It is idempotent: for the same series and time, the last value of each field wins.
 
         Raises:
-            BeyondRetention: all were written but those that are too old.
-            ThemisServerError: nothing, or not all of it, was written.
-            msgspec.DecodeError: these are no tags, and nothing was written.
+            BeyondRetention: all points were written except those that are too old.
+            ThemisServerError: none or only some were written.
+            msgspec.DecodeError: the tags are invalid, and nothing was written.
         """
         self._router.require(Feature.POINTS)
         prefix = UrnPrefix(MODEL, namespace, collection).text
@@ -150,9 +150,9 @@ class Appending:
         oldest = _oldest(series) if days else earliest
         if oldest >= earliest:
             return _count(series), await self._append(handle, series)
-        kept = [GivenSeries(tags, drop_expired(points, earliest)) for tags, points in _one_by_one(series)]
-        await self._append(handle, kept)
-        written, dropped = _count(kept), _count(series) - _count(kept)
+        retained_series = [SeriesInput(tags, drop_expired(points, earliest)) for tags, points in _one_by_one(series)]
+        await self._append(handle, retained_series)
+        written, dropped = _count(retained_series), _count(series) - _count(retained_series)
         self._expired.inc(dropped)
         # Telegraf recognises the first words, and does not send such points again.
         raise BeyondRetention(
@@ -163,102 +163,102 @@ class Appending:
             written=written,
         )
 
-    async def _append(self, handle: CollectionHandle, series: Sequence[GivenSeries] | GivenSamples) -> Provenance:
-        sources = Provenance(self._me)
+    async def _append(self, handle: CollectionHandle, series: Sequence[SeriesInput] | SamplesInput) -> Provenance:
+        provenance = Provenance(self._me)
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
             collection = handle.collection
-            if isinstance(series, GivenSamples):
-                waves = [self._placed_samples(collection, series)]
+            if isinstance(series, SamplesInput):
+                waves = [self._partition_samples(collection, series)]
             else:
-                waves = await self._placed(collection, series)
-            rejections = [await self._write(collection, wave, table_epoch, sources) for wave in waves]
+                waves = await self._partition(collection, series)
+            rejections = [await self._write(collection, wave, table_epoch, provenance) for wave in waves]
             return None, next(filter(None, rejections), None)
 
         _, rejection = await self._writes.retry(handle, attempt)
         if rejection is None:
-            return sources
+            return provenance
         raise _incomplete() if rejection.code == ErrorCode.STALE_EPOCH else rejection
 
-    async def _placed(self, collection: Collection, series: Sequence[GivenSeries]) -> list[dict[str, _Going]]:
-        """Return what goes to each shard, in waves: what is too much for one command goes in several, in order."""
-        waves: list[dict[str, _Part]] = [{}]
-        last: dict[str, _Part] = {}
+    async def _partition(self, collection: Collection, series: Sequence[SeriesInput]) -> list[dict[str, _Payload]]:
+        """Partition points by shard, in waves: what is too large for one command goes in several, in order."""
+        waves: list[dict[str, _PayloadBuilder]] = [{}]
+        last: dict[str, _PayloadBuilder] = {}
         known_series, number_of, epoch = self._known, collection.id, self._router.table_epoch
         for number, (tags, points) in enumerate(series):
             if number % _SLICE == _SLICE - 1:
                 await asyncio.sleep(0)
             if not points.times:
                 continue
-            known = known_series.get((number_of, tuple(tags.items())))
-            if known is None or known.epoch != epoch:
-                known = self._find(collection, tags, number, epoch)
+            cached = known_series.get((number_of, tuple(tags.items())))
+            if cached is None or cached.epoch != epoch:
+                cached = self._find(collection, tags, number, epoch)
             size = _NUMBER_BYTES * len(points.times) * (len(points.fields) + 1)
-            for some in (points,) if size < self._part_bytes_max else _cut(points, self._part_bytes_max):
-                part = last.get(known.shard_id)
+            for piece in (points,) if size < self._part_bytes_max else _split(points, self._part_bytes_max):
+                part = last.get(cached.shard_id)
                 if part is None or part.size_bytes + size > self._part_bytes_max:
                     wave = 0 if part is None else part.wave + 1
                     if wave == len(waves):
                         waves.append({})
-                    part = last[known.shard_id] = waves[wave][known.shard_id] = _Part(wave)
+                    part = last[cached.shard_id] = waves[wave][cached.shard_id] = _PayloadBuilder(wave)
                 part.size_bytes += size
-                part.series[known.uuid] = known
-                part.gathered.add(known.uuid, some)
-        return [{shard: _Going(part.series, part.gathered.rows) for shard, part in wave.items()} for wave in waves]
+                part.series[cached.uuid] = cached
+                part.gathered.add(cached.uuid, piece)
+        return [{shard: _Payload(part.series, part.gathered.rows) for shard, part in wave.items()} for wave in waves]
 
-    def _placed_samples(self, collection: Collection, series: GivenSamples) -> dict[str, _Going]:
-        """Return what goes to each shard: they are too few for several commands."""
+    def _partition_samples(self, collection: Collection, series: SamplesInput) -> dict[str, _Payload]:
+        """Partition samples by shard; they always fit into one command each."""
         key = collection.id, self._router.table_epoch, b"".join(series.tags)
         shares = self._shares.get(key)
         if shares is None:
             if self._shares_bytes >= _SHARES_BYTES_MAX:
                 self._shares, self._shares_bytes = {}, 0
-            shares = self._shares[key] = self._shared(collection, series.tags)
+            shares = self._shares[key] = self._route_samples(collection, series.tags)
             self._shares_bytes += len(key[2]) + _SHARE_BYTES * len(series.tags)
         return {
-            shard_id: _Going(known, partial(series.samples.rows, known, owners, places))
-            for shard_id, (known, owners, places) in shares.items()
+            shard_id: _Payload(cached, partial(series.samples.rows, cached, owners, places))
+            for shard_id, (cached, owners, places) in shares.items()
         }
 
-    def _shared(self, collection: Collection, tags: Sequence[bytes]) -> dict[str, _Share]:
+    def _route_samples(self, collection: Collection, tags: Sequence[bytes]) -> dict[str, _ShardSamples]:
         known_texts, number_of, epoch = self._known_texts, collection.id, self._router.table_epoch
-        placed: dict[str, tuple[list[_Known], list[int]]] = {}
+        placed: dict[str, tuple[list[_CachedSeries], list[int]]] = {}
         for number, text in enumerate(tags):
-            known = known_texts.get((number_of, text))
-            if known is None or known.epoch != epoch:
-                if len(known_texts) >= _KNOWN_MAX:
+            cached = known_texts.get((number_of, text))
+            if cached is None or cached.epoch != epoch:
+                if len(known_texts) >= _CACHED_MAX:
                     known_texts.clear()
-                known = known_texts[number_of, text] = self._find(collection, _tags(text), number, epoch)
-            here = placed.get(known.shard_id)
+                cached = known_texts[number_of, text] = self._find(collection, _tags(text), number, epoch)
+            here = placed.get(cached.shard_id)
             if here is None:
-                here = placed[known.shard_id] = ([], [])
-            here[0].append(known)
+                here = placed[cached.shard_id] = ([], [])
+            here[0].append(cached)
             here[1].append(number)
         shares = {}
         for shard_id, (found, places) in placed.items():
-            series = {known.uuid: known for known in found}
+            series = {cached.uuid: cached for cached in found}
             numbers = {uuid: number for number, uuid in enumerate(series)}
-            shares[shard_id] = _Share(
-                series, np.array([numbers[known.uuid] for known in found], np.uint32), np.array(places)
+            shares[shard_id] = _ShardSamples(
+                series, np.array([numbers[cached.uuid] for cached in found], np.uint32), np.array(places)
             )
         return shares
 
-    def _find(self, collection: Collection, tags: Mapping[str, Any], number: int, epoch: int) -> _Known:
+    def _find(self, collection: Collection, tags: Mapping[str, Any], number: int, epoch: int) -> _CachedSeries:
         key = collection.id, tuple(tags.items())
         try:
-            known = self._known.get(key)
-            if known is None:
-                if len(self._known) >= _KNOWN_MAX:
+            cached = self._known.get(key)
+            if cached is None:
+                if len(self._known) >= _CACHED_MAX:
                     self._known.clear()
-                known = self._known[key] = _Known(tags)
+                cached = self._known[key] = _CachedSeries(tags)
         except (InvalidTags, TypeError) as error:
-            detail = str(error) if isinstance(error, InvalidTags) else "a tag is no text"
+            detail = str(error) if isinstance(error, InvalidTags) else "a tag value is not a string"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/series/{number}/tags") from None
-        known.shard_id, known.epoch = self._router.shard_of(known.uuid_text), epoch
-        return known
+        cached.shard_id, cached.epoch = self._router.shard_of(cached.uuid_text), epoch
+        return cached
 
     async def _write(
-        self, collection: Collection, wave: Mapping[str, _Going], table_epoch: int, sources: Provenance
+        self, collection: Collection, wave: Mapping[str, _Payload], table_epoch: int, provenance: Provenance
     ) -> ThemisServerError | None:
         """Write to shards concurrently; return why to retry, if at all. Appending is idempotent."""
         commands = [(shard_id, _command(collection, part, table_epoch)) for shard_id, part in wave.items()]
@@ -273,11 +273,11 @@ class Appending:
                 continue
             mutated, node_id = result
             status, version = mutated.outcomes[-1]
-            for known in wave[shard_id].series.values():
-                known.is_there = status == Status.APPENDED
-            sources.add_write(node_id, shard_id, version or mutated.version)
+            for cached in wave[shard_id].series.values():
+                cached.exists = status == Status.APPENDED
+            provenance.add_write(node_id, shard_id, version or mutated.version)
             if status == Status.RULES_TOO_OLD:
-                failure = failure or rules_lacking()
+                failure = failure or rules_too_old()
             elif status == Status.COLLECTION_DROPPED:
                 rejection = collection_not_found(collection.namespace, collection.name)
             elif status != Status.APPENDED:  # the series was deleted; the next attempt creates it again
@@ -291,45 +291,45 @@ def _incomplete() -> ThemisServerError:
     return outcome_unknown("some points were not written because their series were deleted or moved; send them again")
 
 
-def _count(series: Sequence[GivenSeries] | GivenSamples) -> int:
-    if isinstance(series, GivenSamples):
+def _count(series: Sequence[SeriesInput] | SamplesInput) -> int:
+    if isinstance(series, SamplesInput):
         return len(series.tags)
-    return sum([len(one.points.times) for one in series])
+    return sum([len(item.points.times) for item in series])
 
 
-def _oldest(series: Sequence[GivenSeries] | GivenSamples) -> int:
-    if isinstance(series, GivenSamples):
+def _oldest(series: Sequence[SeriesInput] | SamplesInput) -> int:
+    if isinstance(series, SamplesInput):
         return int(series.samples.times.min())
-    return min([min(one.points.times, default=TIME_MAX) for one in series], default=TIME_MAX)
+    return min([min(item.points.times, default=TIME_MAX) for item in series], default=TIME_MAX)
 
 
-def _one_by_one(series: Sequence[GivenSeries] | GivenSamples) -> Sequence[GivenSeries]:
-    if not isinstance(series, GivenSamples):
+def _one_by_one(series: Sequence[SeriesInput] | SamplesInput) -> Sequence[SeriesInput]:
+    if not isinstance(series, SamplesInput):
         return series
     times, fields, values = series.samples
     rows = zip(series.tags, times.tolist(), *[column.tolist() for column in values], strict=True)
     return [
-        GivenSeries(_tags(tags), RawPoints([time], fields, [[value] for value in row])) for tags, time, *row in rows
+        SeriesInput(_tags(tags), RawPoints([time], fields, [[value] for value in row])) for tags, time, *row in rows
     ]
 
 
-def _command(collection: Collection, part: _Going, table_epoch: int) -> Mutate:
-    shown = collection.record.options.change_feed
-    made = [
-        Write(WriteOp.PUT, collection.id, known.uuid, known.document, ABSENT, shown, known.name)
-        for known in part.series.values()
-        if not known.is_there
+def _command(collection: Collection, part: _Payload, table_epoch: int) -> Mutate:
+    change_feed = collection.record.options.change_feed
+    creations = [
+        Write(WriteOp.PUT, collection.id, cached.uuid, cached.document, ABSENT, change_feed, cached.name)
+        for cached in part.series.values()
+        if not cached.exists
     ]
     try:
         rows = tuple([PointRow(collection.id, bucket, row) for bucket, row in part.rows()])
     except OverflowError:
         raise ThemisServerError(
-            ErrorCode.INTEGER_OUT_OF_RANGE, "a value is an integer that does not fit 64 bits with a sign"
+            ErrorCode.INTEGER_OUT_OF_RANGE, "an integer value is outside the signed 64-bit range"
         ) from None
-    return Mutate(tuple(made), 0, table_epoch=table_epoch, points=rows)
+    return Mutate(tuple(creations), 0, table_epoch=table_epoch, points=rows)
 
 
-def _cut(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:
+def _split(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:
     """Yield points in pieces that fit into a command."""
     step = max(bytes_max // (2 * _NUMBER_BYTES * (len(points.fields) + 1)), 1)
     for start in range(0, len(points.times), step):
@@ -339,10 +339,10 @@ def _cut(points: RawPoints, bytes_max: int) -> Iterator[RawPoints]:
         yield RawPoints(points.times[start:end], points.fields, values, present)
 
 
-def _given(series: Series) -> GivenSeries:
+def _as_input(series: Series) -> SeriesInput:
     points = series.points
     columns = [(name, part) for name, column in points.fields.items() for part in by_kind(column)]
     fields = tuple([(name, kind_of(column.values)) for name, column in columns])
     values = [column.values.tolist() for _, column in columns]
     present = {at: column.present.tolist() for at, (_, column) in enumerate(columns) if column.present is not None}
-    return GivenSeries(series.tags, RawPoints(points.times.tolist(), fields, values, present))
+    return SeriesInput(series.tags, RawPoints(points.times.tolist(), fields, values, present))

@@ -10,8 +10,8 @@ from server.tests.unit.inprocess import InProcess, prefix, urn, uuid
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.listing import Listing
 from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.scan import Scanner
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
@@ -29,7 +29,7 @@ async def filled(node: InProcess, numbers: list[int], document: bytes = b"{}") -
     return node.catalog.by_prefix[prefix().text]
 
 
-async def walk(listing: Listing, handle: CollectionHandle, limit: int) -> tuple[list[str], int]:
+async def walk(listing: Scanner, handle: CollectionHandle, limit: int) -> tuple[list[str], int]:
     """Page through a collection; return what was found and in how many pages."""
     found: list[str] = []
     after, pages = None, 0
@@ -46,7 +46,7 @@ async def walk(listing: Listing, handle: CollectionHandle, limit: int) -> tuple[
 async def test_a_count_is_the_sum_of_its_shards(node: InProcess) -> None:
     collection = await filled(node, list(range(1, 31)))
 
-    counts, _ = await node.listing.count(node.handle(collection, STRONG))
+    counts, _ = await node.scanner.count(node.handle(collection, STRONG))
 
     assert list(counts) == sorted(node.replicas.by_shard)
     assert sum(counts.values()) == 30
@@ -55,7 +55,7 @@ async def test_a_count_is_the_sum_of_its_shards(node: InProcess) -> None:
 async def test_all_shards_are_merged_in_key_order(node: InProcess) -> None:
     collection = await filled(node, list(range(60, 0, -1)))
 
-    found, pages = await walk(node.listing, node.handle(collection), 1000)
+    found, pages = await walk(node.scanner, node.handle(collection), 1000)
 
     assert (found, pages) == ([uuid(number) for number in range(1, 61)], 1)
 
@@ -69,7 +69,7 @@ def test_pages_of_any_size_show_everything_once(numbers: set[int], limit: int) -
         async with InProcess() as node:
             collection = await filled(node, sorted(numbers, key=lambda number: number * 7919 % 503))
 
-            found, pages = await walk(node.listing, node.handle(collection), limit)
+            found, pages = await walk(node.scanner, node.handle(collection), limit)
 
             assert found == [uuid(number) for number in sorted(numbers)]
             assert pages == max(-(-len(numbers) // limit), 1)
@@ -80,15 +80,15 @@ def test_pages_of_any_size_show_everything_once(numbers: set[int], limit: int) -
 async def test_a_page_that_ends_with_the_collection_is_the_last(node: InProcess) -> None:
     collection = await filled(node, [1, 2, 3])
 
-    assert (await node.listing.page(node.handle(collection, STRONG), None, 3)).next_after is None
-    assert (await node.listing.page(node.handle(collection, STRONG), None, 2)).next_after is not None
+    assert (await node.scanner.page(node.handle(collection, STRONG), None, 3)).next_after is None
+    assert (await node.scanner.page(node.handle(collection, STRONG), None, 2)).next_after is not None
 
 
 async def test_a_page_holds_no_more_bytes_than_it_may_and_at_least_one_entity(node: InProcess) -> None:
     collection = await filled(node, list(range(1, 21)), b'{"a":"%b"}' % (b"x" * 900))
 
     for bytes_max, in_a_page in ((1, 1), (2500, 2), (12_000, 10)):
-        listing = Listing(node.resolver, node.shards, page_bytes_max=bytes_max)
+        listing = Scanner(node.resolver, node.shards, page_bytes_max=bytes_max)
         found, _ = await walk(listing, node.handle(collection), 1000)
         assert found == [uuid(number) for number in range(1, 21)]
         page = await listing.page(node.handle(collection, STRONG), None, 1000)
@@ -97,9 +97,9 @@ async def test_a_page_holds_no_more_bytes_than_it_may_and_at_least_one_entity(no
 
 async def test_what_is_written_behind_the_cursor_is_not_seen_and_what_is_before_it_is(node: InProcess) -> None:
     collection = await filled(node, [10, 20, 30])
-    page = await node.listing.page(node.handle(collection, STRONG), None, 2)
+    page = await node.scanner.page(node.handle(collection, STRONG), None, 2)
 
     await filled(node, [5, 25])
 
-    rest = await node.listing.page(node.handle(collection, STRONG), page.next_after, 10)
+    rest = await node.scanner.page(node.handle(collection, STRONG), page.next_after, 10)
     assert [uuid_from_bytes(raw) for raw, _ in rest.entities] == [uuid(25), uuid(30)]

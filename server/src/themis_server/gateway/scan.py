@@ -1,4 +1,4 @@
-"""Counting a collection and paging through it: all shards, merged in key order."""
+"""Reads that span all shards of a collection: counts, versions, and pages merged in key order."""
 
 from __future__ import annotations
 
@@ -6,36 +6,36 @@ import heapq
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import NamedTuple, TypeVar
 
-from themis_server.gateway.indexes import parts_built
-from themis_server.gateway.node_calls import ASK_TIMEOUT_S
+from themis_server.gateway.index_progress import build_progress
+from themis_server.gateway.node_calls import STATUS_TIMEOUT_S
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import CollectionHandle, Resolver
-from themis_server.gateway.routing import Place
-from themis_server.gateway.shards import PageWanted, Shards
+from themis_server.gateway.routing import Placement
+from themis_server.gateway.shards import PageRequest, Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG, Consistency
 
 T = TypeVar("T")
 
 _ITEM_BYTES = 256
-"""What an item of a listing takes beside its document, at most."""
+"""The most that a listed item adds to its document."""
 _SHARE_ITEMS_MIN = 8
 
 
 class Page(NamedTuple):
-    """A page of (uuid, stored form), the uuid after which the next one begins (None if there is none), who answered."""
+    """Pairs of (uuid, stored form), and the uuid after which the next page begins; None on the last page."""
 
     entities: list[tuple[bytes, bytes]]
     next_after: bytes | None
-    sources: Provenance
+    provenance: Provenance
 
 
 class _Stream:
-    """What one shard has of a page: read in pieces, handed out one by one."""
+    """One shard's input to the merge, fetched in pieces."""
 
     __slots__ = ("at", "more", "pairs", "place", "position")
 
-    def __init__(self, place: Place, after: bytes | None) -> None:
+    def __init__(self, place: Placement, after: bytes | None) -> None:
         self.place = place
         self.position = after
         self.pairs: list[tuple[bytes, bytes]] = []
@@ -43,14 +43,14 @@ class _Stream:
         self.more = True
 
     def take(self, pairs: list[tuple[bytes, bytes]], more: bool) -> None:
-        """Go on with the next piece."""
+        """Continue with the next piece."""
         self.pairs, self.at, self.more = pairs, 0, more
         if pairs:
             self.position = pairs[-1][0]
 
 
-class Listing:
-    """Reads that span a whole collection."""
+class Scanner:
+    """Scans and counts collections."""
 
     def __init__(self, resolver: Resolver, shards: Shards, *, page_bytes_max: int) -> None:
         self._resolver = resolver
@@ -73,7 +73,7 @@ class Listing:
         result = await read(handle)
         if not is_empty(result) or not self._resolver.may_be_stale:
             return result
-        shard_ids = [place.shard_id for place in self._shards.routing.places()]
+        shard_ids = [place.shard_id for place in self._shards.routing.placements()]
         if not await self.is_dropped(handle.collection.id, handle.context.consistency, shard_ids):
             return result
         replacement = await self._resolver.replacement(handle)
@@ -81,24 +81,24 @@ class Listing:
 
     async def index_progress(self, handle: CollectionHandle) -> Mapping[int, float]:
         """Return the build progress of each index by its number: 1 only if every shard is done."""
-        return await parts_built(self._shards, handle.collection)
+        return await build_progress(self._shards, handle.collection)
 
     async def count(self, handle: CollectionHandle) -> tuple[dict[str, int], Provenance]:
-        """Return how many entities a collection has in each shard, and who said so.
+        """Return the entity count of each shard.
 
         Raises:
-            ThemisServerError: some shards cannot be asked; it names them.
+            ThemisServerError: some shards are unreachable; it names them.
         """
         return await self.follow_drop(handle, self._count, lambda result: not any(result[0].values()))
 
     async def _count(self, handle: CollectionHandle) -> tuple[dict[str, int], Provenance]:
         jobs = await self._shards.count([handle.collection.id], handle.context.consistency)
-        sources = Provenance(self._shards.routing.me)
+        provenance = Provenance(self._shards.routing.me)
         counts: dict[str, int] = {}
-        for job, counted in self._shards.answered(jobs):
+        for job, counted in self._shards.responses(jobs):
             counts[job.place.shard_id] = counted.counts[0]
-            sources.add(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
-        return counts, sources
+            provenance.add(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+        return counts, provenance
 
     async def versions(
         self, collections: tuple[int, ...], provenance: Provenance
@@ -110,7 +110,7 @@ class Listing:
         if not collections:
             return ()
         totals, versions = [0] * len(collections), []
-        for job, counted in self._shards.answered(await self._shards.count(collections, STRONG)):
+        for job, counted in self._shards.responses(await self._shards.count(collections, STRONG)):
             if counted.versions is None:
                 return None
             shard_id = job.place.shard_id
@@ -119,36 +119,40 @@ class Listing:
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
         return tuple(sorted(versions)) if all(totals) else None
 
-    async def counts_known(self, collections: Iterable[Collection]) -> dict[str, int | None]:
-        """Return how many entities each shard has of all the collections together; None where nobody says it soon."""
-        jobs = await self._shards.count([collection.id for collection in collections], STRONG, timeout_s=ASK_TIMEOUT_S)
+    async def shard_totals(self, collections: Iterable[Collection]) -> dict[str, int | None]:
+        """Return each shard's entity count over some collections; None for a shard that does not respond in time."""
+        jobs = await self._shards.count(
+            [collection.id for collection in collections], STRONG, timeout_s=STATUS_TIMEOUT_S
+        )
         return {
-            job.place.shard_id: None if job.error is not None or job.answer is None else sum(job.answer.counts)
+            job.place.shard_id: None if job.error is not None or job.response is None else sum(job.response.counts)
             for job in jobs
         }
 
     async def page(self, handle: CollectionHandle, after: bytes | None, limit: int) -> Page:
-        """Return up to `limit` entities in uuid order after `after`; fewer, if they exceed the bytes of a page.
+        """Return up to `limit` entities in uuid order after `after`; fewer if they exceed the page size.
 
-        Every shard is asked for a fair share first and for more only if its share is used up, so a page of n entities
-        reads about n from storage and not n from each shard.
+        Each shard is first read for its share only, so a page of n entities reads about n from storage, not n per
+        shard.
 
         Raises:
-            ThemisServerError: some shards cannot be read; it names them. Nothing is ever left out of a page.
+            ThemisServerError: some shards are unreachable; it names them. A page never omits entities.
         """
-        sources = Provenance(self._shards.routing.me)
+        provenance = Provenance(self._shards.routing.me)
         collection, consistency = handle.collection, handle.context.consistency
-        streams = [_Stream(place, after) for place in self._shards.routing.places()]
+        streams = [_Stream(place, after) for place in self._shards.routing.placements()]
         share = max(limit // len(streams) + limit // 8, _SHARE_ITEMS_MIN)
         bytes_max = self._page_bytes_max
         share_bytes = bytes_max // len(streams)
 
-        async def fill(some: list[_Stream]) -> None:
-            wanted = [PageWanted(stream.place, collection.id, stream.position, share, share_bytes) for stream in some]
+        async def fill(subset: list[_Stream]) -> None:
+            wanted = [
+                PageRequest(stream.place, collection.id, stream.position, share, share_bytes) for stream in subset
+            ]
             pages = await self._shards.pages(wanted, consistency)
-            for stream, (page, served) in zip(some, pages, strict=True):
+            for stream, (page, served) in zip(subset, pages, strict=True):
                 stream.take(page.pairs, page.more)
-                sources.add(served)
+                provenance.add(served)
 
         await fill(streams)
         heap = [(stream.pairs[0][0], index) for index, stream in enumerate(streams) if stream.pairs]
@@ -161,7 +165,7 @@ class Listing:
             pair = stream.pairs[stream.at]
             size += len(pair[1]) + _ITEM_BYTES
             if len(entities) == limit or (size > bytes_max and entities):
-                return Page(entities, entities[-1][0], sources)
+                return Page(entities, entities[-1][0], provenance)
             entities.append(pair)
             stream.at += 1
             if stream.at == len(stream.pairs) and stream.more:
@@ -170,4 +174,4 @@ class Listing:
                 heapq.heapreplace(heap, (stream.pairs[stream.at][0], index))
             else:
                 heapq.heappop(heap)
-        return Page(entities, None, sources)
+        return Page(entities, None, provenance)

@@ -9,12 +9,12 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
-from themis_server.coordinator.query_writer import Changes
+from themis_server.coordinator.query_writer import QueryWriter
 from themis_server.errors import ErrorCode
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.read_session import as_known
+from themis_server.gateway.read_session import query_collection
 from themis_server.metadata.catalog import NO_EXTRAS, schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
@@ -52,10 +52,10 @@ async def _batch(node: InProcess, document: bytes) -> None:
 
 
 async def _query(node: InProcess, document: bytes) -> None:
-    changes = Changes(node.gateway, lambda document: None)
-    collection = as_known(node.catalog.by_prefix[prefix().text])
+    changes = QueryWriter(node.gateway, lambda document: None)
+    collection = query_collection(node.catalog.by_prefix[prefix().text])
     change = Mutation(bytes.fromhex(uuid(4).replace("-", "")), "", document)
-    made = await changes.make(BACKGROUND, collection, [change], Provenance(node.me.node_id), atomic=True)
+    made = await changes.apply(BACKGROUND, collection, [change], Provenance(node.me.node_id), atomic=True)
     if made.error is not None:
         raise made.error
 

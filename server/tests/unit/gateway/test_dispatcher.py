@@ -46,7 +46,7 @@ async def test_an_eventual_read_of_a_slow_node_is_answered_by_another(slow: str)
             assert found.served.node_id != slow
             assert found.stored is not None
 
-        assert 0 < origin.reach.hedged < 6
+        assert 0 < origin.dispatcher.hedged < 6
 
 
 async def test_a_strong_read_is_never_asked_twice_at_once() -> None:
@@ -61,7 +61,7 @@ async def test_a_strong_read_is_never_asked_twice_at_once() -> None:
         assert cluster.wires["node-1"].calls == [("node-2", "shard.read")]
         cluster.silent = lambda node_id, method: False
         assert (await reading).served.node_id == "node-2"
-        assert origin.reach.hedged == 0
+        assert origin.dispatcher.hedged == 0
 
 
 async def test_a_read_whose_answer_is_lost_is_asked_again() -> None:
@@ -96,7 +96,7 @@ async def test_a_write_that_could_not_be_delivered_is_tried_until_it_can_be() ->
         writing = asyncio.create_task(
             origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         )
-        await cluster.until(lambda: origin.reach.repeated > 2)
+        await cluster.until(lambda: origin.dispatcher.repeated > 2)
 
         cluster.cut.clear()
 
@@ -114,7 +114,7 @@ async def test_a_write_is_not_failed_by_a_leader_that_gives_up_but_waits_for_the
         writing = asyncio.create_task(
             origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, None)
         )
-        await cluster.until(lambda: writing.done() or origin.reach.repeated > 2)
+        await cluster.until(lambda: writing.done() or origin.dispatcher.repeated > 2)
 
         await cluster.move(group, other)
 
@@ -122,7 +122,7 @@ async def test_a_write_is_not_failed_by_a_leader_that_gives_up_but_waits_for_the
 
 
 async def test_a_leader_that_takes_its_time_is_given_more_of_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(dispatcher, "_FIRST_PATIENCE_S", 0.03)
+    monkeypatch.setattr(dispatcher, "_FIRST_TIMEOUT_S", 0.03)
     async with InProcessCluster() as cluster:
         leader = cluster.leader(cluster.group_of(1))
         origin = cluster.others(leader)[0]
@@ -147,11 +147,11 @@ async def test_a_request_with_many_parts_is_sent_in_several() -> None:
             await cluster.move(group, leader)
         await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         collection = await origin.collection(prefix().text)
-        origin.reach._limits = replace(origin.reach._limits, parts_max=3)
+        origin.dispatcher._limits = replace(origin.dispatcher._limits, parts_max=3)
         calls = cluster.wires[origin.me.node_id].calls
         calls.clear()
 
-        counts, _ = await origin.listing.count(origin.handle(collection, STRONG))
+        counts, _ = await origin.scanner.count(origin.handle(collection, STRONG))
 
         assert sum(counts.values()) == 1
         assert calls == [(leader.me.node_id, "shard.count")] * 2
@@ -196,7 +196,7 @@ async def test_a_keyed_write_of_a_leader_that_cannot_tell_what_became_of_it_is_r
 async def test_a_write_to_a_leader_that_stands_still_waits_no_longer_than_for_another_leader(
     key: str | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(dispatcher, "_FIRST_PATIENCE_S", 60.0)
+    monkeypatch.setattr(dispatcher, "_FIRST_TIMEOUT_S", 60.0)
     monkeypatch.setattr(leader_watch, "PATIENCE_S", 60.0)
     async with InProcessCluster() as cluster:
         group = cluster.group_of(1)

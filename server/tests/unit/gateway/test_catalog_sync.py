@@ -33,14 +33,14 @@ async def test_a_collection_that_another_node_made_exists_here_at_once(cluster: 
 async def test_names_that_do_not_exist_cost_a_few_rounds_however_many_ask(cluster: InProcessCluster) -> None:
     node = cluster.others(cluster.leader(0))[0]
     await put(node, 1)
-    before = node.freshness.rounds
+    before = node.catalog_sync.rounds
 
     answers = await asyncio.gather(
         *[node.collection(prefix(f"none{number}").text) for number in range(200)], return_exceptions=True
     )
 
     assert {getattr(answer, "code", None) for answer in answers} == {ErrorCode.COLLECTION_NOT_FOUND}
-    assert node.freshness.rounds - before <= 3
+    assert node.catalog_sync.rounds - before <= 3
 
 
 async def test_a_collection_that_was_dropped_and_made_anew_elsewhere_is_the_new_one(cluster: InProcessCluster) -> None:

@@ -1,4 +1,4 @@
-"""The search for the points that windows need from outside of their time range: outwards, in growing steps."""
+"""Finds the points outside a time range that its windows depend on, searching outwards in growing steps."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ Fetch: TypeAlias = Callable[[Sequence[bytes], tuple[int, int], int], Awaitable[t
 
 _GROWTH: Final = 4
 _STEP_BYTES: Final = 8 << 20
-"""A step over several days that meets more is taken again, shorter."""
+"""A step of several days that exceeds this is repeated with fewer days."""
 _DISCOVERY_BYTES: Final = 1 << 20
-"""Where no fields are named, so much is searched for fields that the nearest points lack."""
+"""Without named fields, this much is searched for fields that the nearest points lack."""
 _NO_POINTS: Final = merge_points([])
 
 

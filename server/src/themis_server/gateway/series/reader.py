@@ -1,4 +1,4 @@
-"""Points of the series that have some tags, from all shards."""
+"""Reads the points of the series that match some tags, from all shards."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.series.appending import MODEL
-from themis_server.gateway.series.surrounding import extended, surrounding
+from themis_server.gateway.series.range_extension import extended, surrounding
+from themis_server.gateway.series.writer import MODEL
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import Consistency
@@ -32,17 +32,17 @@ from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 _PAGE: Final = 10_000
 _AT_ONCE_BYTES: Final = 8 << 20
 _BYTES_MAX: Final = 256 << 20
-"""Of stored points that one question may read."""
+"""The most stored bytes of points that one query may read."""
 SERIES_MAX: Final = 100_000
 
 
-class Reading:
-    """Reads points. Belongs to the event loop."""
+class PointReader:
+    """Reads points. Runs on the event loop."""
 
     def __init__(self, gateway: Gateway, shards: Shards) -> None:
         self._resolver = gateway.resolver
         self._router = gateway.router
-        self._listing = gateway.listing
+        self._scanner = gateway.scanner
         self._shards = shards
 
     async def read(
@@ -55,31 +55,31 @@ class Reading:
         end: int = TIME_MAX,
         contexts: Sequence[RangeExtension] = (),
     ) -> tuple[list[Series], Provenance]:
-        """Return the points with start <= time < end (nanoseconds) of all series that have some tags, in their order.
+        """Return the points with start <= time < end (nanoseconds) of the matching series, ordered by tags.
 
         Args:
             request: the request context.
-            namespace: where the collection is.
-            collection: one of model timeseries.
-            tags: what the series must have: a text, or one of several.
-            start: the first time.
-            end: the time behind the last.
-            contexts: which points before and after that time are returned too.
+            namespace: of the collection.
+            collection: a time series collection.
+            tags: the required value, or the allowed values, of each tag.
+            start: inclusive.
+            end: exclusive.
+            contexts: which points outside the range to include.
 
         Raises:
-            ThemisServerError: there is no such collection, it is too much for one answer, or shards cannot be read.
+            ThemisServerError: there is no such collection, a limit is exceeded, or shards cannot be read.
         """
-        sources = Provenance(self._shards.routing.me)
+        provenance = Provenance(self._shards.routing.me)
 
         async def select(handle: CollectionHandle) -> tuple[Collection, dict[bytes, Mapping[str, Any]]]:
             _require_model(handle.collection)
-            return handle.collection, await self._series(handle, tags, sources)
+            return handle.collection, await self._series(handle, tags, provenance)
 
         handle = await self._resolver.resolve(request, QualifiedName(namespace, collection), Action.READ)
-        found, series = await self._listing.follow_drop(handle, select, lambda selected: not selected[1])
+        found, series = await self._scanner.follow_drop(handle, select, lambda selected: not selected[1])
         if not series or start >= end:
-            return [], sources
-        fetch = partial(self._points, found, request.consistency, sources)
+            return [], provenance
+        fetch = partial(self._points, found, request.consistency, provenance)
         inside, _ = await fetch(None if not tags else list(series), (start, end), _BYTES_MAX)
         points = inside
         for context in contexts:
@@ -87,22 +87,22 @@ class Reading:
             points = await asyncio.to_thread(extended, points, outside)
         found_series = [Series(document, points[uuid]) for uuid, document in series.items() if uuid in points]
         try:
-            return sorted(found_series, key=lambda one: list(one.tags.items())), sources
-        except TypeError:  # somebody has given a series other attributes than texts
-            return sorted(found_series, key=lambda one: [str(tag) for tag in one.tags.items()]), sources
+            return sorted(found_series, key=lambda item: list(item.tags.items())), provenance
+        except TypeError:  # a series has an attribute that is not a string
+            return sorted(found_series, key=lambda item: [str(tag) for tag in item.tags.items()]), provenance
 
     async def _series(
-        self, handle: CollectionHandle, tags: Mapping[str, str | Sequence[str]], sources: Provenance
+        self, handle: CollectionHandle, tags: Mapping[str, str | Sequence[str]], provenance: Provenance
     ) -> dict[bytes, Mapping[str, Any]]:
         """Return the documents of the series that have some tags, by their uuids."""
         wanted = {name: {value} if isinstance(value, str) else set(value) for name, value in tags.items()}
         series: dict[bytes, Mapping[str, Any]] = {}
         after: bytes | None = None
         while True:
-            page = await self._listing.page(handle, after, _PAGE)
+            page = await self._scanner.page(handle, after, _PAGE)
             for uuid, stored in page.entities:
                 document = orjson.loads(values.document_of(stored))
-                if all([_has(document.get(name), some) for name, some in wanted.items()]):
+                if all([_has(document.get(name), allowed) for name, allowed in wanted.items()]):
                     series[uuid] = document
             if len(series) > SERIES_MAX:
                 raise ThemisServerError(
@@ -110,15 +110,15 @@ class Reading:
                 )
             after = page.next_after
             if after is None:
-                for shard_id, version in page.sources.session.items():
-                    sources.session[shard_id] = max(version, sources.session.get(shard_id, 0))
+                for shard_id, version in page.provenance.session.items():
+                    provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
                 return series
 
     async def _points(
         self,
         collection: Collection,
         consistency: Consistency,
-        sources: Provenance,
+        provenance: Provenance,
         series: Sequence[bytes] | None,
         times: tuple[int, int],
         bytes_max: int,
@@ -142,29 +142,29 @@ class Reading:
                     min(_AT_ONCE_BYTES, bytes_max),
                 ),
             )
-            for place in self._shards.routing.places()
+            for place in self._shards.routing.placements()
             if series is None or place.shard_id in by_shard
         ]
-        whole: dict[int, Pointed] = {}
+        by_group: dict[int, Pointed] = {}
         size = 0
         while left:
             more = []
             for (place, part), (found, served) in zip(left, await self._shards.points(left, consistency), strict=True):
-                sources.add(served)
+                provenance.add(served)
                 size += sum([len(row) for _, row in found.rows])
-                before = whole.get(part.group)
+                before = by_group.get(part.group)
                 rows = found.rows if before is None else before.rows + found.rows
-                whole[part.group] = msgspec.structs.replace(found, rows=rows)
+                by_group[part.group] = msgspec.structs.replace(found, rows=rows)
                 if found.more:
                     more.append((place, msgspec.structs.replace(part, after=found.rows[-1][0])))
             if size > bytes_max:
                 raise ThemisServerError(
                     ErrorCode.QUERY_LIMIT,
-                    f"the points asked for have more than {bytes_max:,} bytes: ask for fewer series, or less time",
+                    f"the requested points exceed {bytes_max:,} bytes: select fewer series, or a shorter time range",
                     limit=bytes_max,
                 )
             left = more
-        return await asyncio.to_thread(assemble_series, whole.values(), *times), size
+        return await asyncio.to_thread(assemble_series, by_group.values(), *times), size
 
 
 def _require_model(collection: Collection) -> None:
