@@ -355,7 +355,7 @@ errors:
     remedy: Drop some with dropSavedQuery.
     retryable: "no"
     example:
-      detail: "namespace 'default' has 1,000 saved queries, which is as many as it may"
+      detail: "namespace 'default' has too many saved queries (limit 1,000)"
       instance: /namespaces/default/queries/delays
   - code: cursor_not_found
     status: 404

@@ -81,7 +81,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
         Limit("writes before a whole query is evaluated again", "query.execution.write_log:LOG_BYTES_MAX", "bytes"),
         Limit("writes or rows kept under an idempotency key", "query.execution.journal:RECORD_BYTES_MAX", "bytes"),
-        Limit("saved queries of a namespace", "api.handlers.saved:_QUERIES_MAX"),
+        Limit("saved queries of a namespace", "api.handlers.saved_queries:_QUERIES_MAX"),
     ),
     "Indexes and schemas": (
         Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),

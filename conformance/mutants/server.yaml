@@ -195,7 +195,7 @@
 
 - name: errors-kept-by-caches
   about: "Nothing says that an error is of its moment."
-  file: themis_server/api/answer.py
+  file: themis_server/api/response.py
   find: "\"Cache-Control: no-store\\r\\n\""
   replace: "\"\""
   cases:

@@ -155,7 +155,7 @@ class Call:
         return key
 
     @contextmanager
-    def holding(self, body: bytes) -> Iterator[None]:
+    def reserve_body(self, body: bytes) -> Iterator[None]:
         """Charge a body to the budget while its request is queued; raises too_many_requests."""
         self._budget.reserve(len(body))
         try:
@@ -163,7 +163,7 @@ class Call:
         finally:
             self._budget.release(len(body))
 
-    async def while_wanted(self, work: Coroutine[Any, Any, T]) -> T:
+    async def cancel_on_disconnect(self, work: Coroutine[Any, Any, T]) -> T:
         """Await `work`, canceling it if the client disconnects.
 
         Raises:

@@ -21,8 +21,8 @@ from aiohttp.streams import EMPTY_PAYLOAD
 from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api.answer import Stream
 from themis_server.api.request import Request
+from themis_server.api.response import Stream
 from themis_server.errors import ThemisServerError
 from themis_server.observability.log import get_logger
 

@@ -1,4 +1,4 @@
-"""What a request says of how fresh it must be, and what an answer says of how fresh it is."""
+"""Parses a read's consistency parameters, and formats the response headers for provenance and sessions."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ MAX_LAG_MS_DEFAULT: Final = 5000
 _LEVELS: Final = {"strong": Level.STRONG, "bounded": Level.BOUNDED, "eventual": Level.EVENTUAL}
 
 
-class AnsweredError(ThemisServerError):
-    """An error with headers of its own: that there is no such entity is something a session has seen, too."""
+class ErrorWithHeaders(ThemisServerError):
+    """An error with extra response headers: observing that an entity is missing also advances a session."""
 
     __slots__ = ("head",)
 
@@ -26,16 +26,16 @@ class AnsweredError(ThemisServerError):
         self.head = head
 
 
-def level_of(word: str) -> Level:
-    """Return the level that the API has a word for."""
-    return _LEVELS[word]
+def level_of(name: str) -> Level:
+    """Return the consistency level with this API name."""
+    return _LEVELS[name]
 
 
 def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
-    """Return how fresh the answer to a read must be.
+    """Return the consistency that a read requires.
 
     Raises:
-        ThemisServerError: invalid_header, if Themis-Session is none.
+        ThemisServerError: invalid_header, if Themis-Session is malformed.
     """
     level = query["consistency"]
     token = call.header_list(session.HEADER)
@@ -46,8 +46,8 @@ def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
     return Consistency(level_of(str(level)), max_lag_ms, {} if token is None else session.parse(token))
 
 
-def head_of(served: ServedBy) -> str:
-    """Return the head lines that say who answered a read of one shard, and what it has seen."""
+def read_headers(served: ServedBy) -> str:
+    """Return the headers for a single-shard read: the serving replica, its lag and the session token."""
     if served.lag_ms == 0 and served.version:
         return (
             f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\nThemis-Lag-Ms: 0\r\n"
@@ -58,16 +58,16 @@ def head_of(served: ServedBy) -> str:
     return f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n{lag}{seen}"
 
 
-def head_of_write(served: ServedBy) -> str:
-    """Return the head lines that say who took a write, and which version it gave."""
+def write_headers(served: ServedBy) -> str:
+    """Return the headers for a write: the serving replica and the session token."""
     return (
         f"Themis-Node: {served.node_id}\r\nThemis-Role: {served.role}\r\n"
         f"Themis-Session: {served.shard_id}:{served.version}\r\n"
     )
 
 
-def head_of_many(sources: Provenance, *, read: bool = True) -> str:
-    """Return the head lines of an answer that several shards may have part in; none if nobody answered."""
+def multi_shard_headers(sources: Provenance, *, read: bool = True) -> str:
+    """Return the headers for a response from several shards; empty if none took part."""
     if sources.empty:
         return ""
     head = f"Themis-Node: {sources.node_id}\r\nThemis-Role: {sources.role}\r\n"

@@ -14,9 +14,9 @@ from typing import Final
 
 import xxhash
 
-from themis_server.api.answer import Answer
 from themis_server.api.codec import matches_etag
 from themis_server.api.request import Request
+from themis_server.api.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 
 SECURITY_HEADERS: Final = (
@@ -59,14 +59,14 @@ class Console:
     def __init__(self, folder: str) -> None:
         self._folder = Path(folder).expanduser().absolute() if folder else _PACKAGED
 
-    async def serve(self, request: Request, path: str) -> Answer:
+    async def serve(self, request: Request, path: str) -> Response:
         """Serve a request that `is_for_console`; raises `ThemisServerError`."""
         if request.method not in ("GET", "HEAD"):
             detail = f"this path takes GET, HEAD, not {request.method[:32]}"
             raise ThemisServerError(ErrorCode.METHOD_NOT_ALLOWED, detail, allowed=["GET", "HEAD"])
         if not path.startswith(_PREFIX):
             # Relative, so that it holds behind a proxy that serves the node below a path of its own.
-            return Answer(302, head="Location: console/\r\n", media_type=_MEDIA_TYPES["txt"])
+            return Response(302, head="Location: console/\r\n", media_type=_MEDIA_TYPES["txt"])
         name = path.removeprefix(_PREFIX) or _PAGE
         media_type = _MEDIA_TYPES.get(name.rpartition(".")[2])
         if media_type is None or not _NAME.fullmatch(name):
@@ -77,8 +77,8 @@ class Console:
         head = f"Cache-Control: {cache_control}\r\nETag: {etag}\r\nVary: Accept-Encoding\r\n"
         condition = request.headers.get("If-None-Match")
         if condition is not None and matches_etag(condition, etag):
-            return Answer(304, head=head)
-        return Answer(200, body, head + ("Content-Encoding: gzip\r\n" if gzipped else ""), media_type)
+            return Response(304, head=head)
+        return Response(200, body, head + ("Content-Encoding: gzip\r\n" if gzipped else ""), media_type)
 
     def _read(self, name: str, *, gzipped: bool) -> tuple[bytes, str]:
         """Return a file as it is sent, and its ETag."""

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api.answer import Answer
 from themis_server.api.request import Request
+from themis_server.api.response import Response
 from themis_server.errors import ThemisServerError
 
 # The headers of spec/openapi.yaml, and those for trace propagation (W3C Trace Context and Baggage).
@@ -59,11 +59,11 @@ class Cors:
         """Whether a request asks, by OPTIONS, what a page of another origin may do."""
         return self.enabled and request.method == "OPTIONS" and "Access-Control-Request-Method" in request.headers
 
-    def preflight(self, request: Request, methods: list[str]) -> Answer:
+    def preflight(self, request: Request, methods: list[str]) -> Response:
         """Answer a preflight; `head` adds the origin."""
         if not self._allows(request):
-            return Answer(204)
-        return Answer(
+            return Response(204)
+        return Response(
             204,
             head=f"Access-Control-Allow-Methods: {', '.join(methods)}\r\n"
             f"Access-Control-Allow-Headers: {_ALLOWED_HEADERS}\r\n"

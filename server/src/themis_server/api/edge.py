@@ -12,7 +12,6 @@ from time import perf_counter
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api.answer import Answer
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
 from themis_server.api.console import SECURITY_HEADERS, Console, is_for_console
@@ -21,6 +20,7 @@ from themis_server.api.hosts import LocalHosts
 from themis_server.api.listener import Listener
 from themis_server.api.problems import problem
 from themis_server.api.request import Request
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError
@@ -126,7 +126,7 @@ class Edge:
 
     # Requests
 
-    async def handle(self, request: Request) -> Answer:
+    async def handle(self, request: Request) -> Response:
         """Return the response to any request; the caller must call `finish` once it has been sent."""
         self.in_flight += 1
         response = await self._dispatch(request)
@@ -134,7 +134,7 @@ class Edge:
             response.closes = True
         return response
 
-    def finish(self, response: Answer | None) -> None:
+    def finish(self, response: Response | None) -> None:
         """Record that a response was sent or abandoned (None: none was produced)."""
         self.in_flight -= 1
         if response is not None and response.reserved_bytes:
@@ -142,7 +142,7 @@ class Edge:
         if self._closing and not self.in_flight:
             self._drained.set()
 
-    async def _dispatch(self, request: Request) -> Answer:
+    async def _dispatch(self, request: Request) -> Response:
         started_s = perf_counter()
         headers = request.headers
         given_id = headers.get("X-Request-Id")
@@ -206,7 +206,7 @@ class Edge:
             )
         return response
 
-    async def _serve_console(self, request: Request, path: str, request_id: str) -> Answer:
+    async def _serve_console(self, request: Request, path: str, request_id: str) -> Response:
         try:
             response = await self._console.serve(request, path)
             self._response_budget.reserve(len(response.body))
@@ -225,12 +225,12 @@ class Edge:
             raise ThemisServerError(ErrorCode.ROUTE_NOT_FOUND, "no operation has this path")
         return "/" + rest.partition("/")[2]
 
-    def _problem(self, error: ThemisServerError, request: Request, path: str, request_id: str) -> Answer:
+    def _problem(self, error: ThemisServerError, request: Request, path: str, request_id: str) -> Response:
         with_key = "Idempotency-Key" in request.headers
         instance = path[:1024].encode("ascii", "replace").decode()
         return problem(error, instance=instance, request_id=request_id, with_key=with_key)
 
-    def _internal(self, error: Exception, request: Request, path: str, request_id: str) -> Answer:
+    def _internal(self, error: Exception, request: Request, path: str, request_id: str) -> Response:
         _log.error("request.failed", exc=error, request_id=request_id, method=request.method)
         hidden = ThemisServerError(
             ErrorCode.INTERNAL, "internal server error; search the node's log for the request id"
@@ -290,7 +290,7 @@ class Edge:
         response.head += f"X-Request-Id: {request_id}\r\nThemis-Topology-Epoch: {self._topology.epoch}\r\n"
         return response.encode_standalone()
 
-    def reject_malformed(self, error: ThemisServerError) -> Answer:
+    def reject_malformed(self, error: ThemisServerError) -> Response:
         """Return the response for a request with a malformed head."""
         if isinstance(error, TooManyHeaders):
             error.fields["limit"] = self._limits.headers_max

@@ -9,7 +9,7 @@ from io import BytesIO
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 
 
-def gunzipped(body: bytes, bytes_max: int) -> bytes:
+def gunzip(body: bytes, bytes_max: int) -> bytes:
     """Decompress all members of a gzip body (RFC 1952).
 
     Raises:

@@ -9,7 +9,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.storage import values
 
 
-def checked_name(text: str, uuid: str) -> str:
+def validate_name(text: str, uuid: str) -> str:
     """Return a name in NFC; raise invalid_name if it is invalid or does not hash to `uuid` (lower case)."""
     name = normalized(text)
     try:
@@ -21,7 +21,7 @@ def checked_name(text: str, uuid: str) -> str:
     return name
 
 
-def head_of_name(stored: bytes) -> str:
+def name_header(stored: bytes) -> str:
     """Return the header line with the name of a stored entity; empty if it has none."""
     name = values.name_of(stored)
     return f"Themis-Name: {quote(name, safe='')}\r\n" if name else ""

@@ -15,7 +15,7 @@ _Name = Annotated[str, Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_]
 T = TypeVar("T")
 
 
-class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=False):
+class SeriesBody(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=False):
     """The spec's `SeriesToAppend`. Tags usually belong to a known series and then need no parsing."""
 
     time: list[Any]
@@ -24,7 +24,7 @@ class GivenPoints(msgspec.Struct, Generic[T], forbid_unknown_fields=True, gc=Fal
     infinite_fields: tuple[str, ...] = ()
 
 
-class ToAppend(msgspec.Struct, Generic[T], forbid_unknown_fields=True):
+class AppendBody(msgspec.Struct, Generic[T], forbid_unknown_fields=True):
     """The spec's `PointsToAppend`; the type parameter determines how deeply the series are parsed."""
 
     collection: _Name
@@ -33,7 +33,7 @@ class ToAppend(msgspec.Struct, Generic[T], forbid_unknown_fields=True):
     namespace: _Name = "default"
 
 
-class ToFind(msgspec.Struct, forbid_unknown_fields=True):
+class QueryBody(msgspec.Struct, forbid_unknown_fields=True):
     """`PointsQuery`."""
 
     collection: _Name
@@ -50,7 +50,7 @@ class ToFind(msgspec.Struct, forbid_unknown_fields=True):
     namespace: _Name = "default"
 
 
-class ToDownsample(msgspec.Struct, forbid_unknown_fields=True):
+class DownsampleBody(msgspec.Struct, forbid_unknown_fields=True):
     """`PointsDownsampling`."""
 
     collection: _Name

@@ -8,8 +8,8 @@ import orjson
 
 from themis_server._generated.errors import ERRORS, ErrorCode
 from themis_server._generated.models import ItemError
-from themis_server.api.answer import PROBLEM_JSON, Answer
-from themis_server.api.consistency import AnsweredError, head_of
+from themis_server.api.consistency import ErrorWithHeaders, read_headers
+from themis_server.api.response import PROBLEM_JSON, Response
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.entities import NotWritten
 
@@ -27,7 +27,7 @@ _CLOSES_CONNECTION: Final = {
 """After these the rest of the request cannot, or should not, be read."""
 
 
-def problem(error: ThemisServerError, *, instance: str, request_id: str, with_key: bool = False) -> Answer:
+def problem(error: ThemisServerError, *, instance: str, request_id: str, with_key: bool = False) -> Response:
     """Return the response that reports `error` for a request to `instance` (its path)."""
     info = ERRORS[error.code]
     members: dict[str, object] = {
@@ -41,7 +41,7 @@ def problem(error: ThemisServerError, *, instance: str, request_id: str, with_ke
         "request_id": request_id,
         **error.fields,
     }
-    response = Answer(info.status, orjson.dumps(members), _head(error), PROBLEM_JSON)
+    response = Response(info.status, orjson.dumps(members), _head(error), PROBLEM_JSON)
     if error.code in _CLOSES_CONNECTION:
         response.closes = True
     return response
@@ -69,10 +69,10 @@ def _head(error: ThemisServerError) -> str:
     head = f"Themis-Error: {error.code}\r\n"
     if error.replayed:
         head += "Idempotency-Replayed: true\r\n"
-    if isinstance(error, AnsweredError):
+    if isinstance(error, ErrorWithHeaders):
         head += error.head
     elif isinstance(error, NotWritten):
-        head += head_of(error.served)
+        head += read_headers(error.served)
     retry_after_s = error.fields.get("retry_after_s")
     if retry_after_s is not None:
         head += f"Retry-After: {retry_after_s}\r\n"

@@ -10,12 +10,12 @@ from typing import NamedTuple
 
 from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import OPERATIONS, Operation
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call, QueryValue
+from themis_server.api.response import Response
 from themis_server.errors import ThemisServerError
 from themis_server.observability.instruments import Instruments, OperationMetrics
 
-Handler = Callable[[Call], Awaitable[Answer]]
+Handler = Callable[[Call], Awaitable[Response]]
 
 
 class BindingError(Exception):

@@ -26,7 +26,7 @@ from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.influxql import InfluxqlHandlers
 from themis_server.api.handlers.query import QueryHandlers
-from themis_server.api.handlers.saved import SavedQueryHandlers
+from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
@@ -234,7 +234,7 @@ def serve(parts: Parts) -> Serving:
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
     edge = Edge(config, handlers, parts.instruments, parts.topology)
     methods = {
-        **parts.status.handlers(metrics=admin.figures),
+        **parts.status.handlers(metrics=admin.local_metrics),
         **everywhere.handlers(),
         **verifying.handlers(),
         **admin.methods(),

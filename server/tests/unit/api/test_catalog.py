@@ -14,8 +14,8 @@ from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
-from themis_server.api.answer import Answer
 from themis_server.api.handlers.catalog import CatalogHandlers
+from themis_server.api.response import Response
 from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
@@ -24,7 +24,7 @@ from themis_server.statemachine.command import WriteOp
 
 async def ask(
     node: InProcess, operation: str, *parameters: str, body: dict[str, Any] | None = None, key: str | None = None
-) -> Answer:
+) -> Response:
     """Carry out an operation on a node."""
     content = None
     if body is not None:

@@ -15,10 +15,10 @@ from server.tests.unit.api.test_call import call
 from server.tests.unit.clustered import Clustered, FakeStore, metadata_unavailable
 from themis_server._generated import models
 from themis_server.admin.join_tokens import JoinTokens
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.system import SystemHandlers
+from themis_server.api.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.topology import Topology
 from themis_server.observability.instruments import Instruments
@@ -41,7 +41,7 @@ class Served:
 
     async def raw(
         self, operation_id: str, *parameters: str, body: object = None, query: str = "", **headers: str
-    ) -> Answer:
+    ) -> Response:
         """Carry out an operation; its answer must be one that the specification lets it give."""
         content, given = None, dict(headers)
         if body is not None:
@@ -49,7 +49,7 @@ class Served:
             content.feed_data(body if isinstance(body, bytes) else json.dumps(body).encode())
             content.feed_eof()
             given |= JSON
-        handler: Callable[[Call], Awaitable[Answer]] = self.handlers[operation_id]
+        handler: Callable[[Call], Awaitable[Response]] = self.handlers[operation_id]
         declared = operations()[operation_id]
         answer = await handler(call(operation_id, *parameters, query=query, headers=given, content=content))
         assert answer.status in declared.successes

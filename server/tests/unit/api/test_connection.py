@@ -10,10 +10,10 @@ from unittest import mock
 import pytest
 from aiohttp import web
 
-from themis_server.api.answer import Answer
 from themis_server.api.connection import Connection, Server
 from themis_server.api.edge import Edge
 from themis_server.api.request import Request
+from themis_server.api.response import Response
 from themis_server.errors import ThemisServerError
 
 GET = b"GET /a HTTP/1.1\r\nHost: localhost\r\n\r\n"
@@ -71,18 +71,18 @@ class Handling:
 
     def __init__(self) -> None:
         self.targets: list[str] = []
-        self.finish: Callable[[Answer | None], object] = lambda answer: None
-        self.answer: Callable[[Request], Awaitable[Answer]] = self._at_once
+        self.finish: Callable[[Response | None], object] = lambda answer: None
+        self.answer: Callable[[Request], Awaitable[Response]] = self._at_once
 
-    async def _at_once(self, request: Request) -> Answer:
-        return Answer(200, b"{}")
+    async def _at_once(self, request: Request) -> Response:
+        return Response(200, b"{}")
 
-    async def handle(self, request: Request) -> Answer:
+    async def handle(self, request: Request) -> Response:
         self.targets.append(request.target)
         return await self.answer(request)
 
-    def reject_malformed(self, error: ThemisServerError) -> Answer:
-        return Answer(400, str(error.code).encode())
+    def reject_malformed(self, error: ThemisServerError) -> Response:
+        return Response(400, str(error.code).encode())
 
     def connection_opened(self, address: str) -> bool:
         return True
@@ -91,11 +91,11 @@ class Handling:
         """Nobody counts here."""
 
 
-async def read_all(request: Request) -> Answer:
+async def read_all(request: Request) -> Response:
     """Answer when the body is here."""
     while await request.content.readany():
         pass
-    return Answer(200)
+    return Response(200)
 
 
 class Client:
@@ -152,8 +152,8 @@ async def test_who_sends_many_requests_at_once_does_not_keep_others_waiting(clie
 async def test_to_a_client_that_reads_nothing_little_is_written(client: Client) -> None:
     client.wire.reads = False
 
-    async def large(_request: Request) -> Answer:
-        return Answer(200, b"x" * 50_000)
+    async def large(_request: Request) -> Response:
+        return Response(200, b"x" * 50_000)
 
     client.edge.answer = large
     client.send(GET * 100)
@@ -171,8 +171,8 @@ async def test_a_client_that_takes_nothing_for_as_long_as_one_may_be_idle_is_let
     client = Client(idle_timeout_s=0.01)
     client.wire.reads = False
 
-    async def large(_request: Request) -> Answer:
-        return Answer(200, b"x" * 100_000)
+    async def large(_request: Request) -> Response:
+        return Response(200, b"x" * 100_000)
 
     client.edge.answer = large
     client.send(GET)
@@ -229,9 +229,9 @@ async def test_behind_an_upgrade_whose_head_came_in_pieces_the_connection_ends(c
 
 
 async def test_a_request_has_ended_when_the_client_has_its_answer(client: Client) -> None:
-    ended: list[Answer | None] = []
+    ended: list[Response | None] = []
     client.edge.finish = ended.append
-    client.edge.answer = mock.AsyncMock(return_value=Answer(200, b"x" * 100_000))
+    client.edge.answer = mock.AsyncMock(return_value=Response(200, b"x" * 100_000))
     client.wire.reads = False
     client.send(GET)
     for _ in range(20):
@@ -283,9 +283,9 @@ async def test_the_clock_of_a_head_that_began_behind_a_request_runs_from_its_ans
 ) -> None:
     answered = asyncio.Event()
 
-    async def later(_request: Request) -> Answer:
+    async def later(_request: Request) -> Response:
         await answered.wait()
-        return Answer(200)
+        return Response(200)
 
     client.edge.answer = later
     if apart:
@@ -331,11 +331,11 @@ async def test_after_requests_that_came_whole_no_head_is_waited_for(client: Clie
 
 
 async def test_who_reads_a_body_hears_at_once_that_it_is_malformed(client: Client) -> None:
-    async def read(request: Request) -> Answer:
+    async def read(request: Request) -> Response:
         assert await request.content.readany() == b"abc"
         with pytest.raises(web.RequestPayloadError):
             await request.content.readany()
-        return Answer(400)
+        return Response(400)
 
     client.edge.answer = read
     client.send(b"PUT /a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n")
@@ -348,7 +348,7 @@ async def test_who_reads_a_body_hears_at_once_that_it_is_malformed(client: Clien
 
 
 async def test_a_fault_of_the_edge_ends_the_connection(client: Client) -> None:
-    async def fail(_request: Request) -> Answer:
+    async def fail(_request: Request) -> Response:
         raise ZeroDivisionError
 
     client.edge.answer = fail

@@ -6,11 +6,11 @@ import pytest
 
 from themis_server.api.call import Call
 from themis_server.api.consistency import (
-    AnsweredError,
+    ErrorWithHeaders,
     consistency_of,
-    head_of,
-    head_of_many,
-    head_of_write,
+    multi_shard_headers,
+    read_headers,
+    write_headers,
 )
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
@@ -64,41 +64,41 @@ def test_a_session_that_is_none_is_refused_at_every_level(level: str) -> None:
 
 
 def test_an_answer_says_who_gave_it_and_what_it_has_seen() -> None:
-    assert head_of(ServedBy("node-2", "shard_001", "follower", 40, 7)) == (
+    assert read_headers(ServedBy("node-2", "shard_001", "follower", 40, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: follower\r\nThemis-Lag-Ms: 40\r\nThemis-Session: shard_001:7\r\n"
     )
-    assert head_of(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
+    assert read_headers(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Lag-Ms: 0\r\nThemis-Session: shard_001:7\r\n"
     )
-    assert head_of(ServedBy("node-2", "shard_001", "learner", None, 0)) == (
+    assert read_headers(ServedBy("node-2", "shard_001", "learner", None, 0)) == (
         "Themis-Node: node-2\r\nThemis-Role: learner\r\n"
     )
-    assert head_of_write(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
+    assert write_headers(ServedBy("node-2", "shard_001", "leader", 0, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Session: shard_001:7\r\n"
     )
 
 
 def test_an_answer_of_many_is_as_weak_as_the_weakest() -> None:
     sources = Provenance("node-1")
-    assert head_of_many(sources) == ""
+    assert multi_shard_headers(sources) == ""
     sources.add(ServedBy("node-2", "shard_002", "leader", 0, 9))
-    assert head_of_many(sources) == (
+    assert multi_shard_headers(sources) == (
         "Themis-Node: node-2\r\nThemis-Role: leader\r\nThemis-Lag-Ms: 0\r\nThemis-Session: shard_002:9\r\n"
     )
     sources.add(ServedBy("node-3", "shard_001", "learner", 30, 5))
     sources.add(ServedBy("node-3", "shard_001", "follower", 10, 4))
 
-    assert head_of_many(sources) == (
+    assert multi_shard_headers(sources) == (
         "Themis-Node: node-1\r\nThemis-Role: learner\r\nThemis-Lag-Ms: 30\r\n"
         "Themis-Session: shard_001:5,shard_002:9\r\n"
     )
     sources.add(ServedBy("node-3", "shard_003", "follower", None, 1))
-    assert "Themis-Lag-Ms" not in head_of_many(sources)
-    assert "Themis-Lag-Ms" not in head_of_many(sources, read=False)
+    assert "Themis-Lag-Ms" not in multi_shard_headers(sources)
+    assert "Themis-Lag-Ms" not in multi_shard_headers(sources, read=False)
 
 
 def test_that_there_is_no_such_entity_has_been_seen_too() -> None:
-    error = AnsweredError(entity_not_found("urn"), head_of(ServedBy("node-2", "shard_001", "leader", 0, 7)))
+    error = ErrorWithHeaders(entity_not_found("urn"), read_headers(ServedBy("node-2", "shard_001", "leader", 0, 7)))
 
     answer = problem(error, instance="/", request_id="r")
 

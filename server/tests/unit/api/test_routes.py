@@ -4,15 +4,15 @@ import pytest
 
 from server.tests.unit.inprocess import urn
 from themis_server._generated.operations import OPERATIONS, Operation
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
+from themis_server.api.response import Response
 from themis_server.api.routes import BindingError, Handler, Routes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
 
 
-async def nothing(call: Call) -> Answer:
-    return Answer(200)
+async def nothing(call: Call) -> Response:
+    return Response(200)
 
 
 def handlers() -> dict[str, Handler]:

@@ -1,5 +1,5 @@
-"""The operations of the spec, one module a family.
+"""The handlers for the operations of the spec, one module per family.
 
-Each class offers `handlers()`: operationId -> coroutine function. A handler reads its call, asks the gateway, and
-writes an answer; it decides nothing that another edge (a command line, a binary protocol) would have to decide again.
+Each class has `handlers()`: operationId -> coroutine function. A handler parses its call, calls the gateway and builds
+a response. It holds no logic that another front end (a CLI, a binary protocol) would have to repeat.
 """

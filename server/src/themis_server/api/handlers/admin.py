@@ -1,4 +1,4 @@
-"""What the console and operators see: the shards with their health, and the figures of a dashboard."""
+"""Dashboard endpoints for the console and operators: shard health, node metrics and their history."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.node_status import METRICS, STATUS, decode_status, encode_status_request
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.handlers.cluster import unreachable_nodes
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.gateway.cluster_health import ClusterHealth
@@ -32,8 +32,8 @@ _encode = msgspec.json.Encoder().encode
 _DATABASES = ("raft", "data")
 HISTORY: Final = "node.history"
 NAMED_HISTORY: Final = "node.named_history"
-_UNNAMED: Final = list(HISTORY_METRICS)[:13]
-"""The figures of `node.history`: who asks that way can read no others."""
+_LEGACY_COLUMNS: Final = list(HISTORY_METRICS)[:13]
+"""The columns of `node.history`; callers of that older method cannot decode any others."""
 _MINUTES_OF: Final = {"m": 1, "h": 60, "d": 1440}
 _DIGITS: Final = 3
 _MINUTES: Final = 15
@@ -42,16 +42,16 @@ _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _minutes: Final = msgspec.msgpack.Decoder(int).decode
 
 
-class _Named(msgspec.Struct):
+class _NamedRows(msgspec.Struct):
     names: list[str]
     rows: tuple[Row, ...]
 
 
-_told: Final = msgspec.msgpack.Decoder(_Named | tuple[Row, ...]).decode
+_decode_history: Final = msgspec.msgpack.Decoder(_NamedRows | tuple[Row, ...]).decode
 
 
 class AdminHandlers:
-    """Serves the administration."""
+    """Handlers for the dashboard operations."""
 
     def __init__(
         self,
@@ -66,19 +66,19 @@ class AdminHandlers:
         monitors: Monitors,
         clock: Clock,
     ) -> None:
-        """Prepare.
+        """Store the dependencies.
 
         Args:
             node_id: this node.
-            topology: the topology as this node knows it.
-            catalog: which collections there are.
-            listing: counts them.
-            groups: asks the driver how its groups are.
-            standing: who leads and how the nodes are.
-            calls: asks other nodes.
-            instruments: what this node counts.
-            monitors: the series of the last minutes.
-            clock: for the uptime, which begins now.
+            topology: this node's view of the topology.
+            catalog: lists the collections.
+            listing: counts their entities.
+            groups: returns the status of the local Raft groups.
+            standing: reports leaders and node health.
+            calls: sends RPCs to other nodes.
+            instruments: this node's metrics.
+            monitors: the recent metrics history.
+            clock: for the uptime, which starts now.
         """
         self._node_id = node_id
         self._topology = topology
@@ -97,45 +97,45 @@ class AdminHandlers:
         return {"adminTopology": self.topology, "adminMetrics": self.metrics, "adminHistory": self.history}
 
     def methods(self) -> Mapping[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
-        """Return the methods for other nodes: the rows of so many minutes, without and with the names of figures."""
+        """Return the peer RPC handlers: the metrics history, without and with column names."""
 
         async def history(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(remap_columns(self._rows(_minutes(payload)), list(HISTORY_METRICS), _UNNAMED))
+            return _encode_pack(remap_columns(self._rows(_minutes(payload)), list(HISTORY_METRICS), _LEGACY_COLUMNS))
 
         async def named(_: Identity, payload: bytes) -> bytes:
-            return _encode_pack(_Named(list(HISTORY_METRICS), self._rows(_minutes(payload))))
+            return _encode_pack(_NamedRows(list(HISTORY_METRICS), self._rows(_minutes(payload))))
 
         return {HISTORY: history, NAMED_HISTORY: named}
 
-    async def topology(self, call: Call) -> Answer:
-        """Answer the shards with their places, ranges and counts."""
+    async def topology(self, call: Call) -> Response:
+        """Return the shards with their replicas, token ranges and key counts."""
         call.query()
         topology = self._topology.current
         collections = [each for named in self._catalog.collections.values() for each in named.values()]
-        # Nodes are asked, too: without its majority the metadata calls nobody down any more.
+        # Also probe the nodes: without a quorum, the metadata no longer marks any as down.
         counts, statuses = await asyncio.gather(
             self._listing.shard_totals(collections),
             self._calls.read_each(self._others(), STATUS, encode_status_request(()), decode_status),
         )
         down = {node.node_id for node in topology.nodes if self._standing.health(node.node_id).health == "down"}
-        silent = {node_id for node_id, status in statuses.items() if status is None}
+        unreachable = {node_id for node_id, status in statuses.items() if status is None}
         body = models.AdminTopology(
             epoch=topology.epoch,
             shards=[self._shard(shard, counts.get(shard.shard_id)) for shard in topology.shards],
-            unreachable=unreachable_nodes(self._calls.unreachable(node_id) for node_id in sorted(down | silent)),
+            unreachable=unreachable_nodes(self._calls.unreachable(node_id) for node_id in sorted(down | unreachable)),
         )
-        return Answer(200, _encode(body))
+        return Response(200, _encode(body))
 
     def _shard(self, shard: Shard, key_count: int | None) -> models.AdminShard:
         nodes = {node.node_id: node for node in self._topology.current.nodes}
         leader = self._standing.leader(shard.group)
         primary = None if leader is None else nodes.get(leader.node_id)
-        places = [nodes[place.node_id] for place in shard.replicas if place.node_id in nodes]
-        datacenters = [node.datacenter for node in (primary, *places) if node is not None]
+        replica_nodes = [nodes[replica.node_id] for replica in shard.replicas if replica.node_id in nodes]
+        datacenters = [node.datacenter for node in (primary, *replica_nodes) if node is not None]
         return models.AdminShard(
             shard_id=shard.shard_id,
             primary_endpoint=None if primary is None else primary.endpoint,
-            replicas=[node.endpoint for node in places],
+            replicas=[node.endpoint for node in replica_nodes],
             health=self._standing.shard_health(shard),
             datacenter=datacenters[0] if datacenters else "",
             token_ranges=[
@@ -146,28 +146,28 @@ class AdminHandlers:
             key_count_known=None if key_count is not None else False,
         )
 
-    async def metrics(self, call: Call) -> Answer:
-        """Answer the last minutes as series, and totals since the start, of this node or of the one that is named."""
+    async def metrics(self, call: Call) -> Response:
+        """Return recent time series and totals since startup, for this node or the named one."""
         query = call.query()
         node_id = str(query.get("node_id", self._node_id))
-        figures = await self._figures_from(node_id)
+        metrics = await self._metrics_from(node_id)
         if "span" not in query and "nodes" not in query:
-            return Answer(200, figures)
+            return Response(200, metrics)
         span = str(query.get("span", f"{_MINUTES}m"))
         minutes = min(int(span[:-1]) * _MINUTES_OF[span[-1]], MINUTES_MAX)
         history = await self._history(minutes, only=None if "nodes" in query else node_id)
-        return Answer(200, _encode({**_members(figures), "history": history}))
+        return Response(200, _encode({**_members(metrics), "history": history}))
 
-    async def _figures_from(self, node_id: str) -> bytes:
+    async def _metrics_from(self, node_id: str) -> bytes:
         if node_id == self._node_id:
-            return await self.figures()
+            return await self.local_metrics()
         node = self._topology.current.node(node_id)
         if node is None:
             raise node_not_found(node_id)
         return await self._calls.read(node, METRICS, b"")
 
-    async def figures(self) -> bytes:
-        """Return the figures of this node as JSON."""
+    async def local_metrics(self) -> bytes:
+        """Return this node's metrics as JSON."""
         rows = self._rows(_MINUTES)
         throughput, latency = [list(HISTORY_METRICS).index(name) for name in ("requests_per_s", "p95_ms")]
         operations = sorted(self._instruments.operations(), key=lambda operation: operation.operation)
@@ -177,18 +177,18 @@ class AdminHandlers:
             interval_ms=INTERVAL_MS,
             query_latency_p95=_points(rows, latency),
             throughput=_points(rows, throughput),
-            operations=[_figures(operation) for operation in operations if operation.requests],
-            storage=_figures_of(self._storage()),
-            raft=_figures_of(self._raft(await self._groups())),
-            process=_figures_of(self._process()),
+            operations=[_operation_metrics(operation) for operation in operations if operation.requests],
+            storage=_raw_json(self._storage()),
+            raft=_raw_json(self._raft(await self._groups())),
+            process=_raw_json(self._process()),
         )
         return _encode(body)
 
-    async def history(self, call: Call) -> Answer:
-        """Answer what all nodes have done in a span of time; who does not answer is named."""
+    async def history(self, call: Call) -> Response:
+        """Return the metrics history of all nodes, naming those that did not respond."""
         minutes = call.query()["minutes"]
         assert isinstance(minutes, int)
-        return Answer(200, _encode(await self._history(minutes)))
+        return Response(200, _encode(await self._history(minutes)))
 
     async def _history(self, minutes: int, *, only: str | None = None) -> models.AdminHistory:
         others = [node for node in self._others() if only in (None, node.node_id)]
@@ -208,11 +208,11 @@ class AdminHandlers:
         return self._monitors.history.rows(minutes, self._clock.unix_ms())
 
     def _storage(self) -> dict[str, object]:
-        figures: dict[str, object] = {}
+        metrics: dict[str, object] = {}
         for database in _DATABASES:
             for name, value in self._instruments.rocksdb.read(database).items():
-                figures[f"{database}_{name}"] = value
-        return figures
+                metrics[f"{database}_{name}"] = value
+        return metrics
 
     def _raft(self, groups: Sequence[GroupStatus]) -> dict[str, object]:
         syncs = self._instruments.log_fsync_seconds.snapshot()
@@ -228,41 +228,41 @@ class AdminHandlers:
         }
 
     def _process(self) -> dict[str, object]:
-        figures = read_process()
+        metrics = read_process()
         return {
-            "cpu_seconds_total": round(figures.cpu_s, 3),
-            "rss_bytes": figures.rss_bytes,
-            "open_fds": figures.open_fds,
+            "cpu_seconds_total": round(metrics.cpu_s, 3),
+            "rss_bytes": metrics.rss_bytes,
+            "open_fds": metrics.open_fds,
             "uptime_s": round(self._clock.monotonic_s() - self._started_s, 1),
         }
 
 
-def _rows(answer: bytes) -> tuple[Row, ...]:
-    told = _told(answer)
-    named = told if isinstance(told, _Named) else _Named(_UNNAMED, told)
+def _rows(payload: bytes) -> tuple[Row, ...]:
+    decoded = _decode_history(payload)
+    named = decoded if isinstance(decoded, _NamedRows) else _NamedRows(_LEGACY_COLUMNS, decoded)
     return remap_columns(named.rows, named.names, list(HISTORY_METRICS))
 
 
 def _points(rows: Sequence[Row], at: int) -> list[models.Point]:
     return [
-        models.Point(timestamp=end_ms, value=value) for end_ms, figures in rows if (value := figures[at]) is not None
+        models.Point(timestamp=end_ms, value=value) for end_ms, metrics in rows if (value := metrics[at]) is not None
     ]
 
 
 def _history_of(node_id: str, rows: Sequence[Row]) -> models.NodeHistory:
-    columns = list(zip(*[figures for _, figures in rows], strict=True)) or [()] * len(HISTORY_METRICS)
-    figures = {
+    columns = list(zip(*[metrics for _, metrics in rows], strict=True)) or [()] * len(HISTORY_METRICS)
+    metrics = {
         name: [None if value is None else round(value, _DIGITS) for value in column]
         for name, column in zip(HISTORY_METRICS, columns, strict=True)
     }
-    return models.NodeHistory(node_id=node_id, timestamps=[end_ms for end_ms, _ in rows], figures=_figures_of(figures))
+    return models.NodeHistory(node_id=node_id, timestamps=[end_ms for end_ms, _ in rows], figures=_raw_json(metrics))
 
 
-def _figures_of(values: Mapping[str, object]) -> msgspec.Raw:
+def _raw_json(values: Mapping[str, object]) -> msgspec.Raw:
     return msgspec.Raw(_encode(values))
 
 
-def _figures(operation: OperationMetrics) -> models.OperationFigures:
+def _operation_metrics(operation: OperationMetrics) -> models.OperationFigures:
     durations = operation.durations()
     p50, p95, p99 = ((durations.quantile(q) or 0.0) * 1000 for q in (0.5, 0.95, 0.99))
     return models.OperationFigures(

@@ -1,4 +1,4 @@
-"""POST /batch/get, /batch/put, /batch/delete."""
+"""Batch reads and writes: POST /batch/get, /batch/put and /batch/delete."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from collections.abc import Mapping, Sequence
 import msgspec
 
 from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest, BatchPutRequest, PutItem
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, decode_body
-from themis_server.api.consistency import consistency_of, head_of_many
-from themis_server.api.names import checked_name
+from themis_server.api.consistency import consistency_of, multi_shard_headers
+from themis_server.api.names import validate_name
 from themis_server.api.problems import item_error
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
@@ -43,7 +43,7 @@ class BatchHandlers:
         """Return operationId -> handler."""
         return {"batchGet": self.get, "batchPut": self.put, "batchDelete": self.delete}
 
-    async def get(self, call: Call) -> Answer:
+    async def get(self, call: Call) -> Response:
         """Read many entities: their stored bytes are joined, nothing is parsed."""
         consistency = consistency_of(call, call.query())
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
@@ -53,9 +53,9 @@ class BatchHandlers:
         size = 0
         for urn, stored, error in results:
             if error is not None:
-                part = self._failed(urn, error, with_key=False)
+                part = self._encode_error(urn, error, with_key=False)
             elif size + len(stored or b"") > self._response_bytes_max:
-                part = self._failed(urn, batch_response_limit(self._response_bytes_max), with_key=False)
+                part = self._encode_error(urn, batch_response_limit(self._response_bytes_max), with_key=False)
             else:
                 assert stored is not None
                 name = values.name_of(stored)
@@ -67,9 +67,9 @@ class BatchHandlers:
                 )
             size += len(part)
             parts.append(part)
-        return Answer(200, b'{"items":[%b]}' % b",".join(parts), head_of_many(sources))
+        return Response(200, b'{"items":[%b]}' % b",".join(parts), multi_shard_headers(sources))
 
-    async def put(self, call: Call) -> Answer:
+    async def put(self, call: Call) -> Response:
         """Write many entities."""
         call.query()
         key = call.idempotency_key()
@@ -81,19 +81,21 @@ class BatchHandlers:
             await asyncio.sleep(0)
         return await self._write(WriteOp.PUT, writes, key)
 
-    async def delete(self, call: Call) -> Answer:
+    async def delete(self, call: Call) -> Response:
         """Delete many entities."""
         call.query()
         key = call.idempotency_key()
         request = decode_body(_delete_decoder, await call.body(), strict=self._rules.strict)
         urns, items = request.urns, request.items
         if isinstance(urns, msgspec.UnsetType) == isinstance(items, msgspec.UnsetType):
-            raise ThemisServerError(ErrorCode.INVALID_BODY, "the body has exactly one of urns and items", pointer="")
+            raise ThemisServerError(
+                ErrorCode.INVALID_BODY, "the body must have exactly one of urns and items", pointer=""
+            )
         if not isinstance(urns, msgspec.UnsetType):
             writes = [WriteItem(urn) for urn in urns]
         else:
             assert not isinstance(items, msgspec.UnsetType)
-            writes = [WriteItem(item.urn, b"", _expected(item.if_match)) for item in items]
+            writes = [WriteItem(item.urn, b"", _expected_versions(item.if_match)) for item in items]
         self._check_count(writes)
         return await self._write(WriteOp.DELETE, writes, key)
 
@@ -107,36 +109,36 @@ class BatchHandlers:
             if len(document) > self._document_bytes_max:
                 raise ThemisServerError(
                     ErrorCode.DOCUMENT_TOO_LARGE,
-                    f"the document has {len(document)} bytes; one may have {self._document_bytes_max}",
+                    f"the document is too large: {len(document)} bytes (limit {self._document_bytes_max})",
                     limit=self._document_bytes_max,
                 )
             check_document(document, self._rules)
             name = "" if isinstance(item.name, msgspec.UnsetType) else item.name
             if name:
-                name = checked_name(name, item.urn[-36:].lower())
+                name = validate_name(name, item.urn[-36:].lower())
         except ThemisServerError as error:
             return WriteItem(item.urn, error=error)
-        return WriteItem(item.urn, document, _expected(item.if_match), name=name)
+        return WriteItem(item.urn, document, _expected_versions(item.if_match), name=name)
 
-    async def _write(self, op: WriteOp, items: list[WriteItem], key: str | None) -> Answer:
+    async def _write(self, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
         results, replayed, sources = await self._batches.write(self._context(), op, items, key)
         with_key = key is not None
-        body = b",".join([self._written(result, with_key) for result in results])
-        head = head_of_many(sources, read=False)
+        body = b",".join([self._encode_result(result, with_key) for result in results])
+        head = multi_shard_headers(sources, read=False)
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
-        return Answer(200, b'{"items":[%b]}' % body, head)
+        return Response(200, b'{"items":[%b]}' % body, head)
 
-    def _written(self, result: ItemResult, with_key: bool) -> bytes:
+    def _encode_result(self, result: ItemResult, with_key: bool) -> bytes:
         if result.error is not None:
-            return self._failed(result.urn, result.error, with_key=with_key)
+            return self._encode_error(result.urn, result.error, with_key=with_key)
         return b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version)
 
     @staticmethod
-    def _failed(urn: str, error: ThemisServerError, *, with_key: bool) -> bytes:
-        # The URN may be anything a stranger sent, so it is the encoder that quotes it.
+    def _encode_error(urn: str, error: ThemisServerError, *, with_key: bool) -> bytes:
+        # The URN is untrusted input, so it goes through the encoder.
         return b'{"urn":%b,"error":%b}' % (_encode(urn), _encode(item_error(error, with_key=with_key)))
 
 
-def _expected(if_match: int | msgspec.UnsetType) -> tuple[int, ...] | None:
+def _expected_versions(if_match: int | msgspec.UnsetType) -> tuple[int, ...] | None:
     return None if isinstance(if_match, msgspec.UnsetType) else (if_match,)

@@ -9,12 +9,12 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes, uuid_to_bytes
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.catalogue import once, page_by_name, time_of
+from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body, decode_cursor, encode_cursor
-from themis_server.api.consistency import consistency_of, head_of_many
+from themis_server.api.consistency import consistency_of, multi_shard_headers
 from themis_server.api.previews import preview
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -82,66 +82,66 @@ class CatalogHandlers:
 
     # Namespaces
 
-    async def list_namespaces(self, call: Call) -> Answer:
+    async def list_namespaces(self, call: Call) -> Response:
         """List namespaces by name."""
         await self._freshness.confirm_all()
         return page_by_name(call, "namespaces", self._catalog.namespaces, _namespace)
 
-    async def create_namespace(self, call: Call) -> Answer:
+    async def create_namespace(self, call: Call) -> Response:
         """Create a namespace."""
         call.query()
         raw = await call.body()
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
-        options = _changed(self._namespace_defaults, body.options)
+        options = _merge_options(self._namespace_defaults, body.options)
 
-        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             now_ms = self._clock.unix_ms()
             preview = models.Namespace(name=body.name, options=_namespace_options(options), created_at=time_of(now_ms))
-            answer = (201, _encode(preview))
-            await self._catalog.create_namespace(body.name, options, now_ms, remembered(answer))
-            return answer
+            outcome = (201, _encode(preview))
+            await self._catalog.create_namespace(body.name, options, now_ms, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, raw, create)
+        return await run_idempotent(self._changes, call, raw, create)
 
-    async def get_namespace(self, call: Call) -> Answer:
+    async def get_namespace(self, call: Call) -> Response:
         """Describe a namespace."""
         call.query()
         (name,) = call.path_values()
         namespace = await self._freshness.look_up(lambda: self._catalog.namespace(name), name)
-        return Answer(200, _encode(_namespace(namespace)))
+        return Response(200, _encode(_namespace(namespace)))
 
-    async def alter_namespace(self, call: Call) -> Answer:
+    async def alter_namespace(self, call: Call) -> Response:
         """Change options of a namespace."""
         call.query()
         (name,) = call.path_values()
         raw = await call.body()
         body = decode_body(_alter_namespace, raw, strict=self._strict_json)
 
-        async def alter(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             old = self._catalog.namespace(name)
-            options = _changed(old.record.options, body.options)
+            options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
-            answer = (200, _encode(_namespace(changed)))
-            await self._catalog.alter_namespace(name, options, remembered(answer))
-            return answer
+            outcome = (200, _encode(_namespace(changed)))
+            await self._catalog.alter_namespace(name, options, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, raw, alter)
+        return await run_idempotent(self._changes, call, raw, alter)
 
-    async def drop_namespace(self, call: Call) -> Answer:
-        """Drop a namespace, with `force` and all its collections and their data."""
+    async def drop_namespace(self, call: Call) -> Response:
+        """Drop a namespace; with `force`, also its collections and their data."""
         force = bool(call.query().get("force", False))
         (name,) = call.path_values()
 
-        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
-            answer = (200, _encode(models.Dropped(dropped=name)))
-            await self._changes.drop_namespace(name, force=force, extras=remembered(answer))
-            return answer
+        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            outcome = (200, _encode(models.Dropped(dropped=name)))
+            await self._changes.drop_namespace(name, force=force, extras=record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"force" if force else b"", drop)
+        return await run_idempotent(self._changes, call, b"force" if force else b"", drop)
 
     # Collections
 
-    async def list_collections(self, call: Call) -> Answer:
+    async def list_collections(self, call: Call) -> Response:
         """List a namespace's collections by name."""
         (namespace,) = call.path_values()
         await self._freshness.confirm_all()
@@ -149,69 +149,71 @@ class CatalogHandlers:
         collections = self._catalog.collections.get(namespace, {})
         return page_by_name(call, f"collections/{namespace}", collections, _collection)
 
-    async def create_collection(self, call: Call) -> Answer:
+    async def create_collection(self, call: Call) -> Response:
         """Create a collection."""
         call.query()
         (namespace,) = call.path_values()
         raw = await call.body()
         body = decode_body(_create_collection, raw, strict=self._strict_json)
-        options = _changed(CollectionOptions(), body.options)
+        options = _merge_options(CollectionOptions(), body.options)
 
-        def answer(record: CollectionRecord) -> tuple[int, bytes]:
-            return 201, _encode(_described(namespace, body.name, record))
+        def outcome_of(record: CollectionRecord) -> tuple[int, bytes]:
+            return 201, _encode(_collection_model(namespace, body.name, record))
 
-        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
-                prefix, options, self._clock.unix_ms(), lambda record: remembered(answer(record))
+                prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))
             )
-            return answer(collection.record)
+            return outcome_of(collection.record)
 
-        return await once(self._changes, call, raw, create)
+        return await run_idempotent(self._changes, call, raw, create)
 
-    async def get_collection(self, call: Call) -> Answer:
+    async def get_collection(self, call: Call) -> Response:
         """Describe a collection."""
         call.query()
-        return Answer(200, _encode(_collection((await self._named(call)).collection)))
+        return Response(200, _encode(_collection((await self._resolve(call)).collection)))
 
-    async def alter_collection(self, call: Call) -> Answer:
+    async def alter_collection(self, call: Call) -> Response:
         """Change options of a collection."""
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
         body = decode_body(_alter_collection, raw, strict=self._strict_json)
 
-        async def alter(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             old = (await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)).collection
-            options = _changed(old.record.options, body.options)
+            options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
-            answer = (200, _encode(_collection(changed)))
-            await self._catalog.alter_collection(namespace, name, options, self._clock.unix_ms(), remembered(answer))
-            return answer
+            outcome = (200, _encode(_collection(changed)))
+            await self._catalog.alter_collection(
+                namespace, name, options, self._clock.unix_ms(), record_outcome(outcome)
+            )
+            return outcome
 
-        return await once(self._changes, call, raw, alter)
+        return await run_idempotent(self._changes, call, raw, alter)
 
-    async def drop_collection(self, call: Call) -> Answer:
+    async def drop_collection(self, call: Call) -> Response:
         """Drop a collection with its data."""
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
-            answer = (200, _encode(models.Dropped(dropped=name)))
-            await self._changes.drop_collection(namespace, name, remembered(answer))
-            return answer
+        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            outcome = (200, _encode(models.Dropped(dropped=name)))
+            await self._changes.drop_collection(namespace, name, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"", drop)
+        return await run_idempotent(self._changes, call, b"", drop)
 
-    async def count_collection(self, call: Call) -> Answer:
+    async def count_collection(self, call: Call) -> Response:
         """Count a collection, shard by shard."""
         consistency = consistency_of(call, call.query())
-        counts, sources = await self._listing.count(await self._named(call, consistency))
+        counts, sources = await self._listing.count(await self._resolve(call, consistency))
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
-        return Answer(200, _encode(body), head_of_many(sources))
+        return Response(200, _encode(body), multi_shard_headers(sources))
 
-    async def list_entities(self, call: Call) -> Answer:
+    async def list_entities(self, call: Call) -> Response:
         """Page through a collection in key order."""
         query = call.query()
         cursor, limit = query.get("cursor"), query["limit"]
@@ -222,32 +224,34 @@ class CatalogHandlers:
             after = None if cursor is None else _uuid_position(decode_cursor(str(cursor), scope))
             return handle.collection, scope, await self._listing.page(handle, after, limit)
 
-        handle = await self._named(call, consistency_of(call, query))
+        handle = await self._resolve(call, consistency_of(call, query))
         collection, scope, page = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
         prefix = collection.prefix.text
         include = str(query["include"])
-        items = [_listed(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]
+        items = [_listed_entity(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]
         next_cursor = None if page.next_after is None else encode_cursor(scope, uuid_from_bytes(page.next_after))
-        return Answer(200, _encode(models.EntityList(items=items, cursor=next_cursor)), head_of_many(page.provenance))
+        return Response(
+            200, _encode(models.EntityList(items=items, cursor=next_cursor)), multi_shard_headers(page.provenance)
+        )
 
-    async def sample_fields(self, call: Call) -> Answer:
-        """Look into some documents for their fields."""
+    async def sample_fields(self, call: Call) -> Response:
+        """Infer a collection's fields from a sample of its documents."""
         count = call.query()["sample"]
         assert isinstance(count, int)
-        documents, fields = await sample_fields_of(self._listing, await self._named(call, ANY_REPLICA), count)
+        documents, fields = await sample_fields_of(self._listing, await self._resolve(call, ANY_REPLICA), count)
         found = [
-            models.SampledField(path=one.path, documents=one.documents, types=_map(one.types), names=one.names)
-            for one in fields
+            models.SampledField(path=field.path, documents=field.documents, types=_map(field.types), names=field.names)
+            for field in fields
         ]
-        return Answer(200, _encode(models.FieldSample(sampled=documents, fields=found)))
+        return Response(200, _encode(models.FieldSample(sampled=documents, fields=found)))
 
     # Shared
 
-    async def _named(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
+    async def _resolve(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
         return await self._gateway.resolve(QualifiedName(*call.path_values()), Action.READ, consistency)
 
 
-def _listed(urn: str, stored: bytes, include: str) -> models.ListedEntity:
+def _listed_entity(urn: str, stored: bytes, include: str) -> models.ListedEntity:
     document = values.document_of(stored)
     shown: msgspec.Raw | msgspec.UnsetType = msgspec.Raw(document) if include == "doc" else msgspec.UNSET
     sizes: dict[str, int] = {}
@@ -274,8 +278,8 @@ def _uuid_position(text: str) -> bytes:
         raise ThemisServerError(ErrorCode.INVALID_CURSOR, "the cursor cannot be used", parameter="cursor") from None
 
 
-def _changed(options: Any, change: Any) -> Any:
-    """Return `options` with what a request sets of them."""
+def _merge_options(options: Any, change: Any) -> Any:
+    """Return `options` with the values that a request sets."""
     if isinstance(change, msgspec.UnsetType):
         return options
     given = {name: getattr(change, name) for name in change.__struct_fields__}
@@ -297,10 +301,10 @@ def _namespace(namespace: Namespace) -> models.Namespace:
 
 
 def _collection(collection: Collection) -> models.Collection:
-    return _described(collection.namespace, collection.name, collection.record)
+    return _collection_model(collection.namespace, collection.name, collection.record)
 
 
-def _described(namespace: str, name: str, record: CollectionRecord) -> models.Collection:
+def _collection_model(namespace: str, name: str, record: CollectionRecord) -> models.Collection:
     return models.Collection(
         name=name,
         namespace=namespace,

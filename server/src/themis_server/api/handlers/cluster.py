@@ -1,4 +1,4 @@
-"""What operators ask of the cluster and do with it: nodes, shards, leaders, replicas, join tokens."""
+"""Cluster administration endpoints: status, nodes, shards, leaders, replicas and join tokens."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from themis_server._generated import models
 from themis_server.admin.cluster import ClusterOperations, NodeState
 from themis_server.admin.join_tokens import JoinTokens, StoredToken
 from themis_server.admin.shard_state import ReplicaState, ShardState, raft_state
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.node_calls import Unreachable
@@ -32,7 +32,7 @@ _token = msgspec.json.Decoder(models.JoinTokenCreate)
 
 
 class ClusterHandlers:
-    """Serves operators."""
+    """Handlers for cluster administration."""
 
     def __init__(
         self, node_id: str, cluster: str, operations: ClusterOperations, tokens: JoinTokens, *, strict_json: bool
@@ -63,10 +63,10 @@ class ClusterHandlers:
             "adminRevokeJoinToken": self.revoke_join_token,
         }
 
-    # The whole
+    # Status
 
-    async def status(self, call: Call) -> Answer:
-        """Answer one look at everything."""
+    async def status(self, call: Call) -> Response:
+        """Return a summary of the cluster's health."""
         call.query()
         state = await self._operations.state()
         topology, leader = state.topology, state.metadata_leader
@@ -82,130 +82,132 @@ class ClusterHandlers:
                 store=state.metadata.store,  # type: ignore[arg-type]  # one of two words, by configuration
                 available=state.metadata.unwritable_reason is None,
                 leader=None if leader is None else leader.node_id,
-                members=_places(topology.metadata),
+                members=_replica_models(topology.metadata),
                 why=state.metadata.unwritable_reason,
             ),
             unsettled=list(state.unsettled),
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
         )
-        return Answer(200, _encode(body))
+        return Response(200, _encode(body))
 
     # Nodes
 
-    async def nodes(self, call: Call) -> Answer:
+    async def nodes(self, call: Call) -> Response:
         """List the nodes."""
         call.query()
         items = [_node(state) for state in await self._operations.nodes()]
-        return Answer(200, _encode(models.ClusterNodeList(epoch=self._operations.epoch, items=items)))
+        return Response(200, _encode(models.ClusterNodeList(epoch=self._operations.epoch, items=items)))
 
-    async def node(self, call: Call) -> Answer:
-        """Describe a node, by its own words too if it answers."""
+    async def node(self, call: Call) -> Response:
+        """Describe a node, with its own status report if it responds."""
         call.query()
         (node_id,) = call.path_values()
         state = await self._operations.node(node_id)
         details = None
         if state.status is not None:
-            groups = sorted((_group(state.node.raft_id, facts) for facts in state.status.groups), key=_by_shard)
+            groups = sorted((_group(state.node.raft_id, status) for status in state.status.groups), key=_by_shard)
             details = models.NodeDetails(uptime_s=state.status.uptime_s, groups=groups)
         body = models.ClusterNodeDetail(epoch=self._operations.epoch, node=_node(state), details=details)
-        return Answer(200, _encode(body))
+        return Response(200, _encode(body))
 
-    async def remove_node(self, call: Call) -> Answer:
+    async def remove_node(self, call: Call) -> Response:
         """Remove a node, with `force` also while it holds replicas."""
         force = bool(call.query().get("force", False))
         (node_id,) = call.path_values()
         topology = await self._operations.remove(node_id, force=force)
-        return Answer(200, _encode(models.NodeRemoved(removed=node_id, epoch=topology.epoch)))
+        return Response(200, _encode(models.NodeRemoved(removed=node_id, epoch=topology.epoch)))
 
-    async def drain_node(self, call: Call) -> Answer:
-        """Begin to move everything off a node."""
+    async def drain_node(self, call: Call) -> Response:
+        """Start moving all replicas off a node."""
         call.query()
         (node_id,) = call.path_values()
-        return _changed(node_id, await self._operations.drain(node_id))
+        return _node_changed(node_id, await self._operations.drain(node_id))
 
-    async def undrain_node(self, call: Call) -> Answer:
-        """Let a node that is leaving stay."""
+    async def undrain_node(self, call: Call) -> Response:
+        """Cancel the drain of a node."""
         call.query()
         (node_id,) = call.path_values()
-        return _changed(node_id, await self._operations.undrain(node_id))
+        return _node_changed(node_id, await self._operations.undrain(node_id))
 
     # Shards
 
-    async def shards(self, call: Call) -> Answer:
+    async def shards(self, call: Call) -> Response:
         """List the shards with their replicas."""
         call.query()
-        states, silent = await self._operations.shards()
+        states, unreachable = await self._operations.shards()
         body = models.ClusterShardList(
             epoch=self._operations.epoch,
             items=[_shard(state) for state in states],
-            unreachable=unreachable_nodes(silent),
+            unreachable=unreachable_nodes(unreachable),
         )
-        return Answer(200, _encode(body))
+        return Response(200, _encode(body))
 
-    async def shard(self, call: Call) -> Answer:
+    async def shard(self, call: Call) -> Response:
         """Describe a shard."""
         call.query()
         (name,) = call.path_values()
-        return Answer(200, _encode(_shard(await self._operations.shard(name))))
+        return Response(200, _encode(_shard(await self._operations.shard(name))))
 
-    async def transfer_leader(self, call: Call) -> Answer:
+    async def transfer_leader(self, call: Call) -> Response:
         """Move the leader of a shard."""
         call.query()
         (name,) = call.path_values()
         body = decode_body(_transfer, await call.body(), strict=self._strict_json)
-        leader = await self._operations.transfer_leader(name, _given(body.target))
-        answer = models.LeaderTransferred(shard_id=name, leader=leader.node_id, leader_term=leader.term)
-        return Answer(200, _encode(answer))
+        leader = await self._operations.transfer_leader(name, _or_none(body.target))
+        result = models.LeaderTransferred(shard_id=name, leader=leader.node_id, leader_term=leader.term)
+        return Response(200, _encode(result))
 
-    async def replace_replica(self, call: Call) -> Answer:
+    async def replace_replica(self, call: Call) -> Response:
         """Move a replica of a shard to another node."""
         call.query()
         (name,) = call.path_values()
         body = decode_body(_replacement, await call.body(), strict=self._strict_json)
         force = body.force is True
-        shard = await self._operations.replace_replica(name, body.source, _given(body.target), force=force)
-        answer = models.ShardChanged(shard_id=name, epoch=self._operations.epoch, replicas=_places(shard.replicas))
-        return Answer(200, _encode(answer))
+        shard = await self._operations.replace_replica(name, body.source, _or_none(body.target), force=force)
+        result = models.ShardChanged(
+            shard_id=name, epoch=self._operations.epoch, replicas=_replica_models(shard.replicas)
+        )
+        return Response(200, _encode(result))
 
-    async def set_replicas(self, call: Call) -> Answer:
-        """Set how many replicas each shard shall have."""
+    async def set_replicas(self, call: Call) -> Response:
+        """Set the replication factor."""
         call.query()
         body = decode_body(_replicas, await call.body(), strict=self._strict_json)
         topology = await self._operations.set_replicas(body.replicas)
-        return Answer(200, _encode(models.ReplicasSet(replicas=topology.replicas, epoch=topology.epoch)))
+        return Response(200, _encode(models.ReplicasSet(replicas=topology.replicas, epoch=topology.epoch)))
 
     # Join tokens
 
-    async def join_tokens(self, call: Call) -> Answer:
+    async def join_tokens(self, call: Call) -> Response:
         """List the join tokens."""
         call.query()
-        items = [models.JoinToken(**_kept(token)) for token in await self._tokens.live()]
-        return Answer(200, _encode(models.JoinTokenList(items=items)))
+        items = [models.JoinToken(**_token_fields(token)) for token in await self._tokens.live()]
+        return Response(200, _encode(models.JoinTokenList(items=items)))
 
-    async def create_join_token(self, call: Call) -> Answer:
-        """Make a join token; nothing but this answer has the secret."""
+    async def create_join_token(self, call: Call) -> Response:
+        """Create a join token; only this response contains the secret."""
         call.query()
         body = decode_body(_token, await call.body(), strict=self._strict_json)
-        made = await self._tokens.create(_given(body.ttl_s), _given(body.description) or "")
-        answer = models.JoinTokenCreated(token=made.secret, **_kept(made.record))
-        return Answer(201, _encode(answer), "Cache-Control: no-store\r\n")
+        created = await self._tokens.create(_or_none(body.ttl_s), _or_none(body.description) or "")
+        result = models.JoinTokenCreated(token=created.secret, **_token_fields(created.record))
+        return Response(201, _encode(result), "Cache-Control: no-store\r\n")
 
-    async def revoke_join_token(self, call: Call) -> Answer:
+    async def revoke_join_token(self, call: Call) -> Response:
         """Revoke a join token."""
         call.query()
         (token_id,) = call.path_values()
         await self._tokens.revoke(token_id)
-        return Answer(200, _encode(models.JoinTokenRevoked(revoked=token_id)))
+        return Response(200, _encode(models.JoinTokenRevoked(revoked=token_id)))
 
 
-def unreachable_nodes(silent: Iterable[Unreachable]) -> list[models.UnreachableNode] | None:
-    """Return the nodes that did not answer, as they are named to operators; None if there is none."""
-    named = [models.UnreachableNode(node_id=node.node_id, since=_time_if_known(node.since_ms)) for node in silent]
+def unreachable_nodes(unreachable: Iterable[Unreachable]) -> list[models.UnreachableNode] | None:
+    """Convert the nodes that did not respond to their API model; None if there are none."""
+    named = [models.UnreachableNode(node_id=node.node_id, since=_time_if_known(node.since_ms)) for node in unreachable]
     return named or None
 
 
-def _given(value: T | msgspec.UnsetType) -> T | None:
+def _or_none(value: T | msgspec.UnsetType) -> T | None:
     return None if isinstance(value, msgspec.UnsetType) else value
 
 
@@ -227,8 +229,8 @@ def _counts(healths: Iterable[str]) -> models.HealthCounts:
     )
 
 
-def _places(places: Iterable[ReplicaPlacement]) -> list[models.Replica]:
-    return [models.Replica(node_id=place.node_id, role=place.role) for place in places]
+def _replica_models(placements: Iterable[ReplicaPlacement]) -> list[models.Replica]:
+    return [models.Replica(node_id=placement.node_id, role=placement.role) for placement in placements]
 
 
 def _node(state: NodeState) -> models.ClusterNode:
@@ -255,16 +257,16 @@ def _node(state: NodeState) -> models.ClusterNode:
     )
 
 
-def _group(raft_id: int, facts: GroupStatus) -> models.NodeGroup:
-    role = "learner" if raft_id in facts.learners else "voter"
+def _group(raft_id: int, status: GroupStatus) -> models.NodeGroup:
+    role = "learner" if raft_id in status.learners else "voter"
     return models.NodeGroup(
-        shard_id=shard_id(facts.group) if facts.group else METADATA,
+        shard_id=shard_id(status.group) if status.group else METADATA,
         role=role,  # type: ignore[arg-type]  # one of two words
-        state=raft_state(facts, role),
-        term=facts.term,
-        applied=facts.applied,
-        commit=facts.commit,
-        log_bytes=facts.log_bytes,
+        state=raft_state(status, role),
+        term=status.term,
+        applied=status.applied,
+        commit=status.commit,
+        log_bytes=status.log_bytes,
     )
 
 
@@ -297,14 +299,14 @@ def _replica(replica: ReplicaState) -> models.ReplicaStatus:
     )
 
 
-def _changed(node_id: str, topology: Topology) -> Answer:
+def _node_changed(node_id: str, topology: Topology) -> Response:
     node = topology.node(node_id)
     if node is None:
         raise ThemisServerError(ErrorCode.NODE_NOT_FOUND, f"{node_id} was removed meanwhile")
-    return Answer(200, _encode(models.NodeChanged(node_id=node_id, state=node.state, epoch=topology.epoch)))
+    return Response(200, _encode(models.NodeChanged(node_id=node_id, state=node.state, epoch=topology.epoch)))
 
 
-def _kept(token: StoredToken) -> dict[str, Any]:
+def _token_fields(token: StoredToken) -> dict[str, Any]:
     return {
         "token_id": token.token_id,
         "description": token.description,

@@ -1,4 +1,4 @@
-"""One entity, by its URN or by its key: GET, HEAD, PUT, PATCH, DELETE; and POST, which makes it a uuid."""
+"""Single-entity operations by URN or key: GET, HEAD, PUT, PATCH and DELETE, and POST with a generated uuid."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from uuid import NAMESPACE_OID, uuid4, uuid5
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
-from themis_server.api.consistency import AnsweredError, consistency_of, head_of, head_of_write
-from themis_server.api.names import checked_name, head_of_name
+from themis_server.api.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
+from themis_server.api.names import name_header, validate_name
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.commands import ABSENT, PRESENT
@@ -25,7 +25,7 @@ from themis_server.storage import values
 
 
 class _Address(NamedTuple):
-    """An entity: the text of its URN up to the uuid, the uuid, and the name that goes with a write (empty: none)."""
+    """An entity's URN prefix, its uuid, and the name to store with a write (empty: none)."""
 
     prefix: str
     uuid: str
@@ -57,19 +57,19 @@ class EntityHandlers:
             "insertEntity": self.insert,
         }
 
-    async def get(self, call: Call) -> Answer:
-        """Answer the document as it is stored.
+    async def get(self, call: Call) -> Response:
+        """Return the document as it is stored.
 
-        A HEAD is answered the same, and the body left out when it is written.
+        HEAD uses the same handler; the body is omitted when the response is serialized.
         """
         return await self._get(call, *call.urn())
 
-    async def get_by_key(self, call: Call) -> Answer:
-        """Answer the document that a key leads to."""
+    async def get_by_key(self, call: Call) -> Response:
+        """Return the document with a key."""
         prefix, uuid, _ = await self._address(call)
         return await self._get(call, prefix, uuid)
 
-    async def _get(self, call: Call, prefix: str, uuid: str) -> Answer:
+    async def _get(self, call: Call, prefix: str, uuid: str) -> Response:
         consistency = consistency_of(call, call.query())
         context = self._context(consistency)
         found = self._entities.read_local(context, prefix, uuid) if consistency is STRONG else None
@@ -77,84 +77,86 @@ class EntityHandlers:
             found = await self._entities.read(context, prefix, uuid)
         stored = found.stored
         if stored is None:
-            raise AnsweredError(entity_not_found(prefix + uuid), head_of(found.served))
+            raise ErrorWithHeaders(entity_not_found(prefix + uuid), read_headers(found.served))
         version = values.version_of(stored)
         cache = found.collection.cache_control
-        head = f'ETag: "{version}"\r\nCache-Control: {cache}\r\n{head_of_name(stored)}{head_of(found.served)}'
+        head = f'ETag: "{version}"\r\nCache-Control: {cache}\r\n{name_header(stored)}{read_headers(found.served)}'
         condition = call.header_list("If-Match")
         if condition is not None:
             versions = parse_if_match(condition, of_write=False)
             if versions is not None and version not in versions:
-                raise AnsweredError(precondition_failed(version), head_of(found.served))
+                raise ErrorWithHeaders(precondition_failed(version), read_headers(found.served))
         condition = call.header_list("If-None-Match")
         if condition is not None:
             versions = parse_if_none_match(condition)
             if versions is None or version in versions:
-                return Answer(304, head=head)
-        return Answer(200, values.document_of(stored), head)
+                return Response(304, head=head)
+        return Response(200, values.document_of(stored), head)
 
-    async def put(self, call: Call) -> Answer:
+    async def put(self, call: Call) -> Response:
         """Create or replace an entity."""
         query = call.query()
         prefix, uuid = call.urn()
         name = query.get("name", "")
         assert isinstance(name, str)
         if name:
-            name = checked_name(name, uuid)
+            name = validate_name(name, uuid)
         return await self._put(call, _Address(prefix, uuid, name))
 
-    async def put_by_key(self, call: Call) -> Answer:
-        """Create or replace the entity that a key leads to."""
+    async def put_by_key(self, call: Call) -> Response:
+        """Create or replace the entity with a key."""
         return await self._put(call, await self._address(call, creates=True))
 
-    async def _put(self, call: Call, address: _Address) -> Answer:
+    async def _put(self, call: Call, address: _Address) -> Response:
         prefix, uuid, name = address
         document = await call.body()
         check_document(document, self._rules)
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.PUT, prefix, uuid, document, _expectation(call), key, name
+            self._context(), WriteOp.PUT, prefix, uuid, document, _expected_versions(call), key, name
         )
-        return _written(written, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n')
+        return _write_response(
+            written, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
+        )
 
-    async def patch(self, call: Call) -> Answer:
+    async def patch(self, call: Call) -> Response:
         """Merge a patch (RFC 7396) into an entity."""
         call.query()
         return await self._patch(call, *call.urn())
 
-    async def patch_by_key(self, call: Call) -> Answer:
-        """Merge a patch into the entity that a key leads to."""
+    async def patch_by_key(self, call: Call) -> Response:
+        """Merge a patch into the entity with a key."""
         prefix, uuid, _ = await self._address(call)
         return await self._patch(call, prefix, uuid)
 
-    async def _patch(self, call: Call, prefix: str, uuid: str) -> Answer:
+    async def _patch(self, call: Call, prefix: str, uuid: str) -> Response:
         document = await call.body()
         check_document(document, self._rules, patch=True)
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.PATCH, prefix, uuid, document, _expectation(call), key
+            self._context(), WriteOp.PATCH, prefix, uuid, document, _expected_versions(call), key
         )
-        return _written(written, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
+        return _write_response(written, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
 
-    async def delete(self, call: Call) -> Answer:
+    async def delete(self, call: Call) -> Response:
         """Delete an entity."""
         call.query()
         return await self._delete(call, *call.urn())
 
-    async def delete_by_key(self, call: Call) -> Answer:
-        """Delete the entity that a key leads to."""
+    async def delete_by_key(self, call: Call) -> Response:
+        """Delete the entity with a key."""
         prefix, uuid, _ = await self._address(call)
         return await self._delete(call, prefix, uuid)
 
-    async def _delete(self, call: Call, prefix: str, uuid: str) -> Answer:
+    async def _delete(self, call: Call, prefix: str, uuid: str) -> Response:
         key = call.idempotency_key()
         written = await self._entities.write(
-            self._context(), WriteOp.DELETE, prefix, uuid, b"", _expectation(call), key
+            self._context(), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
         )
-        return _written(written, prefix + uuid, 200)
+        return _write_response(written, prefix + uuid, 200)
 
-    async def insert(self, call: Call) -> Answer:
-        """Create an entity under a new uuid; repeated with its idempotency key it is the same one."""
+    async def insert(self, call: Call) -> Response:
+        """Create an entity under a new uuid; a retry with the same idempotency key gets the same uuid."""
         query = call.query()
         namespace, collection = call.path_values()
         document = await call.body()
@@ -165,10 +167,10 @@ class EntityHandlers:
         written = await self._entities.write(
             self._context(), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )
-        return _written(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
+        return _write_response(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
 
     async def _address(self, call: Call, *, creates: bool = False) -> _Address:
-        """Find the entity that the key of a path leads to."""
+        """Resolve the key in the path to an entity address."""
         query = call.query()
         namespace, collection, text = call.path_values()
         try:
@@ -179,7 +181,7 @@ class EntityHandlers:
         return _Address(prefix, key.uuid, key.name)
 
     async def _prefix(self, namespace: str, collection: str, model: str | None) -> str:
-        """Return what the URNs of a collection begin with; one that is not there gets the `model`, if there is one."""
+        """Return a collection's URN prefix; for a missing collection, that of `model` if one is given."""
         try:
             found = await self._resolver.resolve(self._context(), QualifiedName(namespace, collection), Action.READ)
         except ThemisServerError as error:
@@ -190,11 +192,11 @@ class EntityHandlers:
 
 
 def uuid_of_idempotency_key(key: str) -> str:
-    """Return the uuid of what a request under an idempotency key creates: random to others, the same when repeated."""
+    """Derive the uuid of a new entity from the idempotency key, so that retries get the same one."""
     return str(uuid5(NAMESPACE_OID, key))
 
 
-def _expectation(call: Call) -> tuple[int, ...] | None:
+def _expected_versions(call: Call) -> tuple[int, ...] | None:
     """Return the versions that a write's conditions allow (see statemachine.command.Write)."""
     if_match = call.header_list("If-Match")
     if_none_match = call.header_list("If-None-Match")
@@ -207,7 +209,7 @@ def _expectation(call: Call) -> tuple[int, ...] | None:
             )
         if if_match is not None:
             raise ThemisServerError(
-                ErrorCode.INVALID_HEADER, "If-Match and If-None-Match exclude each other", parameter="If-None-Match"
+                ErrorCode.INVALID_HEADER, "If-Match and If-None-Match cannot be combined", parameter="If-None-Match"
             )
         return ABSENT
     if if_match is None:
@@ -215,8 +217,8 @@ def _expectation(call: Call) -> tuple[int, ...] | None:
     return parse_if_match(if_match) or PRESENT
 
 
-def _written(written: Written, urn: str, status: int, etag: str = "") -> Answer:
-    head = etag + head_of_write(written.served)
+def _write_response(written: Written, urn: str, status: int, etag: str = "") -> Response:
+    head = etag + write_headers(written.served)
     if written.replayed:
         head += "Idempotency-Replayed: true\r\n"
-    return Answer(status, f'{{"urn":"{urn}","version":{written.version}}}'.encode(), head)
+    return Response(status, f'{{"urn":"{urn}","version":{written.version}}}'.encode(), head)

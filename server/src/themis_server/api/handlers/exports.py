@@ -1,4 +1,4 @@
-"""Exports of queries and collections, and the download that follows."""
+"""Endpoints that export a query or a collection, and download the resulting file."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ import msgspec
 from aiohttp.http import HttpVersion11
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
-from themis_server.api.asking import Asking
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
+from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
@@ -30,11 +30,11 @@ from themis_server.gateway.resolve import Action, QualifiedName
 _NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
 _NOT_PLAIN: Final = re.compile(r"[^A-Za-z0-9 ._-]")
 _request = msgspec.json.Decoder(models.ExportRequest)
-_of_collection = msgspec.json.Decoder(models.CollectionExportRequest)
+_collection_request = msgspec.json.Decoder(models.CollectionExportRequest)
 
 
 class ExportHandlers:
-    """Serves exports. `endpoint` tells under which URL clients reach this node."""
+    """Handlers for exports. `endpoint` returns the URL at which clients reach this node."""
 
     def __init__(
         self, exports: Exports, gateway: Gateway, endpoint: Callable[[], str], clock: Clock, config: Config
@@ -45,14 +45,18 @@ class ExportHandlers:
         self._clock = clock
         self._wait_s = config.files.export_wait_s
         self._strict_json = config.limits.strict_json
-        self._asking = Asking(config.query, StatementCache(), strict_json=self._strict_json)
+        self._parser = QueryRequestParser(config.query, StatementCache(), strict_json=self._strict_json)
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"createExport": self.create, "exportCollection": self.of_collection, "downloadExport": self.download}
+        return {
+            "createExport": self.create,
+            "exportCollection": self.export_collection,
+            "downloadExport": self.download,
+        }
 
-    async def create(self, call: Call) -> Answer:
-        """Begin a query, and answer where its rows are."""
+    async def create(self, call: Call) -> Response:
+        """Start a query and return the download URL for its rows."""
         call.query()
         raw = await call.body()
         request = decode_body(_request, raw, strict=self._strict_json)
@@ -60,43 +64,45 @@ class ExportHandlers:
         query = models.QueryRequest(
             query=request.query, params=request.params, namespace=request.namespace, options=options
         )
-        wanted = _wanted(request, "export")
-        export = await call.while_wanted(self._exports.create(self._asking.of(query, raw, None), wanted))
-        where = models.FileExport(query_id=export.query_id, **self._address(export))
-        return Answer(201, msgspec.json.encode(where))
+        target = _export_target(request, "export")
+        export = await call.cancel_on_disconnect(
+            self._exports.create(self._parser.from_model(query, raw, None), target)
+        )
+        location = models.FileExport(query_id=export.query_id, **self._address(export))
+        return Response(201, msgspec.json.encode(location))
 
-    async def of_collection(self, call: Call) -> Answer:
-        """Answer where all rows of a collection are."""
+    async def export_collection(self, call: Call) -> Response:
+        """Return a download URL for all rows of a collection."""
         call.query()
         namespace, name = call.path_values()
-        wanted = _wanted(decode_body(_of_collection, await call.body(), strict=self._strict_json), name)
+        target = _export_target(decode_body(_collection_request, await call.body(), strict=self._strict_json), name)
         collection = (await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)).collection
-        export = self._exports.create_for_collection(collection, wanted)
-        where = models.CollectionExport(notes=losses_of(collection, wanted), **self._address(export))
-        return Answer(201, msgspec.json.encode(where))
+        export = self._exports.create_for_collection(collection, target)
+        location = models.CollectionExport(notes=losses_of(collection, target), **self._address(export))
+        return Response(201, msgspec.json.encode(location))
 
     def _address(self, export: Export) -> dict[str, Any]:
         path = f"/query/exports/{export.ticket}"
         expires_at = datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC)
         return {"path": path, "url": self._endpoint() + path, "file_name": export.target.name, "expires_at": expires_at}
 
-    async def download(self, call: Call) -> Answer:
-        """Answer the file."""
+    async def download(self, call: Call) -> Response:
+        """Stream the file."""
         call.query()
         (ticket,) = call.path_values()
         if call.request.version < HttpVersion11:
-            detail = "a download needs HTTP/1.1, of proxies too: without chunks a file that broke off would look whole"
+            detail = "a download needs HTTP/1.1, also through proxies: without chunks a truncated file looks complete"
             raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
         export = self._exports.find(ticket) if call.request.method == "HEAD" else self._exports.take(ticket)
         name = export.target.name
         names = f"filename=\"{_NOT_PLAIN.sub('_', name)}\"; filename*=UTF-8''{quote(name)}"  # RFC 6266
         head = f"Content-Disposition: attachment; {names}\r\nX-Content-Type-Options: nosniff\r\n"
-        answer = Answer(200, head=head, media_type="application/octet-stream")
-        answer.stream = partial(self._exports.write, export)
-        return answer
+        response = Response(200, head=head, media_type="application/octet-stream")
+        response.stream = partial(self._exports.write, export)
+        return response
 
 
-def _wanted(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> ExportTarget:
+def _export_target(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> ExportTarget:
     form: models.ExportFormat = or_default(request.format, "ndjson")
     name = _NOT_IN_NAMES.sub("_", or_default(request.file_name, f"{stem}.{form}"))
     return ExportTarget(name, form, WriteCsv(or_default(request.separator, ","), or_default(request.decimal, ".")))

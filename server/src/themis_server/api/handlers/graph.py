@@ -1,4 +1,4 @@
-"""Graphs: create, get, list, drop; and their most frequent questions without AQL."""
+"""Named graphs (create, get, list, drop), and traversal and shortest-path endpoints that need no AQL."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.catalogue import once, page_by_name, time_of
+from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.graph_search import GraphSearch
@@ -36,7 +36,7 @@ class GraphHandlers:
         self,
         freshness: CatalogSync,
         changes: CatalogChanges,
-        questions: GraphSearch,
+        search: GraphSearch,
         clock: Clock,
         *,
         strict_json: bool,
@@ -44,7 +44,7 @@ class GraphHandlers:
         self._freshness = freshness
         self._changes = changes
         self._graphs = GraphChanges(freshness.catalog)
-        self._questions = questions
+        self._graph_search = search
         self._clock = clock
         self._strict_json = strict_json
 
@@ -59,57 +59,57 @@ class GraphHandlers:
             "graphPaths": self.paths,
         }
 
-    async def list(self, call: Call) -> Answer:
+    async def list(self, call: Call) -> Response:
         """List the graphs of a namespace by name."""
         (namespace,) = call.path_values()
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"graphs/{namespace}", catalog.graphs.in_namespace(namespace), _described)
+        return page_by_name(call, f"graphs/{namespace}", catalog.graphs.in_namespace(namespace), _graph_model)
 
-    async def create(self, call: Call) -> Answer:
-        """Create a graph, and the collections that it lacks."""
+    async def create(self, call: Call) -> Response:
+        """Create a graph and any of its collections that are missing."""
         call.query()
         (namespace,) = call.path_values()
         raw = await call.body()
         body = decode_body(_create, raw, strict=self._strict_json)
         orphans = () if body.orphan_collections is msgspec.UNSET else tuple(body.orphan_collections)
-        edges = [EdgeDefinition(one.collection, tuple(one.from_), tuple(one.to)) for one in body.edge_definitions]
+        edges = [EdgeDefinition(edge.collection, tuple(edge.from_), tuple(edge.to)) for edge in body.edge_definitions]
 
-        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms())
-            answer = (201, _encode(_described(Graph(namespace, body.name, record, 0))))
-            await self._graphs.create(namespace, body.name, record, remembered(answer))
-            return answer
+            outcome = (201, _encode(_graph_model(Graph(namespace, body.name, record, 0))))
+            await self._graphs.create(namespace, body.name, record, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, raw, create)
+        return await run_idempotent(self._changes, call, raw, create)
 
-    async def get(self, call: Call) -> Answer:
+    async def get(self, call: Call) -> Response:
         """Describe a graph."""
         call.query()
         namespace, name = call.path_values()
         await self._freshness.look_up(lambda: self._freshness.catalog.namespace(namespace), namespace)
-        return Answer(200, _encode(_described(await find_graph(self._freshness, namespace, name))))
+        return Response(200, _encode(_graph_model(await find_graph(self._freshness, namespace, name))))
 
-    async def drop(self, call: Call) -> Answer:
+    async def drop(self, call: Call) -> Response:
         """Drop a graph; its collections stay."""
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
-            answer = (200, _encode(models.Dropped(dropped=name)))
-            await self._graphs.drop(namespace, name, remembered(answer))
-            return answer
+        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            outcome = (200, _encode(models.Dropped(dropped=name)))
+            await self._graphs.drop(namespace, name, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"", drop)
+        return await run_idempotent(self._changes, call, b"", drop)
 
-    # Questions
+    # Queries
 
-    async def traverse(self, call: Call) -> Answer:
-        """Answer what can be reached from an entity."""
+    async def traverse(self, call: Call) -> Response:
+        """Return the vertices reachable from an entity."""
         call.query()
         body = decode_body(_traversal, await call.body(), strict=self._strict_json)
-        nodes = self._questions.traverse(
+        nodes = self._graph_search.traverse(
             body.start,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
             edges=None if body.edge_type is msgspec.UNSET else body.edge_type,
@@ -119,13 +119,13 @@ class GraphHandlers:
             limit=None if body.limit is msgspec.UNSET else body.limit,
             ids=body.ids is True,
         )
-        return Answer(200, _encode(models.GraphNodes(nodes=await call.while_wanted(nodes))))
+        return Response(200, _encode(models.GraphNodes(nodes=await call.cancel_on_disconnect(nodes))))
 
-    async def paths(self, call: Call) -> Answer:
-        """Answer the best paths between two entities."""
+    async def paths(self, call: Call) -> Response:
+        """Return the shortest paths between two entities."""
         call.query()
         body = decode_body(_search, await call.body(), strict=self._strict_json)
-        paths = self._questions.shortest_paths(
+        paths = self._graph_search.shortest_paths(
             body.start,
             body.target,
             namespace=_NAMESPACE if body.namespace is msgspec.UNSET else body.namespace,
@@ -134,16 +134,16 @@ class GraphHandlers:
             weight=None if body.weight is msgspec.UNSET else body.weight,
             limit=1 if body.k is msgspec.UNSET else body.k,
         )
-        return Answer(200, _encode({"paths": await call.while_wanted(paths)}))
+        return Response(200, _encode({"paths": await call.cancel_on_disconnect(paths)}))
 
 
-def _described(graph: Graph) -> models.Graph:
+def _graph_model(graph: Graph) -> models.Graph:
     return models.Graph(
         name=graph.name,
         namespace=graph.namespace,
         edge_definitions=[
-            models.GraphEdges(collection=one.collection, from_=[*one.begins], to=[*one.ends])
-            for one in graph.record.edges
+            models.GraphEdges(collection=edge.collection, from_=[*edge.begins], to=[*edge.ends])
+            for edge in graph.record.edges
         ],
         orphan_collections=[*graph.record.orphans],
         created_at=time_of(graph.record.created_ms),

@@ -1,4 +1,4 @@
-"""POST /imports and its kin."""
+"""The /imports endpoints: upload a file in parts, preview it and load it."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from typing import Literal, TypeVar
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.imports import Command, GetStatus, Imports, ListRejects, StartImport, StopImport, UploadPart
@@ -46,68 +46,72 @@ class ImportHandlers:
             "listImportRejects": self.rejects,
         }
 
-    async def create(self, call: Call) -> Answer:
-        """Make an import."""
+    async def create(self, call: Call) -> Response:
+        """Create an import."""
         request = await self._body(call, _to_create)
         if not request.size:
             raise ThemisServerError(ErrorCode.INVALID_BODY, f"{request.file_name} is empty", pointer="/size")
-        return Answer(201, msgspec.json.encode(await self._imports.create(request.file_name, request.size)))
+        return Response(201, msgspec.json.encode(await self._imports.create(request.file_name, request.size)))
 
-    async def get(self, call: Call) -> Answer:
-        """Tell how far it is."""
+    async def get(self, call: Call) -> Response:
+        """Return an import's status, optionally long-polling."""
         wait_s, began_s = int(call.query()["max_wait_ms"]) / 1000, perf_counter()
-        answer = await self._ask(call, GetStatus(wait_s))
-        answer.waited_s = min(perf_counter() - began_s, wait_s)
-        return answer
+        response = await self._execute(call, GetStatus(wait_s))
+        response.waited_s = min(perf_counter() - began_s, wait_s)
+        return response
 
-    async def delete(self, call: Call) -> Answer:
-        """Delete it."""
+    async def delete(self, call: Call) -> Response:
+        """Delete an import."""
         call.query()
-        return await self._ask(call, StopImport(deletes=True))
+        return await self._execute(call, StopImport(deletes=True))
 
-    async def send_part(self, call: Call) -> Answer:
-        """Keep a part of its file."""
-        return await self._ask(call, UploadPart(await self._body(call, _part)))
+    async def send_part(self, call: Call) -> Response:
+        """Store a part of the file."""
+        return await self._execute(call, UploadPart(await self._body(call, _part)))
 
-    async def preview(self, call: Call) -> Answer:
-        """Begin a preview."""
+    async def preview(self, call: Call) -> Response:
+        """Start a preview."""
         request = await self._body(call, _to_preview)
-        return await self._ask(call, StartImport(_checked(request.options)), 202)
+        return await self._execute(call, StartImport(_validate_options(request.options)), 202)
 
-    async def start(self, call: Call) -> Answer:
-        """Begin to store its rows."""
+    async def start(self, call: Call) -> Response:
+        """Start loading the rows."""
         request = await self._body(call, _to_start)
-        wish = StartImport(_checked(request.options), or_default(request.namespace, "default"), request.collection)
-        return await self._ask(call, wish, 202)
+        command = StartImport(
+            _validate_options(request.options), or_default(request.namespace, "default"), request.collection
+        )
+        return await self._execute(call, command, 202)
 
-    async def cancel(self, call: Call) -> Answer:
-        """Stop what it does."""
+    async def cancel(self, call: Call) -> Response:
+        """Cancel the running preview or load."""
         call.query()
-        return await self._ask(call, StopImport(deletes=False))
+        return await self._execute(call, StopImport(deletes=False))
 
-    async def rejects(self, call: Call) -> Answer:
-        """List the rows that it has not stored."""
+    async def rejects(self, call: Call) -> Response:
+        """List the rejected rows."""
         query = call.query()
-        return await self._ask(call, ListRejects(str(query.get("cursor", "0")), int(query["limit"])))
+        return await self._execute(call, ListRejects(str(query.get("cursor", "0")), int(query["limit"])))
 
     async def _body(self, call: Call, decoder: msgspec.json.Decoder[T]) -> T:
         call.query()
         return decode_body(decoder, await call.body(), strict=self._strict_json)
 
-    async def _ask(self, call: Call, wish: Command, status: int = 200) -> Answer:
+    async def _execute(self, call: Call, command: Command, status: int = 200) -> Response:
         (import_id,) = call.path_values()
-        return Answer(status, await self._imports.execute(import_id, wish))
+        return Response(status, await self._imports.execute(import_id, command))
 
 
-def _checked(sent: models.ImportSettings | msgspec.UnsetType) -> models.ImportSettings:
-    """Return options of which also that holds which their schema cannot say."""
+def _validate_options(sent: models.ImportSettings | msgspec.UnsetType) -> models.ImportSettings:
+    """Validate the constraints on options that their JSON Schema cannot express."""
     options = or_default(sent, models.ImportSettings())
     if (options.edge_from is msgspec.UNSET) != (options.edge_to is msgspec.UNSET):
-        raise ThemisServerError(ErrorCode.INVALID_BODY, "edge_from and edge_to go together", pointer="/options")
+        raise ThemisServerError(
+            ErrorCode.INVALID_BODY, "edge_from and edge_to must be given together", pointer="/options"
+        )
     try:
         types = _types.decode(or_default(options.types, msgspec.Raw(b"{}")))
     except (msgspec.MsgspecError, UnicodeDecodeError):
-        detail = "types says of columns that they are text, number, fraction, boolean, date or json"
+        detail = "types must map column names to text, number, fraction, boolean, date or json"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/options/types") from None
-    # Written anew: an order is one line, and is compared with the one before.
+    # Re-encode canonically: a task must be a single line, and is compared with the previous one.
     return msgspec.structs.replace(options, types=msgspec.Raw(msgspec.json.encode(types, order="sorted")))

@@ -1,4 +1,4 @@
-"""The indexes of collections: create, list, get, drop."""
+"""Secondary index endpoints: create, list, get, drop and verify."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.catalogue import once, time_of
+from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.index_verifier import IndexVerifier
@@ -33,7 +33,7 @@ _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)
 _NAME_MAX: Final = 63
 _HASH_BYTES: Final = 4
-_PLACE_MAX: Final = 2
+_GEO_FIELDS_MAX: Final = 2
 _UNNAMEABLE: Final = re.compile(r"[^A-Za-z0-9_]+")
 
 
@@ -44,7 +44,7 @@ class IndexHandlers:
         self,
         gateway: Gateway,
         changes: CatalogChanges,
-        verifying: IndexVerifier,
+        verifier: IndexVerifier,
         clock: Clock,
         *,
         strict_json: bool,
@@ -52,7 +52,7 @@ class IndexHandlers:
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
-        self._verifying = verifying
+        self._verifier = verifier
         self._clock = clock
         self._strict_json = strict_json
 
@@ -66,42 +66,42 @@ class IndexHandlers:
             "verifyIndex": self.verify_index,
         }
 
-    async def list_indexes(self, call: Call) -> Answer:
+    async def list_indexes(self, call: Call) -> Response:
         """List the indexes of a collection."""
         call.query()
         handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
         collection = handle.collection
-        built = await self._gateway.scanner.index_progress(handle)
+        progress = await self._gateway.scanner.index_progress(handle)
         found = indexes.indexes_of(self._catalog, collection)
-        return Answer(200, _encode(models.IndexList(items=[_described(index, built) for index in found])))
+        return Response(200, _encode(models.IndexList(items=[_index_model(index, progress) for index in found])))
 
-    async def create_index(self, call: Call) -> Answer:
-        """Create an index, or answer the one that is the same."""
+    async def create_index(self, call: Call) -> Response:
+        """Create an index, or return an identical one that exists."""
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
         body = decode_body(_create, raw, strict=self._strict_json)
-        fields = _checked(body.fields)
+        fields = _validate_fields(body.fields)
         if body.unique is True:
             raise ThemisServerError(
-                ErrorCode.INVALID_BODY, "there are no unique indexes yet; keys are unique", pointer="/unique"
+                ErrorCode.INVALID_BODY, "unique indexes are not supported yet; only keys are unique", pointer="/unique"
             )
         kind = "persistent" if body.type is msgspec.UNSET else body.type
         expires = kind == TTL
         _check_expiry(fields, body.expire_after_s, expires=expires)
-        if kind == GEO and (len(fields) > _PLACE_MAX or _has_star(fields)):
+        if kind == GEO and (len(fields) > _GEO_FIELDS_MAX or _has_star(fields)):
             raise ThemisServerError(
                 ErrorCode.INVALID_BODY,
-                "an index of type geo has one field with a shape, or two: a latitude and a longitude",
+                "an index of type geo needs one field with a geometry, or two: a latitude and a longitude",
                 pointer="/fields",
             )
-        stored = () if body.stored is msgspec.UNSET else _checked_stored(body.stored, kind)
+        stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
         self._gateway.require(Feature.INDEXES)
 
-        async def create(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
-            wanted = IndexRecord(
+            requested = IndexRecord(
                 number=0,
                 name=_name_of(fields) if body.name is msgspec.UNSET else body.name,
                 type=kind,
@@ -111,47 +111,50 @@ class IndexHandlers:
                 expire_after_s=0 if body.expire_after_s is msgspec.UNSET else body.expire_after_s,
                 stored=stored,
             )
-            there = indexes.find_identical(self._catalog, collection, wanted)
-            if there is not None:
-                return 202, _encode(_described(there, await self._gateway.scanner.index_progress(handle)))
-            made = await indexes.create(
-                self._catalog, collection, wanted, lambda index: remembered((202, _encode(_described(index, {}))))
+            existing = indexes.find_identical(self._catalog, collection, requested)
+            if existing is not None:
+                return 202, _encode(_index_model(existing, await self._gateway.scanner.index_progress(handle)))
+            created = await indexes.create(
+                self._catalog,
+                collection,
+                requested,
+                lambda index: record_outcome((202, _encode(_index_model(index, {})))),
             )
-            return 202, _encode(_described(made, {}))
+            return 202, _encode(_index_model(created, {}))
 
-        return await once(self._changes, call, raw, create)
+        return await run_idempotent(self._changes, call, raw, create)
 
-    async def get_index(self, call: Call) -> Answer:
+    async def get_index(self, call: Call) -> Response:
         """Describe an index."""
         call.query()
         namespace, name, index = call.path_values()
         handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
         collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
-        return Answer(200, _encode(_described(found, await self._gateway.scanner.index_progress(handle))))
+        return Response(200, _encode(_index_model(found, await self._gateway.scanner.index_progress(handle))))
 
-    async def drop_index(self, call: Call) -> Answer:
+    async def drop_index(self, call: Call) -> Response:
         """Drop an index."""
         call.query()
         namespace, name, index = call.path_values()
 
-        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
-            answer = (200, _encode(models.Dropped(dropped=index)))
+        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            outcome = (200, _encode(models.Dropped(dropped=index)))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
-            await indexes.drop(self._catalog, collection, index, remembered(answer))
-            return answer
+            await indexes.drop(self._catalog, collection, index, record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"", drop)
+        return await run_idempotent(self._changes, call, b"", drop)
 
-    async def verify_index(self, call: Call) -> Answer:
+    async def verify_index(self, call: Call) -> Response:
         """Compare an index with the documents on all nodes."""
         call.query()
         namespace, name, text = call.path_values()
         handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE)
         collection = handle.collection
         index = indexes.get_index(self._catalog, collection, text)
-        answers = await call.while_wanted(self._verifying.verify(collection.id, index.number))
+        reports = await call.cancel_on_disconnect(self._verifier.verify(collection.id, index.number))
         nodes = [
             models.IndexOnNode(
                 node_id=node_id,
@@ -162,23 +165,23 @@ class IndexHandlers:
                 surplus=found.surplus,
                 urns=[f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids],
             )
-            for node_id, found in answers.items()
+            for node_id, found in reports.items()
             if found is not None
         ]
-        return Answer(
+        return Response(
             200,
             _encode(
                 models.IndexVerified(
                     sound=not any(node.lacking or node.surplus for node in nodes),
                     nodes=nodes,
-                    missing=[node_id for node_id, found in answers.items() if found is None],
+                    missing=[node_id for node_id, found in reports.items() if found is None],
                 )
             ),
         )
 
 
-def _checked(fields: Sequence[str]) -> tuple[str, ...]:
-    """Return the fields of an index; raises invalid_body, which says what is wrong."""
+def _validate_fields(fields: Sequence[str]) -> tuple[str, ...]:
+    """Validate the fields of an index; raises invalid_body."""
     check_count(fields, "/fields", FIELDS_MAX)
     stars = 0
     for at, text in enumerate(fields):
@@ -187,14 +190,14 @@ def _checked(fields: Sequence[str]) -> tuple[str, ...]:
         except InvalidField as problem:
             raise ThemisServerError(ErrorCode.INVALID_BODY, str(problem), pointer=f"/fields/{at}") from None
         if text in fields[:at]:
-            raise ThemisServerError(ErrorCode.INVALID_BODY, f"{text} is there twice", pointer=f"/fields/{at}")
+            raise ThemisServerError(ErrorCode.INVALID_BODY, f"{text} is listed twice", pointer=f"/fields/{at}")
     if stars > 1:
         raise ThemisServerError(ErrorCode.INVALID_BODY, "one field at most may have [*]", pointer="/fields")
     return tuple(fields)
 
 
-def _checked_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
-    """Return the attributes that entries are to carry; raises invalid_body."""
+def _validate_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
+    """Validate the attributes to store in index entries; raises invalid_body."""
     check_count(names, "/stored", FIELDS_MAX)
     if kind == GEO:
         raise ThemisServerError(ErrorCode.INVALID_BODY, "an index of type geo stores no values", pointer="/stored")
@@ -202,7 +205,7 @@ def _checked_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
         with suppress(InvalidField):
             if parse_field(name).names == (name,):
                 continue
-        detail = "stored names attributes at the top of a document: no paths, nor _key, _id or _rev"
+        detail = "stored must list top-level attributes: no paths, and not _key, _id or _rev"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/stored/{at}")
     return tuple(dict.fromkeys(names))
 
@@ -210,11 +213,11 @@ def _checked_stored(names: Sequence[str], kind: str) -> tuple[str, ...]:
 def _check_expiry(fields: Sequence[str], after_s: int | msgspec.UnsetType, *, expires: bool) -> None:
     if expires and (len(fields) > 1 or _has_star(fields)):
         raise ThemisServerError(
-            ErrorCode.INVALID_BODY, "an index of type ttl has one field, a moment", pointer="/fields"
+            ErrorCode.INVALID_BODY, "an index of type ttl needs exactly one field, a timestamp", pointer="/fields"
         )
     if not expires and after_s is not msgspec.UNSET:
         raise ThemisServerError(
-            ErrorCode.INVALID_BODY, "only documents in an index of type ttl expire", pointer="/expire_after_s"
+            ErrorCode.INVALID_BODY, "expire_after_s applies only to an index of type ttl", pointer="/expire_after_s"
         )
 
 
@@ -223,7 +226,7 @@ def _has_star(fields: Sequence[str]) -> bool:
 
 
 def _name_of(fields: Sequence[str]) -> str:
-    """Return a name made of the fields; one that is too long or says too little ends with a hash of them."""
+    """Derive an index name from its fields; a hash is appended if it would be too long or lose information."""
     name = "_".join([_UNNAMEABLE.sub("_", field).strip("_") for field in fields])
     if 0 < len(name) <= _NAME_MAX and all(map(str.isascii, fields)):
         return name
@@ -231,16 +234,16 @@ def _name_of(fields: Sequence[str]) -> str:
     return f"{name[: _NAME_MAX - len(digest) - 1] or 'index'}_{digest}"
 
 
-def _described(index: IndexRecord, built: Mapping[int, float]) -> models.Index:
-    part = built.get(index.number, 0.0)
+def _index_model(index: IndexRecord, progress: Mapping[int, float]) -> models.Index:
+    fraction = progress.get(index.number, 0.0)
     return models.Index(
         name=index.name,
         type=index.type,  # type: ignore[arg-type]
         fields=list(index.fields),
         sparse=index.sparse,
         stored=list(index.stored) or None,
-        state="ready" if part == 1 else "building",
-        progress=round(part, 4) if part < 1 else 1.0,
+        state="ready" if fraction == 1 else "building",
+        progress=round(fraction, 4) if fraction < 1 else 1.0,
         expire_after_s=index.expire_after_s if index.type == TTL else None,
         created_at=time_of(index.created_ms),
     )

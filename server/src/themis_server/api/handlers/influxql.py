@@ -9,9 +9,9 @@ from urllib.parse import parse_qsl
 
 import orjson
 
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.handlers.agents import check_database, for_influxdb
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -34,11 +34,11 @@ class InfluxqlHandlers:
         """Return operationId -> handler."""
         return {"showInfluxdbDatabases": self.show, "runInfluxdbStatement": self.run}
 
-    async def show(self, call: Call) -> Answer:
-        """Answer a statement that changes nothing."""
+    async def show(self, call: Call) -> Response:
+        """Run a read-only statement."""
         return await self._show(_trimmed(str(call.query().get("q", ""))))
 
-    async def run(self, call: Call) -> Answer:
+    async def run(self, call: Call) -> Response:
         """Run the statement in the form or in the URL."""
         query = call.query()
         form = dict(parse_qsl((await call.body()).decode(errors="replace")))
@@ -55,20 +55,20 @@ class InfluxqlHandlers:
         except ThemisServerError as error:
             if error.code != ErrorCode.NAMESPACE_EXISTS:  # another agent was faster
                 raise
-        return Answer(200, b'{"results":[{"statement_id":0}]}')
+        return Response(200, b'{"results":[{"statement_id":0}]}')
 
-    async def _show(self, statement: str) -> Answer:
+    async def _show(self, statement: str) -> Response:
         if not _SHOW.fullmatch(statement):
             detail = (
-                f"{statement[:80]!r} is not supported: of InfluxQL there are only SHOW DATABASES and, by POST and "
-                "without WITH, CREATE DATABASE; query points by /timeseries/query or AQL, and set "
-                "points_retention_days of a collection for a retention"
+                f"{statement[:80]!r} is not supported: the only InfluxQL statements are SHOW DATABASES and, by POST "
+                "and without WITH, CREATE DATABASE; query points with /timeseries/query or AQL, and set a "
+                "collection's points_retention_days for retention"
             )
             raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="q"))
         await self._freshness.confirm_all()
         names = [[name] for name in sorted(self._freshness.catalog.namespaces)]
         series = {"name": "databases", "columns": ["name"], "values": names}
-        return Answer(200, orjson.dumps({"results": [{"statement_id": 0, "series": [series]}]}))
+        return Response(200, orjson.dumps({"results": [{"statement_id": 0, "series": [series]}]}))
 
 
 def _trimmed(statement: str) -> str:

@@ -1,4 +1,4 @@
-"""Queries: POST /query/aql and its kin."""
+"""AQL endpoints: run and explain queries, fetch from cursors, list and stop running queries."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from typing import Final, TypeVar
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
-from themis_server.api.asking import Asking
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
+from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
@@ -25,24 +25,22 @@ T = TypeVar("T")
 _MS_PER_S: Final = 1000
 
 _encode = msgspec.json.Encoder().encode
-_following = msgspec.json.Decoder(models.QueryNext)
+_next_request = msgspec.json.Decoder(models.QueryNext)
 
 
 class QueryHandlers:
     """Serves queries."""
 
-    def __init__(
-        self, here: QueryManager, everywhere: ClusterQueries, settings: Settings, *, strict_json: bool
-    ) -> None:
-        self._here = here
-        self._everywhere = everywhere
-        self._asking = Asking(settings, here.statements, strict_json=strict_json)
+    def __init__(self, local: QueryManager, cluster: ClusterQueries, settings: Settings, *, strict_json: bool) -> None:
+        self._local = local
+        self._cluster = cluster
+        self._parser = QueryRequestParser(settings, local.statements, strict_json=strict_json)
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
         return {
-            "queryAql": self.ask,
+            "queryAql": self.run,
             "queryNext": self.next,
             "queryClose": self.close,
             "queryExplain": self.explain,
@@ -52,81 +50,81 @@ class QueryHandlers:
             "queryLanguage": self.language,
         }
 
-    async def ask(self, call: Call) -> Answer:
-        """Run a query, and answer its first rows."""
+    async def run(self, call: Call) -> Response:
+        """Run a query and return its first batch of rows."""
         call.query()
         raw, token = await call.body(), call.header_list(session.HEADER)
         key = call.idempotency_key()
-        asked, first = self._asking.asked(raw, token), None
+        request, first = self._parser.parse(raw, token), None
         if key is None:
-            first = self._here.try_inline(asked)
+            first = self._local.try_inline(request)
         else:
-            asked = msgspec.structs.replace(asked, idempotency_key=key)
+            request = msgspec.structs.replace(request, idempotency_key=key)
         if first is None:
-            with call.holding(raw):
-                first = await call.while_wanted(self._here.run(asked))
+            with call.reserve_body(raw):
+                first = await call.cancel_on_disconnect(self._local.run(request))
         head = f"{session.HEADER}: {first.session}\r\n" if first.session else ""
         if first.is_replay:
             head += "Idempotency-Replayed: true\r\n"
-        return Answer(200, first.body, head)
+        return Response(200, first.body, head)
 
-    async def next(self, call: Call) -> Answer:
-        """Answer the rows that a cursor leads to."""
+    async def next(self, call: Call) -> Response:
+        """Return the next batch of a cursor."""
         call.query()
         (cursor,) = call.path_values()
         raw = await call.body()
-        wanted = decode_body(_following, raw, strict=self._strict_json) if raw else models.QueryNext()
-        after, rows_max = _or(wanted.after, None), _or(wanted.batch_size, None)
-        return Answer(200, await call.while_wanted(self._everywhere.next(cursor, after, rows_max)))
+        body = decode_body(_next_request, raw, strict=self._strict_json) if raw else models.QueryNext()
+        after, rows_max = _or(body.after, None), _or(body.batch_size, None)
+        return Response(200, await call.cancel_on_disconnect(self._cluster.next(cursor, after, rows_max)))
 
-    async def close(self, call: Call) -> Answer:
-        """End the query of a cursor."""
+    async def close(self, call: Call) -> Response:
+        """Close a cursor and end its query."""
         call.query()
         (cursor,) = call.path_values()
-        closed = await self._everywhere.close(cursor)
-        return Answer(200, _encode(models.QueryStopped(query_id=closed.query_id, stopped=closed.stopped)))
+        closed = await self._cluster.close(cursor)
+        return Response(200, _encode(models.QueryStopped(query_id=closed.query_id, stopped=closed.stopped)))
 
-    async def explain(self, call: Call) -> Answer:
-        """Say how a query would be carried out."""
+    async def explain(self, call: Call) -> Response:
+        """Return the execution plan of a query."""
         call.query()
         raw = await call.body()
-        asked = self._asking.read(raw, call.header_list(session.HEADER), explains=True)
-        with call.holding(raw):
-            return Answer(200, (await call.while_wanted(self._here.run(asked))).body)
+        request = self._parser.parse_uncached(raw, call.header_list(session.HEADER), explain=True)
+        with call.reserve_body(raw):
+            return Response(200, (await call.cancel_on_disconnect(self._local.run(request))).body)
 
-    # Operating
+    # Monitoring
 
-    async def running(self, call: Call) -> Answer:
-        """List the queries that run."""
+    async def running(self, call: Call) -> Response:
+        """List the running queries."""
         call.query()
-        return _listed(await self._everywhere.running())
+        return _list_response(await self._cluster.running())
 
-    async def slow(self, call: Call) -> Answer:
-        """List the latest queries that took long."""
+    async def slow(self, call: Call) -> Response:
+        """List recent slow queries."""
         call.query()
-        return _listed(await self._everywhere.slow())
+        return _list_response(await self._cluster.slow())
 
-    async def stop(self, call: Call) -> Answer:
+    async def stop(self, call: Call) -> Response:
         """Stop a query."""
         call.query()
         (query_id,) = call.path_values()
-        stopped = await self._everywhere.stop(query_id)
-        return Answer(200, _encode(models.QueryStopped(query_id=query_id, stopped=stopped.stopped)))
+        stopped = await self._cluster.stop(query_id)
+        return Response(200, _encode(models.QueryStopped(query_id=query_id, stopped=stopped.stopped)))
 
-    async def language(self, call: Call) -> Answer:
-        """Answer the words of the language."""
+    async def language(self, call: Call) -> Response:
+        """Return the description of the query language."""
         call.query()
-        return Answer(200, await self._here.language())
+        return Response(200, await self._local.language())
 
 
 def _or(given: T | msgspec.UnsetType, default: T) -> T:
-    """Return what was given, or what holds without it."""
+    """Return `given`, or `default` if it is unset."""
     return default if isinstance(given, msgspec.UnsetType) else given
 
 
-def _listed(everyone: QueryListing) -> Answer:
-    items = [_info(query) for query in everyone.queries]
-    return Answer(200, _encode(models.QueryList(items=items, missing=everyone.missing)))
+def _list_response(listing: QueryListing) -> Response:
+    items = [_info(query) for query in listing.queries]
+    return Response(200, _encode(models.QueryList(items=items, missing=listing.missing)))
 
 
 def _info(query: QueryInfo) -> models.QueryInfo:

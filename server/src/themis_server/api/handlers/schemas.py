@@ -1,4 +1,4 @@
-"""The schema of a collection: get, set, drop."""
+"""Collection schema endpoints: get, set and drop."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ import msgspec
 import orjson
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.catalogue import once, time_of
+from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_integers, decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -31,9 +31,9 @@ from themis_server.schema.validator import is_usable_by_0_3
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _CHECKS_MAX: Final = 64
-_LATER: Final = {
-    "unique": "unique attributes need transactions over shards, which are not there yet; a primary key is there once",
-    "references": "references need transactions over shards, which are not there yet",
+_UNSUPPORTED: Final = {
+    "unique": "unique attributes need cross-shard transactions, which are not supported yet; a primary key is unique",
+    "references": "references need cross-shard transactions, which are not supported yet",
 }
 
 
@@ -58,16 +58,16 @@ class SchemaHandlers:
         """Return operationId -> handler."""
         return {"getSchema": self.get, "setSchema": self.set, "dropSchema": self.drop}
 
-    async def get(self, call: Call) -> Answer:
+    async def get(self, call: Call) -> Response:
         """Describe the schema of a collection."""
         call.query()
         handle = await self._gateway.resolve(QualifiedName(*call.path_values()), Action.DESCRIBE)
         collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
-        return Answer(200, _encode(_described(schema, await self._gateway.schemas.status(collection))))
+        return Response(200, _encode(_schema_model(schema, await self._gateway.schemas.status(collection))))
 
-    async def set(self, call: Call) -> Answer:
-        """Set the schema of a collection, and answer when every shard goes by it."""
+    async def set(self, call: Call) -> Response:
+        """Set the schema of a collection, and return once every shard enforces it."""
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
@@ -76,48 +76,49 @@ class SchemaHandlers:
         if not is_usable_by_0_3(record.schema or {}):
             self._gateway.require(Feature.SCHEMA_SYNTAX)
 
-        async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
             if collection.record.model == SERIES_MODEL:
                 raise ThemisServerError(
-                    ErrorCode.COLLECTION_MODEL_MISMATCH, "a collection of time series makes its documents itself"
+                    ErrorCode.COLLECTION_MODEL_MISMATCH,
+                    "a time series collection cannot have a schema: it generates its own documents",
                 )
-            answer = 200, _encode(_described(Schema(record, 0), SchemaStatus(True, False, 0, ())))
-            await self._catalog.set_schema(collection, record, remembered(answer))
-            return answer
+            outcome = 200, _encode(_schema_model(Schema(record, 0), SchemaStatus(True, False, 0, ())))
+            await self._catalog.set_schema(collection, record, record_outcome(outcome))
+            return outcome
 
-        answer = await once(self._changes, call, raw, change)
-        # Outside of what is done once: a retry has to wait for the shards as well.
+        response = await run_idempotent(self._changes, call, raw, change)
+        # Outside the idempotent part: a retry must also wait for the shards.
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
         await self._gateway.schemas.wait_until_active(altered.collection)
-        return answer
+        return response
 
-    async def drop(self, call: Call) -> Answer:
+    async def drop(self, call: Call) -> Response:
         """Drop the schema of a collection."""
         call.query()
         namespace, name = call.path_values()
 
-        async def change(remembered: ResponseRecorder) -> tuple[int, bytes]:
-            answer = 200, _encode(models.Dropped(dropped=name))
+        async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+            outcome = 200, _encode(models.Dropped(dropped=name))
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER)
             collection = handle.collection
             schemas.require_schema(name, collection.schema)
-            await self._catalog.set_schema(collection, SchemaRecord(), remembered(answer))
-            return answer
+            await self._catalog.set_schema(collection, SchemaRecord(), record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"", change)
+        return await run_idempotent(self._changes, call, b"", change)
 
     def _record(self, raw: bytes) -> SchemaRecord:
-        """Return what is to be stored; raises invalid_body, which says what is wrong."""
-        _refuse_what_comes_later(raw)
+        """Parse and validate a schema change; raises invalid_body."""
+        _reject_unsupported(raw)
         body = decode_body(_change, raw, strict=self._strict_json)
         check_integers(raw)
         record = SchemaRecord(
             schema=_object(body.schema, "schema"),
             primary_key=() if body.primary_key is msgspec.UNSET else _key(body.primary_key),
-            checks=_texts(body.checks, "checks"),
-            generated=_texts(body.generated, "generated", (NOW, UUID)),
+            checks=_string_map(body.checks, "checks"),
+            generated=_string_map(body.generated, "generated", (NOW, UUID)),
             created_ms=self._clock.unix_ms(),
             asserts_formats=False,
         )
@@ -128,52 +129,55 @@ class SchemaHandlers:
         return record
 
 
-def _refuse_what_comes_later(raw: bytes) -> None:
+def _reject_unsupported(raw: bytes) -> None:
     try:
         body = orjson.loads(raw)
     except orjson.JSONDecodeError:
-        return  # the typed decoder says where it is wrong
-    for name, why in _LATER.items():
+        return  # the typed decoder reports the position
+    for name, detail in _UNSUPPORTED.items():
         if isinstance(body, dict) and name in body:
-            raise _invalid(why, f"/{name}")
+            raise _invalid(detail, f"/{name}")
 
 
 def _key(fields: Sequence[str]) -> tuple[str, ...]:
     for at, field in enumerate(fields):
         if field in fields[:at]:
-            raise _invalid(f"{field} is there twice", f"/primary_key/{at}")
+            raise _invalid(f"{field} is listed twice", f"/primary_key/{at}")
         if field in ("_key", "_id", "_rev"):
-            raise _invalid(f"{field} is made of the primary key, and cannot be part of it", f"/primary_key/{at}")
+            raise _invalid(f"{field} is derived from the primary key and cannot be part of it", f"/primary_key/{at}")
     return tuple(fields)
 
 
 def _object(raw: msgspec.Raw | msgspec.UnsetType, what: str) -> dict[str, Any]:
     found = {} if isinstance(raw, msgspec.UnsetType) else orjson.loads(bytes(raw))
     if not isinstance(found, dict):
-        raise _invalid("it is an object", f"/{what}")
+        raise _invalid(f"{what} must be an object", f"/{what}")
     return found
 
 
-def _texts(raw: msgspec.Raw | msgspec.UnsetType, what: str, allowed: Sequence[str] = ()) -> dict[str, str]:
+def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str, allowed: Sequence[str] = ()) -> dict[str, str]:
     values = _object(raw, what)
     if len(values) > _CHECKS_MAX:
-        raise _invalid(f"there are at most {_CHECKS_MAX} {what}", f"/{what}")
+        raise _invalid(f"at most {_CHECKS_MAX} {what} are allowed", f"/{what}")
     for name, value in values.items():
         if not isinstance(value, str) or (allowed and value not in allowed):
-            raise _invalid(f"it is one of {', '.join(allowed)}" if allowed else "it is a text", f"/{what}/{name}")
+            raise _invalid(
+                f"the value must be one of {', '.join(allowed)}" if allowed else "the value must be a string",
+                f"/{what}/{name}",
+            )
     return values
 
 
-def _invalid(why: str, pointer: str) -> ThemisServerError:
-    return ThemisServerError(ErrorCode.INVALID_BODY, why, pointer=pointer)
+def _invalid(detail: str, pointer: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 
-def _described(schema: Schema, standing: SchemaStatus) -> models.CollectionSchema:
+def _schema_model(schema: Schema, status: SchemaStatus) -> models.CollectionSchema:
     record = schema.record
-    state = "violated" if standing.violations else "valid"
-    if not standing.is_active:
+    state = "violated" if status.violations else "valid"
+    if not status.is_active:
         state = "beginning"
-    elif not standing.is_checked:
+    elif not status.is_checked:
         state = "checking"
     return models.CollectionSchema(
         schema=msgspec.Raw(_encode(record.schema)),
@@ -181,7 +185,7 @@ def _described(schema: Schema, standing: SchemaStatus) -> models.CollectionSchem
         checks=msgspec.Raw(_encode(record.checks)),
         generated=msgspec.Raw(_encode(record.generated)),
         state=state,  # type: ignore[arg-type]
-        violations=standing.violations,
-        violating=list(standing.first),
+        violations=status.violations,
+        violating=list(status.first),
         created_at=time_of(record.created_ms),
     )

@@ -1,4 +1,4 @@
-"""Topology, version, health, metrics and the spec itself."""
+"""System endpoints: topology, version, health, metrics and the OpenAPI document."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ import msgspec
 from themis_server import __version__
 from themis_server._generated import models
 from themis_server._generated.operations import API_VERSION
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import matches_etag
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.cluster_health import ClusterHealth
@@ -42,7 +42,7 @@ _encode = msgspec.json.Encoder().encode
 
 
 class SystemHandlers:
-    """Serves what clients and operators ask about the node."""
+    """Handlers for the system endpoints."""
 
     def __init__(
         self,
@@ -68,29 +68,29 @@ class SystemHandlers:
             "getOpenapi": self.openapi,
         }
 
-    async def topology(self, call: Call) -> Answer:
-        """Answer the topology; with after_epoch wait for a newer one."""
+    async def topology(self, call: Call) -> Response:
+        """Return the topology; with after_epoch, long-poll for a newer one."""
         query = call.query()
         after_epoch, wait_ms = query.get("after_epoch"), query.get("wait_ms", 0)
         assert isinstance(wait_ms, int)
         if isinstance(after_epoch, int):
             began_s = perf_counter()
             newer = await self._topology.wait_newer(after_epoch, wait_ms / 1000)
-            answer = self._changed_topology(call) if newer else Answer(304, head=_etag_head(self._etag()))
-            answer.waited_s = perf_counter() - began_s
-            return answer
+            response = self._changed_topology(call) if newer else Response(304, head=_etag_headers(self._etag()))
+            response.waited_s = perf_counter() - began_s
+            return response
         return self._changed_topology(call)
 
-    def _changed_topology(self, call: Call) -> Answer:
-        # The tag first: a leader that moves meanwhile is then in the body and not in the tag, and is told again.
+    def _changed_topology(self, call: Call) -> Response:
+        # Compute the ETag first: a concurrent leader change is then in the body but not the tag, and is sent again.
         etag = self._etag()
         condition = call.header_list("If-None-Match")
         if condition is not None and matches_etag(condition, etag):
-            return Answer(304, head=_etag_head(etag))
-        return Answer(200, _encode(self._wire(self._topology.current)), _etag_head(etag))
+            return Response(304, head=_etag_headers(etag))
+        return Response(200, _encode(self._wire(self._topology.current)), _etag_headers(etag))
 
     def _etag(self) -> str:
-        # Leaders, their terms and health move without a new epoch, so they are part of what the tag stands for.
+        # Leaders, terms and health change without a new epoch, so they are part of the ETag.
         topology = self._topology.current
         leaders = [self._standing.leader(shard.group) for shard in topology.shards]
         parts = ["-" if leader is None else f"{leader.node_id}:{leader.term}" for leader in leaders]
@@ -124,44 +124,44 @@ class SystemHandlers:
             shard_id=shard.shard_id,
             leader=None if leader is None else leader.node_id,
             leader_term=None if leader is None else leader.term,
-            replicas=[models.Replica(node_id=place.node_id, role=place.role) for place in shard.replicas],
+            replicas=[models.Replica(node_id=replica.node_id, role=replica.role) for replica in shard.replicas],
         )
 
-    async def version(self, call: Call) -> Answer:
-        """Answer the versions of server and API."""
+    async def version(self, call: Call) -> Response:
+        """Return the server and API versions."""
         call.query()
         names = ["names"] if is_enabled(Feature.NAMES, self._topology.current) else []
         features = [*FEATURES, *names]
-        return Answer(200, _encode(models.VersionInfo(server=__version__, api=API_VERSION, features=features)))
+        return Response(200, _encode(models.VersionInfo(server=__version__, api=API_VERSION, features=features)))
 
-    async def live(self, call: Call) -> Answer:
-        """Answer that the process runs."""
+    async def live(self, call: Call) -> Response:
+        """Liveness probe: the process is running."""
         call.query()
-        return self._well()
+        return self._healthy()
 
-    async def ready(self, call: Call) -> Answer:
-        """Answer whether the node takes requests."""
+    async def ready(self, call: Call) -> Response:
+        """Readiness probe: the node accepts requests."""
         call.query()
-        why = self._why_not_ready()
-        if why == "stopping":
+        reason = self._why_not_ready()
+        if reason == "stopping":
             raise ThemisServerError(ErrorCode.SHUTTING_DOWN, "the node is stopping", retry_after_s=1)
-        if why is not None:
-            raise not_ready(why)
-        return self._well()
+        if reason is not None:
+            raise not_ready(reason)
+        return self._healthy()
 
-    def _well(self) -> Answer:
-        return Answer(200, _encode(models.Health(status="ok", cluster_id=self._topology.current.cluster or None)))
+    def _healthy(self) -> Response:
+        return Response(200, _encode(models.Health(status="ok", cluster_id=self._topology.current.cluster or None)))
 
-    async def metrics(self, call: Call) -> Answer:
-        """Answer the metrics in Prometheus' text format."""
+    async def metrics(self, call: Call) -> Response:
+        """Return the metrics in Prometheus' text format."""
         call.query()
-        return Answer(200, self._instruments.render(), media_type=exposition.CONTENT_TYPE)
+        return Response(200, self._instruments.render(), media_type=exposition.CONTENT_TYPE)
 
-    async def openapi(self, call: Call) -> Answer:
-        """Answer the specification that this server was built from."""
+    async def openapi(self, call: Call) -> Response:
+        """Return the OpenAPI document that this server was built from."""
         call.query()
-        return Answer(200, self._openapi, "Cache-Control: public, max-age=3600\r\n")
+        return Response(200, self._openapi, "Cache-Control: public, max-age=3600\r\n")
 
 
-def _etag_head(etag: str) -> str:
+def _etag_headers(etag: str) -> str:
     return f"ETag: {etag}\r\nCache-Control: private, no-cache\r\n"

@@ -1,4 +1,4 @@
-"""The nearest entities by their vectors."""
+"""The vector search endpoint: nearest neighbors, optionally filtered or combined with full-text search."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import split_urn
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.vector_search import RECALL, TextQuery, VectorSearch
 
@@ -26,33 +26,33 @@ _encode: Final = msgspec.json.Encoder().encode
 _search: Final = msgspec.json.Decoder(models.VectorSearch)
 
 
-class _Filtering(msgspec.Struct):
+class _FilterOnly(msgspec.Struct):
     filter: dict[str, Any] = {}
 
 
-_filtering: Final = msgspec.json.Decoder(_Filtering)
+_filter_decoder: Final = msgspec.json.Decoder(_FilterOnly)
 
 
 class VectorHandlers:
     """Serves searches by vectors."""
 
-    def __init__(self, questions: VectorSearch, *, strict_json: bool) -> None:
-        self._questions = questions
+    def __init__(self, search: VectorSearch, *, strict_json: bool) -> None:
+        self._vector_search = search
         self._strict_json = strict_json
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
         return {"vectorSearch": self.search}
 
-    async def search(self, call: Call) -> Answer:
-        """Answer the nearest entities."""
+    async def search(self, call: Call) -> Response:
+        """Return the nearest entities."""
         call.query()
         raw = await call.body()
         body = decode_body(_search, raw, strict=self._strict_json)
-        where = decode_body(_filtering, raw, strict=False).filter
+        where = decode_body(_filter_decoder, raw, strict=False).filter
         check_integers(raw)
         check_count(body.embedding, "/embedding", _DIMENSION_MAX)
-        found = self._questions.nearest(
+        found = self._vector_search.nearest(
             body.embedding,
             k=_NEAREST if body.k is msgspec.UNSET else body.k,
             where=where,
@@ -61,7 +61,7 @@ class VectorHandlers:
             attribute=_ATTRIBUTE if body.attribute is msgspec.UNSET else body.attribute,
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,
             recall=RECALL if body.recall is msgspec.UNSET else body.recall,
-            words=_words(body),
+            words=_text_query(body),
         )
         results = [
             models.VectorMatch(
@@ -71,12 +71,12 @@ class VectorHandlers:
                 doc=row["doc"],
                 key=row["doc"]["_key"],
             )
-            for row in await call.while_wanted(found)
+            for row in await call.cancel_on_disconnect(found)
         ]
-        return Answer(200, _encode(models.VectorMatches(results=results)))
+        return Response(200, _encode(models.VectorMatches(results=results)))
 
 
-def _words(body: models.VectorSearch) -> TextQuery | None:
+def _text_query(body: models.VectorSearch) -> TextQuery | None:
     if body.text is msgspec.UNSET:
         return None
     return TextQuery(

@@ -25,7 +25,7 @@ _LARGE_BYTES: Final = 256 << 10
 _STATUS_LINES: Final = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
 
 
-class Answer:
+class Response:
     """The response that a handler returns.
 
     `head` holds extra header lines, each ending in CRLF. The caller must ensure that their values contain no control

@@ -56,7 +56,7 @@ _params_decoder: Final = msgspec.json.Decoder(_ParamsOnly)
 _replace: Final = msgspec.structs.replace
 
 
-class Asking:
+class QueryRequestParser:
     """Parses query request bodies and caches their templates."""
 
     def __init__(self, settings: Settings, statements: StatementCache, *, strict_json: bool) -> None:
@@ -64,23 +64,23 @@ class Asking:
         self._strict_json = strict_json
         self._statements = statements
 
-    def asked(self, raw: bytes, token: str | None) -> QueryRequest:
+    def parse(self, raw: bytes, token: str | None) -> QueryRequest:
         """Parse a request body, using the template cache; `token` is the session token, if any.
 
         Raises:
             ThemisServerError: the body or the token is invalid.
         """
         if self._strict_json or len(raw) > _CACHEABLE_BYTES_MAX:
-            return self.read(raw, token)
+            return self.parse_uncached(raw, token)
         try:
             parts = _decode_shallow(raw)
         except _DECODE_ERRORS:
-            return self.read(raw, token)  # reports the precise error, if there is one
+            return self.parse_uncached(raw, token)  # reports the precise error, if there is one
         key = (parts.namespace, parts.batch_size, bytes(parts.options))
         statement = self._statements.get(parts.query)
         template = None if statement is None or statement.template_key != key else statement.template
         if template is None:
-            request = self.read(raw, token)
+            request = self.parse_uncached(raw, token)
             statement = self._statements.get_or_add(parts.query)
             statement.template = _replace(request, params=b"", consistency=request.consistency._replace(session={}))
             statement.template_key = key
@@ -92,12 +92,14 @@ class Asking:
             else _replace(template, params=params, consistency=_with_session(template, token))
         )
 
-    def read(self, raw: bytes, token: str | None, *, explains: bool = False) -> QueryRequest:
+    def parse_uncached(self, raw: bytes, token: str | None, *, explain: bool = False) -> QueryRequest:
         """Like `parse`, without the cache."""
-        return self.of(decode_body(_request_decoder, raw, strict=self._strict_json), raw, token, explains=explains)
+        return self.from_model(
+            decode_body(_request_decoder, raw, strict=self._strict_json), raw, token, explain=explain
+        )
 
-    def of(
-        self, request: models.QueryRequest, raw: bytes, token: str | None, *, explains: bool = False
+    def from_model(
+        self, request: models.QueryRequest, raw: bytes, token: str | None, *, explain: bool = False
     ) -> QueryRequest:
         """Build the `QueryRequest` from the decoded model of the body `raw`."""
         settings = self._settings
@@ -114,7 +116,7 @@ class Asking:
             memory_bytes_max=_or(options.memory_limit, settings.memory_bytes_max),
             idle_ttl_s=_or(options.idle_ttl_s, _IDLE_TTL_S),
             query_id=_or(request.query_id, ""),
-            explain=explains,
+            explain=explain,
             materialize=not _or(options.stream, True) or _or(options.full_count, False),
             count=_or(options.count, False),
             full_count=_or(options.full_count, False),
@@ -122,7 +124,7 @@ class Asking:
             fail_on_warning=_or(options.fail_on_warning, False),
             max_warning_count=_or(options.max_warning_count, _WARNINGS),
             rules=tuple(_or(_or(options.optimizer, models.QueryOptimizer()).rules, [])),
-            use_cache=_or(options.cache, True) and not explains and not _or(options.profile, False),
+            use_cache=_or(options.cache, True) and not explain and not _or(options.profile, False),
             consistency=Consistency(
                 level_of(_or(options.consistency, "strong")),
                 _or(options.max_lag_ms, MAX_LAG_MS_DEFAULT),

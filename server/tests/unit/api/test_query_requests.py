@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from themis_server.api.asking import Asking
+from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Query
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.statements import StatementCache
@@ -69,43 +69,45 @@ def _outcome(read: Callable[[], QueryRequest]) -> object:
 
 @pytest.mark.parametrize("strict", [False, True])
 def test_what_was_read_before_is_read_the_same(strict: bool) -> None:
-    asking = Asking(Query(), StatementCache(), strict_json=strict)
+    asking = QueryRequestParser(Query(), StatementCache(), strict_json=strict)
     for _ in range(3):
         for body in [*GOOD, *BAD]:
             for token in (None, "shard_001:5", "no token"):
-                outcome = _outcome(lambda body=body, token=token: asking.asked(body, token))  # type: ignore[misc]
-                assert outcome == _outcome(lambda body=body, token=token: asking.read(body, token))  # type: ignore[misc]
+                outcome = _outcome(lambda body=body, token=token: asking.parse(body, token))  # type: ignore[misc]
+                assert outcome == _outcome(lambda body=body, token=token: asking.parse_uncached(body, token))  # type: ignore[misc]
                 assert isinstance(outcome, QueryRequest) == (body in GOOD and token != "no token")
 
 
 def test_one_text_with_alternating_options_gets_the_options_of_each_request() -> None:
-    parser = Asking(Query(), StatementCache(), strict_json=False)
+    parser = QueryRequestParser(Query(), StatementCache(), strict_json=False)
     body = b'{"query":"RETURN 1","batch_size":%d,"options":{"count":%b}}'
     for rows_max, count in [(1, b"true"), (1, b"true"), (2, b"true"), (2, b"false"), (1, b"true")]:
-        request = parser.asked(body % (rows_max, count), None)
+        request = parser.parse(body % (rows_max, count), None)
         assert (request.rows_max, request.count) == (rows_max, count == b"true")
 
 
 def test_each_request_has_its_own_values_and_session() -> None:
-    asking = Asking(Query(), StatementCache(), strict_json=False)
+    asking = QueryRequestParser(Query(), StatementCache(), strict_json=False)
     body = '{"query":"RETURN @a","params":{"a":%d}}'
     for value, token, session in (
         (1, "shard_001:5", {"shard_001": 5}),
         (2, None, {}),
         (3, "shard_002:6", {"shard_002": 6}),
     ):
-        asked = asking.asked((body % value).encode(), token)
+        asked = asking.parse((body % value).encode(), token)
         assert (asked.params, asked.consistency.session) == (b'{"a":%d}' % value, session)
 
 
 def test_a_name_that_is_there_twice_is_refused_where_that_is_asked_for() -> None:
     body = b'{"query":"RETURN 1","query":"RETURN 2"}'
-    assert Asking(Query(), StatementCache(), strict_json=False).asked(body, None).text == "RETURN 2"
+    assert QueryRequestParser(Query(), StatementCache(), strict_json=False).parse(body, None).text == "RETURN 2"
     with pytest.raises(ThemisServerError, match="twice"):
-        Asking(Query(), StatementCache(), strict_json=True).asked(body, None)
+        QueryRequestParser(Query(), StatementCache(), strict_json=True).parse(body, None)
 
 
 def test_what_is_wrong_in_a_value_is_said_with_its_place() -> None:
     with pytest.raises(ThemisServerError) as raised:
-        Asking(Query(), StatementCache(), strict_json=False).asked(b'{"query":"RETURN @a","params":{"a":"\xff"}}', None)
+        QueryRequestParser(Query(), StatementCache(), strict_json=False).parse(
+            b'{"query":"RETURN @a","params":{"a":"\xff"}}', None
+        )
     assert (raised.value.code, raised.value.fields) == (ErrorCode.INVALID_JSON, {"position": 36})

@@ -1,4 +1,4 @@
-"""Saved queries: list, save, drop."""
+"""Saved query endpoints: list, save and drop."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.answer import Answer
 from themis_server.api.call import Call
-from themis_server.api.catalogue import once, page_by_name, time_of
+from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body
+from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -40,16 +40,16 @@ class SavedQueryHandlers:
         """Return operationId -> handler."""
         return {"listSavedQueries": self.list, "saveQuery": self.save, "dropSavedQuery": self.drop}
 
-    async def list(self, call: Call) -> Answer:
+    async def list(self, call: Call) -> Response:
         """List the saved queries of a namespace by name."""
         (namespace,) = call.path_values()
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"queries/{namespace}", catalog.queries.in_namespace(namespace), _described)
+        return page_by_name(call, f"queries/{namespace}", catalog.queries.in_namespace(namespace), _saved_query_model)
 
-    async def save(self, call: Call) -> Answer:
-        """Save a query, in the place of one of the same name if there is one."""
+    async def save(self, call: Call) -> Response:
+        """Save a query, replacing any with the same name."""
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
@@ -62,38 +62,38 @@ class SavedQueryHandlers:
             changed_ms=self._clock.unix_ms(),
         )
 
-        async def save(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def save(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
-            known = catalog.queries.in_namespace(namespace)
-            if name not in known and len(known) >= _QUERIES_MAX:
-                detail = f"namespace {namespace!r} has {_QUERIES_MAX:,} saved queries, which is as many as it may"
+            existing = catalog.queries.in_namespace(namespace)
+            if name not in existing and len(existing) >= _QUERIES_MAX:
+                detail = f"namespace {namespace!r} has too many saved queries (limit {_QUERIES_MAX:,})"
                 raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_QUERIES_MAX)
             key = catalog.queries.key(namespace, name)
-            answer = (200, _encode(_described(Entry(namespace, name, record, 0))))
-            before = known[name].revision if name in known else 0
-            await catalog.commit({key: before}, [Put(key, _encode(record))], remembered(answer))
-            return answer
+            outcome = (200, _encode(_saved_query_model(Entry(namespace, name, record, 0))))
+            before = existing[name].revision if name in existing else 0
+            await catalog.commit({key: before}, [Put(key, _encode(record))], record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, raw, save)
+        return await run_idempotent(self._changes, call, raw, save)
 
-    async def drop(self, call: Call) -> Answer:
+    async def drop(self, call: Call) -> Response:
         """Drop a saved query."""
         call.query()
         namespace, name = call.path_values()
 
-        async def drop(remembered: ResponseRecorder) -> tuple[int, bytes]:
+        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
             found = catalog.queries.get(namespace, name)
-            key, answer = catalog.queries.key(namespace, name), (200, _encode(models.Dropped(dropped=name)))
-            await catalog.commit({key: found.revision}, [Delete(key)], remembered(answer))
-            return answer
+            key, outcome = catalog.queries.key(namespace, name), (200, _encode(models.Dropped(dropped=name)))
+            await catalog.commit({key: found.revision}, [Delete(key)], record_outcome(outcome))
+            return outcome
 
-        return await once(self._changes, call, b"", drop)
+        return await run_idempotent(self._changes, call, b"", drop)
 
 
-def _described(saved: Entry[QueryRecord]) -> models.SavedQuery:
+def _saved_query_model(saved: Entry[QueryRecord]) -> models.SavedQuery:
     record = saved.record
     return models.SavedQuery(
         name=saved.name,

@@ -4,7 +4,7 @@ import pytest
 from aiohttp.http import HttpVersion, HttpVersion10, HttpVersion11
 
 from server.tests.unit.request import request
-from themis_server.api.answer import PROBLEM_JSON, Answer
+from themis_server.api.response import PROBLEM_JSON, Response
 
 
 def parts(raw: bytes) -> tuple[str, dict[str, str], bytes]:
@@ -14,7 +14,7 @@ def parts(raw: bytes) -> tuple[str, dict[str, str], bytes]:
 
 
 def test_an_answer_is_a_status_line_headers_and_a_body() -> None:
-    line, headers, body = parts(Answer(200, b'{"a":1}', 'ETag: "5"\r\n').encode(request()))
+    line, headers, body = parts(Response(200, b'{"a":1}', 'ETag: "5"\r\n').encode(request()))
 
     assert line == "HTTP/1.1 200 OK"
     assert headers.pop("Date").endswith(" GMT")
@@ -29,14 +29,14 @@ def test_an_answer_is_a_status_line_headers_and_a_body() -> None:
 
 
 def test_a_head_has_the_headers_of_the_get_and_no_body() -> None:
-    line, headers, body = parts(Answer(200, b'{"a":1}').encode(request("HEAD")))
+    line, headers, body = parts(Response(200, b'{"a":1}').encode(request("HEAD")))
 
     assert (line, headers["Content-Length"], body) == ("HTTP/1.1 200 OK", "7", b"")
 
 
 @pytest.mark.parametrize("status", [204, 304])
 def test_an_answer_without_content_says_nothing_of_content(status: int) -> None:
-    _, headers, body = parts(Answer(status).encode(request()))
+    _, headers, body = parts(Response(status).encode(request()))
 
     assert "Content-Length" not in headers
     assert "Content-Type" not in headers
@@ -44,13 +44,13 @@ def test_an_answer_without_content_says_nothing_of_content(status: int) -> None:
 
 
 def test_an_answer_may_be_kept_only_if_it_says_so() -> None:
-    _, headers, _ = parts(Answer(200, b"{}", "Cache-Control: private, no-cache\r\n").encode(request()))
+    _, headers, _ = parts(Response(200, b"{}", "Cache-Control: private, no-cache\r\n").encode(request()))
 
     assert headers["Cache-Control"] == "private, no-cache"
 
 
 def test_a_problem_has_its_own_media_type() -> None:
-    _, headers, _ = parts(Answer(404, b"{}", media_type=PROBLEM_JSON).encode(request()))
+    _, headers, _ = parts(Response(404, b"{}", media_type=PROBLEM_JSON).encode(request()))
 
     assert headers["Content-Type"] == "application/problem+json"
 
@@ -68,7 +68,7 @@ def test_a_problem_has_its_own_media_type() -> None:
 def test_a_connection_is_kept_unless_somebody_wants_it_closed(
     version: HttpVersion, client_closes: bool, server_closes: bool, said: str | None
 ) -> None:
-    answer = Answer(200)
+    answer = Response(200)
     answer.closes = server_closes
 
     _, headers, _ = parts(answer.encode(request(version=version, closes=client_closes)))
@@ -77,16 +77,16 @@ def test_a_connection_is_kept_unless_somebody_wants_it_closed(
 
 
 def test_an_answer_without_a_request_closes_its_connection() -> None:
-    line, headers, body = parts(Answer(429, b"{}").encode_standalone())
+    line, headers, body = parts(Response(429, b"{}").encode_standalone())
 
     assert (line, headers["Connection"], body) == ("HTTP/1.1 429 Too Many Requests", "close", b"{}")
 
 
 def test_a_large_body_is_not_copied_and_a_head_gets_none_of_it() -> None:
-    answer = Answer(200, bytes(1 << 20))
+    answer = Response(200, bytes(1 << 20))
 
     head, body = answer.encode_pieces(request())
     assert body is answer.body
     assert parts(head)[1]["Content-Length"] == str(1 << 20)
     assert [parts(piece)[2] for piece in (head, *answer.encode_pieces(request("HEAD")))] == [b"", b""]
-    assert len(Answer(200, b"{}").encode_pieces(request())) == 1
+    assert len(Response(200, b"{}").encode_pieces(request())) == 1
