@@ -77,7 +77,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("nested brackets; a subquery counts twice", "query.parser.token_stream:NESTING_MAX", "levels"),
         Limit("operators in one chain", "query.parser.depth:DEPTH_MAX"),
         Limit("array that a range or a function builds", "query.values.arrays:MEMBERS_MAX", "elements"),
-        Limit("string that a function builds", "query.values.texts:CHARACTERS_MAX", "characters"),
+        Limit("string that a function builds", "query.values.strings:CHARACTERS_MAX", "characters"),
         Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
         Limit("writes before a whole query is evaluated again", "query.execution.write_log:LOG_BYTES_MAX", "bytes"),
         Limit("writes or rows kept under an idempotency key", "query.execution.journal:RECORD_BYTES_MAX", "bytes"),

@@ -12,7 +12,7 @@ import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.secondary.entries import Index, Span
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
 
@@ -338,7 +338,7 @@ class Store(Protocol):
         ...
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words. There may be others among them.
 

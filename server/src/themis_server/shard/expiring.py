@@ -94,8 +94,8 @@ def _ranges(before_ms: int) -> tuple[Span, ...]:
 
     Each has its own sweep, so that the many entries to skip in the last do not delay the others.
     """
-    deadline = encode_sortable(calendar.write(before_ms))
-    year = calendar.write(before_ms + calendar.DAY)[:4]
+    deadline = encode_sortable(calendar.format_iso8601(before_ms))
+    year = calendar.format_iso8601(before_ms + calendar.DAY)[:4]
     return (
         Span(encode_sortable(-inf), after_prefix(encode_sortable(before_ms / 1000))),
         Span(encode_sortable(""), deadline),
@@ -106,7 +106,7 @@ def _ranges(before_ms: int) -> tuple[Span, ...]:
 def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span: Span, before_ms: int) -> list[bytes]:
     """Move a sweep on by one step and return the uuids that may be due. At the end its cursor is empty."""
     prefix = keys.index_prefix(replica.group, collection, index)
-    last_day = calendar.write(before_ms + calendar.DAY)[:10]  # in any time zone
+    last_day = calendar.format_iso8601(before_ms + calendar.DAY)[:10]  # in any time zone
     found: list[bytes] = []
     left = _STEP_ENTRIES
     sweep.cursor = max(sweep.cursor, span.start)
@@ -152,6 +152,6 @@ async def _delete_due(
 
 def _is_due(moment: Any, before_ms: int) -> bool:
     if moment.__class__ is str:
-        found = calendar.read_text(moment) if _YEAR.match(moment) else None
+        found = calendar.parse_date_string(moment) if _YEAR.match(moment) else None
         return found is not None and found <= before_ms
     return moment.__class__ in (int, float) and moment * 1000 <= before_ms

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.query import engine
-from themis_server.query.values.patterns import limit_matches
+from themis_server.query.values.patterns import set_match_timeout
 from themis_server.worker.fork_server import ForkServer
 from themis_server.worker.process import run_worker
 
@@ -17,5 +17,5 @@ _CALLS_DEEP: Final = 10_000
 
 if __name__ == "__main__":
     sys.setrecursionlimit(_CALLS_DEEP)
-    limit_matches(None)  # a query that takes too long is ended with its process
+    set_match_timeout(None)  # a query that takes too long is ended with its process
     ForkServer(socket.socket(fileno=int(sys.argv[1])), lambda sock: run_worker(sock, engine, Path(sys.argv[2]))).run()

@@ -23,7 +23,7 @@ from themis_server.indexes.fulltext.inverted_index import (
 )
 from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.store import AllOf, AnyOf, TermMatch, TermWeight, TextQuery
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import keys
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
 from themis_server.worker.channel import Channel
@@ -82,7 +82,7 @@ class MergedTextIndex:
         return FieldStatistics(self.parts, field)
 
     def pages(
-        self, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
+        self, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
         """Yield entities as `query.store.Store.worded` does."""
         found = [np.flatnonzero(_matching_rows(segment, wanted) & holds) for segment, holds in self.parts]
@@ -92,7 +92,9 @@ class MergedTextIndex:
             return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
         return self._ranked(found, formula, worths)
 
-    def _ranked(self, found: Sequence[Any], formula: Formula, worths: Sequence[TermWeight]) -> Iterator[Iterable[Pair]]:
+    def _ranked(
+        self, found: Sequence[Any], formula: RelevanceFormula, worths: Sequence[TermWeight]
+    ) -> Iterator[Iterable[Pair]]:
         scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
         for attribute, analyzer, word, boost in worths:
             field = Field(attribute, analyzer)

@@ -32,7 +32,7 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
 from themis_server.worker.columns import ColumnProvider
@@ -332,7 +332,7 @@ class NodeStore:
         return None if found is None else found.counts(field)
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities whose texts have some words; None if it is cheaper to read the collection."""
         fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]

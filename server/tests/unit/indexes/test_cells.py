@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from themis_server.indexes.geo.cells import INVALID_SHAPE, bounding_box, covering_ranges, entries_of
 from themis_server.indexes.geo.geojson import InvalidShape, parse_shape
-from themis_server.query.geometry import figure
+from themis_server.query.geometry import prepared
 from themis_server.query.geometry.measures import boxes_around, distance_m
 
 _UUID = bytes(range(16))
@@ -38,7 +38,7 @@ def test_all_places_within_a_distance_are_found(
         assert _is_found(entries_of(list(other)), ranges)
 
 
-@pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+@pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, st.lists(_NEAR, min_size=3, max_size=6), st.lists(_NEAR, min_size=1, max_size=4), st.floats(0.001, 20))
 def test_shapes_that_have_a_point_in_common_are_found(
@@ -57,7 +57,7 @@ def test_shapes_that_have_a_point_in_common_are_found(
     figures = []
     for shape in shapes:
         try:
-            figures.append((shape, parse_shape(shape), figure.Figure(parse_shape(shape))))
+            figures.append((shape, parse_shape(shape), prepared.PreparedGeometry(parse_shape(shape))))
         except InvalidShape:
             assert entries_of(shape), "what is no shape has an entry, too"
     for _, asked, one_figure in figures:
@@ -71,7 +71,7 @@ _FRACTIONS = st.floats(0.05, 0.95)
 _WIDTHS = st.builds(lambda sign, power: sign * 10**power, st.sampled_from([-1, 1]), st.floats(-16, 1))
 
 
-@pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+@pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, st.tuples(_WIDTHS, st.floats(-60, 60)), _FRACTIONS, _WIDTHS)
 @example((81.43538665454474, 1.0), (0.0, -3.0), 0.5, 1e-14)  # on one meridian but for rounding
@@ -85,7 +85,7 @@ def test_a_thin_triangle_has_a_box_only_if_it_is_not_the_rest_of_the_earth(
     for ring in (corners, corners[::-1]):
         with suppress(InvalidShape):
             shape = parse_shape({"type": "Polygon", "coordinates": [[*ring, ring[0]]], "oriented": True})
-            assert figure.Figure(shape).steradians() < 2 * math.pi or bounding_box(shape) is None
+            assert prepared.PreparedGeometry(shape).steradians() < 2 * math.pi or bounding_box(shape) is None
 
 
 @pytest.mark.parametrize("side", [1e-6, 0.001, 1, 10])

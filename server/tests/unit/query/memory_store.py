@@ -34,7 +34,7 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
 from themis_server.worker.columns import MergedColumns
@@ -221,7 +221,7 @@ class MemoryStore:
         return self._words(collection).counts(Field(attribute, analyzer)) if self.has_words else None
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read what has some words."""
         if not self.has_words:

@@ -7,10 +7,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import new_run
-from server.tests.unit.query.values.anything import VALUES
+from server.tests.unit.query.functions.helpers import new_run
+from server.tests.unit.query.values.strategies import VALUES
 from themis_server.query.aggregates import AGGREGATES
-from themis_server.query.aggregates.frame import frame_of
+from themis_server.query.aggregates.frame import new_frame
 from themis_server.query.errors import Number
 from themis_server.query.values.arrays import ordered
 from themis_server.query.values.order import equal
@@ -118,7 +118,7 @@ def test_parts_of_shards_put_together_equal_the_whole(name: str, rows: list[Any]
 @given(rows=ROWS, moves=st.lists(st.booleans(), max_size=100))
 def test_a_window_that_moved_equals_one_that_is_computed_anew(name: str, rows: list[Any], moves: list[bool]) -> None:
     run = new_run()
-    frame = frame_of(AGGREGATES[name])
+    frame = new_frame(AGGREGATES[name])
     first = last = 0
     for comes_in in moves:
         if comes_in and last < len(rows):

@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.query.asking import people, rows
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Example
-from themis_server.query.geometry import figure
+from themis_server.query.geometry import prepared
 from themis_server.query.parser import keywords
 from themis_server.query.reference import OPERATIONS, Operation
 
@@ -22,7 +22,7 @@ def test_an_example_gives_its_value(example: Example) -> None:
     try:
         found = rows(f"RETURN {example.call}")
     except QueryError as error:
-        if error.number != Number.FUNCTION_NAME_UNKNOWN or figure.IS_AVAILABLE:
+        if error.number != Number.FUNCTION_NAME_UNKNOWN or prepared.IS_AVAILABLE:
             raise
         pytest.skip("s2geometry is not published for this machine")
     assert found == rows(f"RETURN {example.value}")

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.geometry import figure
+from themis_server.query.geometry import prepared
 
-pytestmark = pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+pytestmark = pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 
 _DEGREES = st.integers(-20, 20).map(lambda tenth: tenth / 10)
 _TRIANGLE = [(0, 0), (1, 0), (1, 1), (0, 0)]

@@ -1,14 +1,14 @@
-"""Aggregates: what COLLECT and WINDOW make of the values of many rows.
+"""The aggregate functions of COLLECT and WINDOW.
 
-One object gathers the values of one group. Shards gather apart and send their parts, which the coordinator puts
-together: the result is the same, however the rows were spread.
+One accumulator holds the state of one group. Shards aggregate separately and send partial states that the coordinator
+merges; the result does not depend on how rows are distributed.
 
-    basic    what an aggregate is
-    figures  COUNT, PUSH, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR
-    numbers  SUM, AVERAGE, variances and standard deviations
-    sets     UNIQUE, SORTED_UNIQUE, COUNT_DISTINCT
-    quick    SUM, AVERAGE, MIN and MAX of a few plain values at once
-    frame    an aggregate over a window that moves
+    protocols  the accumulator interfaces
+    simple     COUNT, PUSH, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR
+    numbers    SUM, AVERAGE, variances and standard deviations
+    sets       UNIQUE, SORTED_UNIQUE, COUNT_DISTINCT
+    fast_path  SUM, AVERAGE, MIN and MAX of a few values of one type
+    frame      aggregates over a sliding window
 """
 
 from __future__ import annotations
@@ -16,13 +16,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
-from themis_server.query.aggregates import figures, numbers, sets
-from themis_server.query.aggregates.basic import Aggregate
+from themis_server.query.aggregates import numbers, sets, simple
+from themis_server.query.aggregates.protocols import Aggregate
 
 AGGREGATES: Final[dict[str, Callable[[], Aggregate]]] = {
-    name: make
-    for table in (figures.NAMES, numbers.NAMES, sets.NAMES)
-    for names, make in table.items()
-    for name in names
+    name: make for table in (simple.NAMES, numbers.NAMES, sets.NAMES) for names, make in table.items() for name in names
 }
-"""What makes an empty aggregate, by each of its names in upper case."""
+"""Accumulator factories, by upper-case function name and alias."""

@@ -1,4 +1,4 @@
-"""An aggregate over a window that moves: values come in at one end and leave at the other."""
+"""Aggregates over a sliding window: values enter at one end and leave at the other."""
 
 from __future__ import annotations
 
@@ -6,19 +6,19 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any, Protocol
 
-from themis_server.query.aggregates.basic import Aggregate, Removable
+from themis_server.query.aggregates.protocols import Aggregate, InvertibleAggregate
 from themis_server.query.run import Run
 
 
 class Frame(Protocol):
-    """The values in the window, of which there may be none."""
+    """A window frame, possibly empty."""
 
     def push(self, run: Run, value: Any) -> None:
-        """Take in the value of the next row."""
+        """Add the value of the next row."""
         ...
 
     def pop(self, run: Run) -> None:
-        """Let go the oldest value."""
+        """Remove the oldest value."""
         ...
 
     def result(self, run: Run) -> Any:
@@ -26,18 +26,18 @@ class Frame(Protocol):
         ...
 
 
-def frame_of(make: Callable[[], Aggregate]) -> Frame:
-    """Return an empty window. A move takes the same time on average, however many values are in it."""
+def new_frame(make: Callable[[], Aggregate]) -> Frame:
+    """Return an empty frame. Each move takes amortized constant time."""
     aggregate = make()
-    return _Undoing(aggregate) if isinstance(aggregate, Removable) else _Stacked(make)
+    return _InvertibleFrame(aggregate) if isinstance(aggregate, InvertibleAggregate) else _TwoStackFrame(make)
 
 
-class _Undoing:
-    """For aggregates that can take a value out again."""
+class _InvertibleFrame:
+    """A frame for aggregates that can retract a value."""
 
     __slots__ = ("_aggregate", "_values")
 
-    def __init__(self, aggregate: Removable) -> None:
+    def __init__(self, aggregate: InvertibleAggregate) -> None:
         self._aggregate = aggregate
         self._values: deque[Any] = deque()
 
@@ -52,11 +52,11 @@ class _Undoing:
         return self._aggregate.result(run)
 
 
-class _Stacked:
-    """For aggregates that cannot, such as MIN: they are made of two halves.
+class _TwoStackFrame:
+    """A two-stack frame for aggregates that cannot retract a value, such as MIN.
 
-    Of the older half it is known what each value and all behind it come to, so that the oldest is dropped by looking at
-    the next figure. When that half is used up, the newer one takes its place.
+    The older stack holds suffix aggregates, so removing the oldest value is a pop. When it is empty, it is rebuilt from
+    the newer values.
     """
 
     __slots__ = ("_make", "_newer", "_older", "_values")
@@ -66,7 +66,7 @@ class _Stacked:
         self._older: list[Any] = []
         self._newer = make()
         self._values: list[Any] = []
-        """Those in the newer half."""
+        """The values in the newer stack."""
 
     def push(self, run: Run, value: Any) -> None:
         self._values.append(value)
@@ -74,10 +74,10 @@ class _Stacked:
 
     def pop(self, run: Run) -> None:
         if not self._older:
-            behind = self._make()
+            suffix = self._make()
             for value in reversed(self._values):
-                behind.add(run, value)
-                self._older.append(behind.partial())
+                suffix.add(run, value)
+                self._older.append(suffix.partial())
             self._values.clear()
             self._newer = self._make()
         self._older.pop()

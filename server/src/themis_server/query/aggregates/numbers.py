@@ -1,4 +1,4 @@
-"""Aggregates of numbers. Nulls are left out; any other value makes the result null."""
+"""Numeric aggregates. Nulls are ignored; any other non-number makes the result null."""
 
 from __future__ import annotations
 
@@ -7,70 +7,70 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, Final
 
-from themis_server.query.aggregates.basic import Names
+from themis_server.query.aggregates.protocols import AggregateTable
 from themis_server.query.errors import Number
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.moments import Moments
 from themis_server.query.values.numbers import Sum, finite
 
-_WAITING_MAX: Final = 32
-"""So many values are looked at together: that is faster than one by one."""
+_BUFFER_SIZE: Final = 32
+"""Values are buffered and processed in batches of this size, which is faster."""
 
 
 class _Total:
-    """The sum of all numbers, and what is made of it."""
+    """The accumulator of SUM and AVERAGE."""
 
-    __slots__ = ("_finish", "_waiting", "_wrong", "numbers", "rows", "sum")
+    __slots__ = ("_buffer", "_finish", "_invalid", "numbers", "rows", "sum")
 
     def __init__(self, finish: Callable[[Run, _Total], Any]) -> None:
         self._finish = finish
-        self._waiting: list[Any] = []
-        self._wrong = 0
+        self._buffer: list[Any] = []
+        self._invalid = 0
         self.rows = 0
         self.numbers = 0
-        """How many rows had a number."""
+        """The number of rows with a numeric value."""
         self.sum = Sum()
 
     def add(self, run: Run, value: Any) -> None:
-        self._waiting.append(value)
-        if len(self._waiting) >= _WAITING_MAX:
-            self._look()
+        self._buffer.append(value)
+        if len(self._buffer) >= _BUFFER_SIZE:
+            self._flush()
 
     def add_all(self, values: Sequence[Any]) -> None:
-        self._waiting += values
-        self._look()
+        self._buffer += values
+        self._flush()
 
     def remove(self, run: Run, value: Any) -> None:
-        self._look()
+        self._flush()
         self.rows -= 1
         if value.__class__ is int or value.__class__ is float:
             self.numbers -= 1
             self.sum.add([-value])
         elif value is not None:
-            self._wrong -= 1
+            self._invalid -= 1
 
     def partial(self) -> Any:
-        self._look()
-        return [self.rows, self.numbers, self._wrong, self.sum.parts()]
+        self._flush()
+        return [self.rows, self.numbers, self._invalid, self.sum.parts()]
 
     def merge(self, run: Run, partial: Any) -> None:
-        rows, numbers, wrong, parts = partial
+        rows, numbers, invalid, parts = partial
         self.rows += rows
         self.numbers += numbers
-        self._wrong += wrong
+        self._invalid += invalid
         self.sum.add_parts(parts)
 
     def result(self, run: Run) -> Any:
-        self._look()
-        return _no_numbers(run) if self._wrong else self._finish(run, self)
+        self._flush()
+        return _warn_not_numeric(run) if self._invalid else self._finish(run, self)
 
-    def _look(self) -> None:
-        values, self._waiting = self._waiting, []
-        numbers, wrong = _numbers_in(values)
+    def _flush(self) -> None:
+        values, self._buffer = self._buffer, []
+        numbers, invalid = _numbers_in(values)
         self.rows += len(values)
         self.numbers += len(numbers)
-        self._wrong += wrong
+        self._invalid += invalid
         self.sum.add(numbers)
 
 
@@ -84,66 +84,66 @@ def _mean(run: Run, total: _Total) -> Any:
     return finite(run, total.sum.total() / total.numbers, "AVERAGE") if total.numbers else None
 
 
-class _Spread:
-    """The variance of all numbers, or its root, the standard deviation; null for too few of them."""
+class _Variance:
+    """The accumulator of variance and standard deviation; null for too few numbers."""
 
-    __slots__ = ("_is_wrong", "_missing", "_moments", "_name", "_root", "_waiting")
+    __slots__ = ("_buffer", "_ddof", "_is_invalid", "_moments", "_name", "_root")
 
-    def __init__(self, name: str, *, missing: int, root: bool) -> None:
+    def __init__(self, name: str, *, ddof: int, root: bool) -> None:
         self._name = name
-        self._missing = missing
+        self._ddof = ddof
         self._root = root
         self._moments = Moments()
-        self._waiting: list[Any] = []
-        self._is_wrong = False
+        self._buffer: list[Any] = []
+        self._is_invalid = False
 
     def add(self, run: Run, value: Any) -> None:
-        self._waiting.append(value)
-        if len(self._waiting) >= _WAITING_MAX:
-            self._look()
+        self._buffer.append(value)
+        if len(self._buffer) >= _BUFFER_SIZE:
+            self._flush()
 
     def partial(self) -> Any:
-        self._look()
+        self._flush()
         count, mean, squares = self._moments
-        return [self._is_wrong, count, mean, squares if math.isfinite(squares) else None]
+        return [self._is_invalid, count, mean, squares if math.isfinite(squares) else None]
 
     def merge(self, run: Run, partial: Any) -> None:
-        is_wrong, count, mean, squares = partial
-        self._is_wrong |= is_wrong
-        self._moments = self._moments.with_(Moments(count, mean, math.inf if squares is None else squares))
+        is_invalid, count, mean, squares = partial
+        self._is_invalid |= is_invalid
+        self._moments = self._moments.merged_with(Moments(count, mean, math.inf if squares is None else squares))
 
     def result(self, run: Run) -> Any:
-        self._look()
-        if self._is_wrong:
-            return _no_numbers(run)
-        variance = self._moments.variance(run, self._missing, self._name)
+        self._flush()
+        if self._is_invalid:
+            return _warn_not_numeric(run)
+        variance = self._moments.variance(run, self._ddof, self._name)
         return math.sqrt(variance) if self._root and variance is not None else variance
 
-    def _look(self) -> None:
-        numbers, wrong = _numbers_in(self._waiting)
-        self._moments = self._moments.with_(Moments.of(numbers))
-        self._is_wrong |= wrong > 0
-        self._waiting = []
+    def _flush(self) -> None:
+        numbers, invalid = _numbers_in(self._buffer)
+        self._moments = self._moments.merged_with(Moments.of(numbers))
+        self._is_invalid |= invalid > 0
+        self._buffer = []
 
 
 def _numbers_in(values: list[Any]) -> tuple[list[Any], int]:
-    """Return the numbers, and how many values are neither one nor null."""
+    """Return the numbers, and the count of values that are neither numbers nor null."""
     if NUMBERS.issuperset(map(type, values)):
         return values, 0
     numbers = [value for value in values if value.__class__ is float or value.__class__ is int]
-    missing = len(values) - len(numbers)
-    return numbers, missing and missing - values.count(None)
+    others = len(values) - len(numbers)
+    return numbers, others and others - values.count(None)
 
 
-def _no_numbers(run: Run) -> Any:
-    return run.warn(Number.INVALID_ARITHMETIC_VALUE, "AGGREGATE: a row has something else than a number or null")
+def _warn_not_numeric(run: Run) -> Any:
+    return run.warn(Number.INVALID_ARITHMETIC_VALUE, "AGGREGATE: a value is neither a number nor null")
 
 
-NAMES: Final[Names] = {
+NAMES: Final[AggregateTable] = {
     ("SUM",): partial(_Total, _sum),
     ("AVERAGE", "AVG"): partial(_Total, _mean),
-    ("VARIANCE_POPULATION", "VARIANCE"): partial(_Spread, "VARIANCE_POPULATION", missing=0, root=False),
-    ("VARIANCE_SAMPLE",): partial(_Spread, "VARIANCE_SAMPLE", missing=1, root=False),
-    ("STDDEV_POPULATION", "STDDEV"): partial(_Spread, "STDDEV_POPULATION", missing=0, root=True),
-    ("STDDEV_SAMPLE",): partial(_Spread, "STDDEV_SAMPLE", missing=1, root=True),
+    ("VARIANCE_POPULATION", "VARIANCE"): partial(_Variance, "VARIANCE_POPULATION", ddof=0, root=False),
+    ("VARIANCE_SAMPLE",): partial(_Variance, "VARIANCE_SAMPLE", ddof=1, root=False),
+    ("STDDEV_POPULATION", "STDDEV"): partial(_Variance, "STDDEV_POPULATION", ddof=0, root=True),
+    ("STDDEV_SAMPLE",): partial(_Variance, "STDDEV_SAMPLE", ddof=1, root=True),
 }

@@ -1,4 +1,4 @@
-"""Aggregates of different values."""
+"""Aggregates over distinct values."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, Final
 
-from themis_server.query.aggregates.basic import Names
+from themis_server.query.aggregates.protocols import AggregateTable
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import key_of, ordered
 
 
 class _Distinct:
-    """The different values, and what is made of them. Null is one, and which of equal ones is shown is not said."""
+    """Accumulates distinct values, including null. Which of several equal values is returned is unspecified."""
 
     __slots__ = ("_finish", "_times", "_values")
 
@@ -46,7 +46,7 @@ class _Distinct:
         return self._finish(self.partial())
 
 
-NAMES: Final[Names] = {
+NAMES: Final[AggregateTable] = {
     ("UNIQUE",): partial(_Distinct, list),
     ("SORTED_UNIQUE",): partial(_Distinct, ordered),
     ("COUNT_DISTINCT", "COUNT_UNIQUE"): partial(_Distinct, len),

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
-from themis_server.query.aggregates.basic import Many
-from themis_server.query.aggregates.quick import QUICK
+from themis_server.query.aggregates.fast_path import FAST_PATHS
+from themis_server.query.aggregates.protocols import BatchAggregate
 from themis_server.query.run import Run
 
 _ROWS_MAX: Final = 200_000
@@ -26,8 +26,8 @@ class Totals:
         self._run = run
         self._place = place
         self._makes = [AGGREGATES[name] for name in names]
-        self._quick = [QUICK.get(name) for name in names]
-        self._takes_many = [isinstance(make(), Many) for make in self._makes]
+        self._quick = [FAST_PATHS.get(name) for name in names]
+        self._takes_many = [isinstance(make(), BatchAggregate) for make in self._makes]
         self._groups = 0
         self.waiting_max = _WAITING_MIN
         """A group in which more rows wait is to be settled."""

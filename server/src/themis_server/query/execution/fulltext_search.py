@@ -11,7 +11,7 @@ from themis_server.query.execution.scan import Read
 from themis_server.query.run import Run
 from themis_server.query.store import AllOf, AnyOf, Collection, TermMatch, TermWeight, TextQuery
 from themis_server.query.values.casts import to_number
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.pages import paged
 
 _FACTOR_MAX: Final = 1e100
@@ -53,7 +53,7 @@ def worded(
         for attribute, analyzer, words, boost in worths
         for word in _texts(words)
     ]
-    scoring = Formula(name, to_number(k), float(to_number(b)))
+    scoring = RelevanceFormula(name, to_number(k), float(to_number(b)))
     factors = [scoring.k, *[abs(worth.boost) for worth in best]]
     if not 0 <= scoring.b <= 1 or not all(0 <= factor <= _FACTOR_MAX for factor in factors):
         return None  # a score may be no number then, which a ranking would leave out

@@ -13,7 +13,7 @@ from themis_server.indexes.geo.geojson import InvalidShape, Position, parse_shap
 from themis_server.indexes.secondary.entries import Index, geo_spans, value_of
 from themis_server.query.execution.index_scan import PART_MAX, counted, until
 from themis_server.query.execution.scan import Read
-from themis_server.query.functions.geo import centre
+from themis_server.query.functions.geo import centroid_of
 from themis_server.query.geometry.measures import boxes_around, distance_m
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -100,7 +100,7 @@ def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -
         longitude, latitude = found
         return distance_m((longitude, latitude), point) if {type(longitude), type(latitude)} <= _NUMBERS else None
     try:
-        return distance_m(centre(found if len(found) == 2 else found[0]), point)
+        return distance_m(centroid_of(found if len(found) == 2 else found[0]), point)
     except InvalidShape:
         return None
 

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.numeric_strings import check_ordering
-from themis_server.query.functions.searching import like, regex_test
+from themis_server.query.functions.matching import like, regex_test
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span, span_size
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed, to_number, to_string

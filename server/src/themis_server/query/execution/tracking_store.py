@@ -35,7 +35,7 @@ from themis_server.query.store import (
     WriteStatus,
     WritingStore,
 )
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 
@@ -225,7 +225,7 @@ class TrackingStore:
         return None if pieces is None else (self._piece(collection, piece) for piece in pieces)
 
     def fulltext_search(
-        self, collection: Collection, wanted: TextQuery, formula: Formula | None, worths: Sequence[TermWeight]
+        self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
         """Read the entities whose texts have some words."""
         pieces = (

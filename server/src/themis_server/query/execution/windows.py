@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
-from themis_server.query.aggregates.frame import frame_of
+from themis_server.query.aggregates.frame import new_frame
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.rows import Row, in_order
 from themis_server.query.functions.date_arithmetic import date_add, date_subtract
 from themis_server.query.run import Run
-from themis_server.query.values.calendar import read
+from themis_server.query.values.calendar import parse_date
 
 UNBOUNDED: Final = "unbounded"
 _NUMBERS: Final = (int, float)
@@ -63,7 +63,7 @@ def by_value(run: Run, rows: list[Row], aggregates: Sequence[str], preceding: An
 
 
 def _framed(run: Run, rows: list[Row], aggregates: Sequence[str], ends: Ends) -> Iterator[Row]:
-    frames = [frame_of(AGGREGATES[name]) for name in aggregates]
+    frames = [new_frame(AGGREGATES[name]) for name in aggregates]
     width = len(frames)
     low = high = 0
     for at, row in enumerate(rows):
@@ -99,7 +99,7 @@ class _Measure:
     def place(self, value: Any) -> float | None:
         """Return where a row stands; None, with a warning, if its value is no place."""
         if self._in_time:
-            moment = read(value)
+            moment = parse_date(value)
             if moment is None:
                 self._run.warn(Number.INVALID_DATE_VALUE, "WINDOW: the value of a row is no date")
             return moment
@@ -120,4 +120,4 @@ class _Measure:
             return place
         if not self._in_time:
             return place + sign * bound  # type: ignore[no-any-return]
-        return read((date_subtract if sign < 0 else date_add)(self._run, place, bound))
+        return parse_date((date_subtract if sign < 0 else date_add)(self._run, place, bound))

@@ -1,9 +1,10 @@
-"""The functions of AQL, a family a file.
+"""The built-in functions of AQL, one module per family. Their docstrings and examples generate the manual.
 
-A function takes the `Run` and its arguments as values, and returns a value; it changes none of them. What it cannot
-work with becomes null with a warning (`return run.warn(...)`), never an exception: only ASSERT and FAIL raise.
+A function takes the `Run` and its argument values, mutates none of them, and returns a value. Invalid arguments give
+null and a warning (`return run.warn(...)`); exceptions are for ASSERT, FAIL and errors that must abort the query.
 
-    registry     the decorator, and how a function is found
+    registry     the `@function` decorator and the table of functions
+    arguments    argument conversion and warnings
 """
 
 from themis_server.query.functions import (
@@ -16,19 +17,19 @@ from themis_server.query.functions import (
     date_arithmetic,
     dates,
     encodings,
+    fulltext,
     geo,
     hashes,
     identifiers,
+    matching,
     objects,
-    searching,
     series,
     sets,
     similarity,
     statistics,
-    text,
+    strings,
     types,
     vectors,
-    words,
 )
 
 __all__ = [
@@ -41,17 +42,17 @@ __all__ = [
     "date_arithmetic",
     "dates",
     "encodings",
+    "fulltext",
     "geo",
     "hashes",
     "identifiers",
+    "matching",
     "objects",
-    "searching",
     "series",
     "sets",
     "similarity",
     "statistics",
-    "text",
+    "strings",
     "types",
     "vectors",
-    "words",
 ]

@@ -1,4 +1,4 @@
-"""How functions read arguments: what is said of wrong ones, and numbers that are meant as positions."""
+"""Helpers that convert function arguments and warn about invalid ones."""
 
 from __future__ import annotations
 
@@ -20,28 +20,30 @@ _KINDS: Final[dict[type, str]] = {
 }
 
 
-def refuse(run: Run, function: str, problem: str, number: Number = Number.FUNCTION_ARGUMENT_TYPE_MISMATCH) -> Any:
-    """Warn that a function cannot work with its arguments; returns null."""
+def warn_invalid(run: Run, function: str, problem: str, number: Number = Number.FUNCTION_ARGUMENT_TYPE_MISMATCH) -> Any:
+    """Warn about an invalid argument; returns null."""
     return run.warn(number, f"{function}: {problem}")
 
 
-def no_array(run: Run, function: str, value: Any, number: Number = Number.ARRAY_EXPECTED) -> Any:
+def warn_not_array(run: Run, function: str, value: Any, number: Number = Number.ARRAY_EXPECTED) -> Any:
     """Warn that an argument is not an array; returns null."""
-    return run.warn(number, f"{function} needs an array, not {_KINDS[value.__class__]}")
+    return run.warn(number, f"{function} requires an array, got {_KINDS[value.__class__]}")
 
 
-def no_object(run: Run, function: str, value: Any) -> Any:
+def warn_not_object(run: Run, function: str, value: Any) -> Any:
     """Warn that an argument is not an object; returns null."""
     return run.warn(
-        Number.FUNCTION_ARGUMENT_TYPE_MISMATCH, f"{function} needs an object, not {_KINDS[value.__class__]}"
+        Number.FUNCTION_ARGUMENT_TYPE_MISMATCH, f"{function} requires an object, got {_KINDS[value.__class__]}"
     )
 
 
-def no_number(run: Run, function: str, value: Any, number: Number = Number.FUNCTION_ARGUMENT_TYPE_MISMATCH) -> Any:
+def warn_not_number(
+    run: Run, function: str, value: Any, number: Number = Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
+) -> Any:
     """Warn that an argument is not a number; returns null."""
-    return run.warn(number, f"{function} needs a number, not {_KINDS[value.__class__]}")
+    return run.warn(number, f"{function} requires a number, got {_KINDS[value.__class__]}")
 
 
-def whole(value: Any) -> int:
-    """Return a value as a whole number: a position, a length, a count."""
+def to_integer(value: Any) -> int:
+    """Cast a position, length or count to an integer."""
     return value if value.__class__ is int else int(to_number(value))

@@ -1,6 +1,6 @@
 """Arithmetic.
 
-Arguments are taken as numbers: null and false are 0, true is 1, a string is the number that it spells or 0.
+Arguments are cast to numbers: null and false are 0, true is 1, and a string is its numeric value or 0.
 """
 
 from __future__ import annotations
@@ -9,42 +9,42 @@ import math
 from typing import Any, Final
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import check_size, span, span_size
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.numbers import finite
 
-_WHOLE: Final = 2.0**53
+_NO_FRACTION_FROM: Final = 2.0**53
 """From here on floats have no fraction."""
 
 
 @function("ABS", examples={"ABS(-5)": "5"})
 def abs_(run: Run, value: Any) -> Any:
-    """Return a number without its sign."""
+    """Return the absolute value of a number."""
     return finite(run, abs(to_number(value)), "ABS")
 
 
 @function("CEIL", examples={"CEIL(2.1)": "3", "CEIL(-2.9)": "-2"})
 def ceil(_run: Run, value: Any) -> Any:
-    """Return the least integer that is not below a number."""
+    """Round a number up to an integer."""
     number = to_number(value)
-    return math.ceil(number) if -_WHOLE < number < _WHOLE else number
+    return math.ceil(number) if -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM else number
 
 
 @function("FLOOR", examples={"FLOOR(2.9)": "2", "FLOOR(-2.1)": "-3"})
 def floor(_run: Run, value: Any) -> Any:
-    """Return the greatest integer that is not above a number."""
+    """Round a number down to an integer."""
     number = to_number(value)
-    return math.floor(number) if -_WHOLE < number < _WHOLE else number
+    return math.floor(number) if -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM else number
 
 
 @function("ROUND", examples={"ROUND(2.5)": "3", "ROUND(-2.5)": "-2"})
 def round_(_run: Run, value: Any) -> Any:
-    """Return the integer closest to a number, the greater one of two."""
+    """Round a number to the nearest integer; halves round up."""
     number = to_number(value)
-    if not -_WHOLE < number < _WHOLE:
+    if not -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM:
         return number
     below = math.floor(number)
     return below + 1 if number - below >= 0.5 else below
@@ -68,7 +68,7 @@ def pow_(run: Run, base: Any, exponent: Any) -> Any:
     except ValueError:
         return _undefined(run, "POW", base)
     if base.__class__ is exponent.__class__ is int and exponent >= 0 and abs(power) < 2.0**64:
-        power = base**exponent  # integers are exact as far as they go
+        power = base**exponent  # exact within 64 bits
     return finite(run, power, "POW")
 
 
@@ -157,13 +157,13 @@ def atan2(_run: Run, y: Any, x: Any) -> Any:
 
 @function("DEGREES", examples={"DEGREES(PI())": "180"})
 def degrees(run: Run, angle: Any) -> Any:
-    """Return an angle of radians in degrees."""
+    """Convert radians to degrees."""
     return finite(run, math.degrees(to_number(angle)), "DEGREES")
 
 
 @function("RADIANS", examples={"RADIANS(180)": "PI()"})
 def radians(_run: Run, angle: Any) -> Any:
-    """Return an angle of degrees in radians."""
+    """Convert degrees to radians."""
     return math.radians(to_number(angle))
 
 
@@ -184,19 +184,19 @@ def rand(run: Run) -> Any:
     examples={"RANGE(1, 4)": "[1, 2, 3, 4]", "RANGE(10, 1, -4)": "[10, 6, 2]", "RANGE(1, 2, 0.5)": "[1, 1.5, 2]"},
 )
 def range_(run: Run, start: Any, stop: Any, step: Any = None) -> Any:
-    """Return the numbers from one to another, both included; without a step integers, upwards or downwards."""
+    """Return the numbers from `start` to `stop` inclusive; without `step`, ascending or descending integers."""
     if step is None:
         check_size("RANGE", span_size(start, stop))
         return list(span(start, stop))
     first: Any = to_number(start)
     last, by = to_number(stop), to_number(step)
     if not by or (last != first and (last > first) is not (by > 0)):
-        return refuse(run, "RANGE", f"a step of {by} does not lead from {first} to {last}")
+        return warn_invalid(run, "RANGE", f"a step of {by} does not lead from {first} to {last}")
     steps = (last - first) / by
-    check_size("RANGE", int(min(steps, _WHOLE)) + 1)
+    check_size("RANGE", int(min(steps, _NO_FRACTION_FROM)) + 1)
     if first.__class__ is last.__class__ is by.__class__ is int:
         return list(range(first, last + (1 if by > 0 else -1), by))
-    # The last number may miss its end by what floats cannot say: RANGE(0, 0.3, 0.1) has four members.
+    # Allow for rounding error at the end: RANGE(0, 0.3, 0.1) has four elements.
     numbers = [first + by * at for at in range(int(steps + 1e-9) + 1)]
     if (numbers[-1] - last) * by > 0:
         numbers[-1] = last

@@ -1,6 +1,6 @@
 """Bits.
 
-Numbers are sets of up to 32 bits: integers from 0 to 4294967295. Anything else gives null and a warning.
+Operands are unsigned 32-bit integers, from 0 to 4294967295. Anything else gives null and a warning.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from functools import reduce
 from operator import and_, or_, xor
 from typing import Any, Final
 
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 
@@ -19,7 +19,7 @@ BITS_MAX: Final = (1 << _WIDTH) - 1
 
 
 def bits_of(value: Any, highest: int = BITS_MAX) -> int | None:
-    """Return a value as an integer from 0 to a highest one; None if it is none."""
+    """Return a value as an integer from 0 to `highest`; None if it is not one."""
     if value.__class__ is float and value.is_integer():
         value = int(value)
     return value if value.__class__ is int and 0 <= value <= highest else None
@@ -27,56 +27,56 @@ def bits_of(value: Any, highest: int = BITS_MAX) -> int | None:
 
 @function("BIT_AND", examples={"BIT_AND([3, 7, 63])": "3", "BIT_AND(127, 255)": "127"})
 def bit_and(run: Run, numbers: Any, other: Any = None) -> Any:
-    """Return the bits that are set in both of two numbers, or in all of an array."""
+    """Return the bitwise AND of two numbers, or of the numbers in an array."""
     return _combined(run, "BIT_AND", and_, numbers, other)
 
 
 @function("BIT_OR", examples={"BIT_OR([1, 4, 8, 16])": "29", "BIT_OR(1, 2)": "3"})
 def bit_or(run: Run, numbers: Any, other: Any = None) -> Any:
-    """Return the bits that are set in one of two numbers, or in any of an array."""
+    """Return the bitwise OR of two numbers, or of the numbers in an array."""
     return _combined(run, "BIT_OR", or_, numbers, other)
 
 
 @function("BIT_XOR", examples={"BIT_XOR([3, 7, 63])": "59", "BIT_XOR(255, 257)": "510"})
 def bit_xor(run: Run, numbers: Any, other: Any = None) -> Any:
-    """Return the bits that are set in an odd count of numbers: two, or those of an array."""
+    """Return the bitwise XOR of two numbers, or of the numbers in an array."""
     return _combined(run, "BIT_XOR", xor, numbers, other)
 
 
 def _combined(run: Run, name: str, combine: Callable[[int, int], int], numbers: Any, other: Any) -> Any:
     if numbers.__class__ is list and other is None:
-        bits = [bits_of(member) for member in numbers if member is not None]
+        bits = [bits_of(element) for element in numbers if element is not None]
     else:
         bits = [bits_of(numbers), bits_of(other)]
     if None in bits:
-        return refuse(run, name, f"two integers from 0 to {BITS_MAX} are needed, or an array of them")
+        return warn_invalid(run, name, f"expected two integers from 0 to {BITS_MAX}, or an array of them")
     return reduce(combine, bits) if bits else None  # type: ignore[arg-type]
 
 
 @function("BIT_NEGATE", examples={"BIT_NEGATE(3, 4)": "12"})
 def bit_negate(run: Run, number: Any, bits: Any) -> Any:
-    """Return the bits that a number does not have, of so many."""
+    """Invert a number and keep the lowest `bits` bits."""
     found, width = bits_of(number), bits_of(bits, _WIDTH)
     if found is None or width is None:
-        return _no_bits(run, "BIT_NEGATE")
+        return _warn_invalid_bits(run, "BIT_NEGATE")
     return ~found & ((1 << width) - 1)
 
 
 @function("BIT_SHIFT_LEFT", examples={"BIT_SHIFT_LEFT(7, 1, 16)": "14"})
 def bit_shift_left(run: Run, number: Any, shift: Any, bits: Any) -> Any:
-    """Move the bits of a number to higher places, and keep so many bits."""
+    """Shift a number left and keep the lowest `bits` bits."""
     found, places, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
     if found is None or places is None or width is None:
-        return _no_bits(run, "BIT_SHIFT_LEFT")
+        return _warn_invalid_bits(run, "BIT_SHIFT_LEFT")
     return found << places & ((1 << width) - 1)
 
 
 @function("BIT_SHIFT_RIGHT", examples={"BIT_SHIFT_RIGHT(33, 1, 16)": "16"})
 def bit_shift_right(run: Run, number: Any, shift: Any, bits: Any) -> Any:
-    """Move the bits of a number to lower places, and keep so many bits."""
+    """Shift a number right and keep the lowest `bits` bits."""
     found, places, width = bits_of(number), bits_of(shift, _WIDTH), bits_of(bits, _WIDTH)
     if found is None or places is None or width is None:
-        return _no_bits(run, "BIT_SHIFT_RIGHT")
+        return _warn_invalid_bits(run, "BIT_SHIFT_RIGHT")
     return found >> places & ((1 << width) - 1)
 
 
@@ -84,14 +84,14 @@ def bit_shift_right(run: Run, number: Any, shift: Any, bits: Any) -> Any:
 def bit_popcount(run: Run, number: Any) -> Any:
     """Count the bits that are set in a number."""
     found = bits_of(number)
-    return _no_bits(run, "BIT_POPCOUNT") if found is None else found.bit_count()
+    return _warn_invalid_bits(run, "BIT_POPCOUNT") if found is None else found.bit_count()
 
 
 @function("BIT_TEST", examples={"BIT_TEST(5, 2)": "true", "BIT_TEST(5, 1)": "false"})
 def bit_test(run: Run, number: Any, position: Any) -> Any:
-    """Say whether a number's bit at a position is set; the lowest is at 0."""
+    """Return whether a number's bit at a position is set; the lowest is at 0."""
     found, place = bits_of(number), bits_of(position, _WIDTH - 1)
-    return _no_bits(run, "BIT_TEST") if found is None or place is None else bool(found >> place & 1)
+    return _warn_invalid_bits(run, "BIT_TEST") if found is None or place is None else bool(found >> place & 1)
 
 
 @function("BIT_CONSTRUCT", examples={"BIT_CONSTRUCT([1, 2, 3])": "14"})
@@ -99,7 +99,7 @@ def bit_construct(run: Run, positions: Any) -> Any:
     """Make a number whose bits at the given positions are set."""
     places = [bits_of(position, _WIDTH - 1) for position in positions] if positions.__class__ is list else [None]
     if None in places:
-        return refuse(run, "BIT_CONSTRUCT", f"an array of positions from 0 to {_WIDTH - 1} is needed")
+        return warn_invalid(run, "BIT_CONSTRUCT", f"expected an array of positions from 0 to {_WIDTH - 1}")
     return reduce(or_, [1 << place for place in places if place is not None], 0)
 
 
@@ -108,26 +108,28 @@ def bit_deconstruct(run: Run, number: Any) -> Any:
     """Return the positions of the bits that are set in a number."""
     found = bits_of(number)
     if found is None:
-        return _no_bits(run, "BIT_DECONSTRUCT")
+        return _warn_invalid_bits(run, "BIT_DECONSTRUCT")
     return [place for place in range(found.bit_length()) if found >> place & 1]
 
 
 @function("BIT_FROM_STRING", examples={'BIT_FROM_STRING("0111")': "7"})
 def bit_from_string(run: Run, text: Any) -> Any:
-    """Return the number that a text of up to 32 digits 0 and 1 stands for."""
+    """Parse a string of up to 32 binary digits."""
     if text.__class__ is not str or len(text) > _WIDTH or text.strip("01"):
-        return refuse(run, "BIT_FROM_STRING", f"a text of up to {_WIDTH} digits 0 and 1 is needed")
+        return warn_invalid(run, "BIT_FROM_STRING", f"expected a string of up to {_WIDTH} binary digits")
     return int(text or "0", 2)
 
 
 @function("BIT_TO_STRING", examples={"BIT_TO_STRING(60, 8)": '"00111100"'})
 def bit_to_string(run: Run, number: Any, bits: Any) -> Any:
-    """Return the lowest bits of a number as digits 0 and 1, so many."""
+    """Return the lowest `bits` bits of a number as a string of binary digits."""
     found, width = bits_of(number), bits_of(bits, _WIDTH)
     if found is None or width is None:
-        return _no_bits(run, "BIT_TO_STRING")
+        return _warn_invalid_bits(run, "BIT_TO_STRING")
     return format(found & ((1 << width) - 1), f"0{width}b") if width else ""
 
 
-def _no_bits(run: Run, name: str) -> Any:
-    return refuse(run, name, f"numbers are integers from 0 to {BITS_MAX}, positions and counts of bits up to {_WIDTH}")
+def _warn_invalid_bits(run: Run, name: str) -> Any:
+    return warn_invalid(
+        run, name, f"numbers must be integers from 0 to {BITS_MAX}, positions and bit counts at most {_WIDTH}"
+    )

@@ -1,4 +1,4 @@
-"""Sorting by language."""
+"""Collation."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_json
-from themis_server.query.values.texts import check_length
+from themis_server.query.values.strings import check_length
 
 _TAG_CHARACTERS_MAX: Final = 100
 
@@ -26,18 +26,18 @@ SortKey = Callable[[str], bytes]
     },
 )
 def collation_key(run: Run, value: Any, locale: Any) -> Any:
-    """Return a text that sorts and compares as a text does in a locale, such as `"sv"` or `"de-u-co-phonebk"`.
+    """Return a key that sorts and compares as a string does in a locale, such as `"sv"` or `"de-u-co-phonebk"`.
 
-    The members of an array become keys; other values stay as they are. An unknown locale ends the query.
+    Arrays are converted element by element; other values are unchanged. An unknown locale aborts the query.
     """
     if locale.__class__ is not str or len(locale) > _TAG_CHARACTERS_MAX:
-        raise _refused(locale, "is no language tag")
+        raise _locale_error(locale, "is not a valid language tag")
     return _key_of(value, _sort_key_in(locale))
 
 
 def _key_of(value: Any, sort_key: SortKey) -> Any:
     if value.__class__ is list:
-        return [_key_of(member, sort_key) for member in value]
+        return [_key_of(element, sort_key) for element in value]
     if value.__class__ is not str:
         return value
     key = sort_key(value)
@@ -47,18 +47,18 @@ def _key_of(value: Any, sort_key: SortKey) -> Any:
 
 @lru_cache(64)
 def _sort_key_in(tag: str) -> SortKey:
-    # Imported here: ICU takes 11 MB, which a node and the workers that never collate are spared.
+    # Imported lazily: ICU takes 11 MB, which most processes never need.
     from themis_server.query.values.collators import UnknownLocale, sort_key_in
 
     try:
         return sort_key_in(tag)
     except UnknownLocale as error:
-        raise _refused(tag, str(error)) from None
+        raise _locale_error(tag, str(error)) from None
 
 
-def _refused(locale: Any, problem: str) -> QueryError:
+def _locale_error(locale: Any, problem: str) -> QueryError:
     shown = to_json(locale)[:_TAG_CHARACTERS_MAX]
     return QueryError(
         Number.BAD_PARAMETER,
-        f'COLLATION_KEY: the locale {shown} {problem}. Write one such as "en", "sv-SE" or "de-u-co-phonebk"',
+        f'COLLATION_KEY: the locale {shown} {problem}. Use a tag such as "en", "sv-SE" or "de-u-co-phonebk"',
     )

@@ -1,4 +1,4 @@
-"""Choosing, checking and calling."""
+"""Control flow and assertions."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from themis_server import __version__
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.functions.arguments import no_array, refuse, whole
+from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array
 from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
@@ -38,7 +38,7 @@ def first_document(run: Run, value: Any, *values: Any) -> Any:
 
 @function("IN_RANGE", examples={"IN_RANGE(3, 3, 5, true, true)": "true", "IN_RANGE(3, 3, 5, false, true)": "false"})
 def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, includes_high: Any) -> Any:
-    """Return whether a value lies between two others, which may belong to the range or not. Any types are compared."""
+    """Return whether a value of any type lies between `low` and `high`; each bound can be inclusive."""
     above, below = compare(value, low), compare(value, high)
     return (above > 0 or (above == 0 and to_bool(includes_low))) and (
         below < 0 or (below == 0 and to_bool(includes_high))
@@ -49,16 +49,16 @@ def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, inclu
     "MIN_MATCH", examples={"MIN_MATCH(1 == 1, 1 == 2, 2 == 2, 2)": "true", "MIN_MATCH(1 == 1, 1 == 2, 2)": "false"}
 )
 def min_match(run: Run, condition: Any, *conditions_and_count: Any) -> Any:
-    """Return whether at least so many conditions are true; how many comes last."""
+    """Return whether at least n conditions are true, where n is the last argument."""
     if not conditions_and_count:
-        return refuse(run, "MIN_MATCH", "behind the conditions stands how many must be true")
+        return warn_invalid(run, "MIN_MATCH", "the last argument must be the minimum number of true conditions")
     *conditions, count = conditions_and_count
-    return sum(map(to_bool, (condition, *conditions))) >= whole(count)
+    return sum(map(to_bool, (condition, *conditions))) >= to_integer(count)
 
 
 @function("ASSERT", pure=False, examples={'ASSERT(1 < 2, "numbers are broken")': "true"})
 def assert_(run: Run, condition: Any, message: Any) -> Any:
-    """Return true if a condition holds; else the query ends with an error."""
+    """Return true if a condition holds; otherwise abort the query with an error."""
     if to_bool(condition):
         return True
     raise QueryError(Number.ASSERTION_FAILED, to_string(message))
@@ -66,7 +66,7 @@ def assert_(run: Run, condition: Any, message: Any) -> Any:
 
 @function("WARN", pure=False, examples={'WARN(1 < 2, "numbers are broken")': "true"})
 def warn(run: Run, condition: Any, message: Any) -> Any:
-    """Return whether a condition holds; if not, the answer has a warning."""
+    """Return whether a condition holds; if not, add a warning to the result."""
     if to_bool(condition):
         return True
     run.warn(Number.WARNING_RAISED, to_string(message))
@@ -75,34 +75,34 @@ def warn(run: Run, condition: Any, message: Any) -> Any:
 
 @function("FAIL", pure=False, examples={'1 < 2 ? "fine" : FAIL("numbers are broken")': '"fine"'})
 def fail(run: Run, message: Any = None) -> Any:
-    """End the query with an error."""
+    """Abort the query with an error."""
     raise QueryError(Number.FAIL_CALLED, to_string(message) or "FAIL was called")
 
 
 @function("APPLY", pure=False, examples={'APPLY("SUBSTRING", ["this is a test", 0, 4])': '"this"'})
 def apply(run: Run, name: Any, arguments: Any = None) -> Any:
-    """Call a function by its name, with the members of an array as its arguments."""
+    """Call a function by its name, with the elements of an array as its arguments."""
     if arguments is not None and arguments.__class__ is not list:
-        return no_array(run, "APPLY", arguments)
-    return _called(run, "APPLY", name, arguments or [])
+        return warn_not_array(run, "APPLY", arguments)
+    return _call_by_name(run, "APPLY", name, arguments or [])
 
 
 @function("CALL", pure=False, examples={'CALL("SUBSTRING", "this is a test", 0, 4)': '"this"'})
 def call(run: Run, name: Any, *arguments: Any) -> Any:
-    """Call a function by its name, with the other arguments as its own."""
-    return _called(run, "CALL", name, arguments)
+    """Call a function by name with the remaining arguments."""
+    return _call_by_name(run, "CALL", name, arguments)
 
 
-def _called(run: Run, function: str, name: Any, arguments: Any) -> Any:
+def _call_by_name(run: Run, function: str, name: Any, arguments: Any) -> Any:
     if name.__class__ is not str:
-        return refuse(run, function, "the function's name is a string")
+        return warn_invalid(run, function, "the function name must be a string")
     found = FUNCTIONS.get(name.upper())
     if found is None:
-        return refuse(run, function, f"there is no function {name[:100]}", Number.FUNCTION_NAME_UNKNOWN)
+        return warn_invalid(run, function, f"unknown function {name[:100]}", Number.FUNCTION_NAME_UNKNOWN)
     if len(arguments) < found.arguments_min or (
         found.arguments_max is not None and len(arguments) > found.arguments_max
     ):
-        return refuse(
+        return warn_invalid(
             run,
             function,
             f"{found.name} does not take {len(arguments)} arguments",
@@ -113,13 +113,13 @@ def _called(run: Run, function: str, name: Any, arguments: Any) -> Any:
 
 @function("NOOPT", pure=False, examples={"NOOPT(1 + 1)": "2"})
 def noopt(run: Run, value: Any) -> Any:
-    """Return a value as it is, and keep the optimiser from knowing it beforehand: for tests."""
+    """Return a value unchanged and hide it from the optimizer; for tests."""
     return value
 
 
 @function("NOEVAL", "PASSTHRU", examples={"NOEVAL(1 + 1)": "2"})
 def noeval(run: Run, value: Any) -> Any:
-    """Return a value as it is: for tests."""
+    """Return a value unchanged; for tests."""
     return value
 
 
@@ -127,14 +127,14 @@ def noeval(run: Run, value: Any) -> Any:
 def sleep(run: Run, seconds: Any) -> Any:
     """Wait some seconds, at most 60, and return null."""
     if (seconds.__class__ is not int and seconds.__class__ is not float) or seconds < 0:
-        return refuse(run, "SLEEP", "the time is a number of seconds from 0 on")
+        return warn_invalid(run, "SLEEP", "the duration must be a non-negative number of seconds")
     if seconds > _SLEEP_SECONDS_MAX:
-        raise QueryError(Number.RESOURCE_LIMIT, f"SLEEP: a call waits {_SLEEP_SECONDS_MAX} s at most")
+        raise QueryError(Number.RESOURCE_LIMIT, f"SLEEP: the duration exceeds the limit of {_SLEEP_SECONDS_MAX} s")
     time.sleep(seconds)
     return None
 
 
 @function("VERSION", examples={"IS_STRING(VERSION())": "true"})
 def version(run: Run) -> Any:
-    """Return the version of ThemisDB that carries out the query."""
+    """Return the version of ThemisDB that runs the query."""
     return __version__

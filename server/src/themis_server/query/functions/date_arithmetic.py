@@ -1,7 +1,7 @@
-"""Reckoning with dates.
+"""Date arithmetic.
 
-Units are years, months, weeks, days, hours, minutes, seconds and milliseconds; in singular, too, or as the letters
-y, m, w, d, h, i, s and f.
+Units are years, months, weeks, days, hours, minutes, seconds and milliseconds, in plural or singular, or the letters y,
+m, w, d, h, i, s and f.
 """
 
 from __future__ import annotations
@@ -11,22 +11,22 @@ import re
 from typing import Any, Final
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import refuse
-from themis_server.query.functions.dates import beyond, local_of, no_date, zone_of
+from themis_server.query.functions.arguments import warn_invalid
+from themis_server.query.functions.dates import local_timestamp, warn_invalid_date, warn_out_of_range, zone_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import zones
 from themis_server.query.values.calendar import (
     DAY,
-    FIRST,
     HOUR,
-    LAST,
     MINUTE,
     SECOND,
+    TIMESTAMP_MAX,
+    TIMESTAMP_MIN,
     fields_of,
-    moment_of,
-    read,
-    write,
+    format_iso8601,
+    parse_date,
+    timestamp_of,
 )
 from themis_server.query.values.casts import to_bool
 
@@ -54,9 +54,9 @@ _DURATION: Final = re.compile(
 
 
 def _unit(run: Run, function: str, unit: Any, units: Any = _LENGTHS) -> Any:
-    """Return the name of a unit; warns and returns None if it is none of those that may be."""
+    """Return the canonical name of a unit; warns and returns None if it is not in `units`."""
     name = _UNITS.get(unit.lower()) if unit.__class__ is str else None
-    return name if name in units else refuse(run, function, f"the unit is one of {', '.join(units)}")
+    return name if name in units else warn_invalid(run, function, f"the unit must be one of {', '.join(units)}")
 
 
 @function(
@@ -68,12 +68,12 @@ def _unit(run: Run, function: str, unit: Any, units: Any = _LENGTHS) -> Any:
     },
 )
 def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any = None) -> Any:
-    """Return a date that is later by a number of units, or by a duration such as `"P1Y2M3W4DT5H6M7.8S"`.
+    """Add a number of units, or an ISO 8601 duration such as `"P1Y2M3W4DT5H6M7.8S"`, to a date.
 
-    Years to days are counted on the calendar of the time zone: a day may have 23 hours there. A day that a month does
-    not have is one of the next month. Behind a duration there is no unit, and the time zone comes third.
+    Years to days follow the calendar of the time zone, where a day may have 23 hours. A day beyond the end of a month
+    carries into the next. With a duration, omit the unit and pass the time zone third.
     """
-    return _moved(run, "DATE_ADD", date, amount, unit, timezone, 1)
+    return _shift(run, "DATE_ADD", date, amount, unit, timezone, 1)
 
 
 @function(
@@ -84,29 +84,29 @@ def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any =
     },
 )
 def date_subtract(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any = None) -> Any:
-    """Return a date that is earlier by a number of units or by a duration; DATE_ADD says how they are counted."""
-    return _moved(run, "DATE_SUBTRACT", date, amount, unit, timezone, -1)
+    """Subtract a number of units or a duration from a date, by the rules of DATE_ADD."""
+    return _shift(run, "DATE_SUBTRACT", date, amount, unit, timezone, -1)
 
 
-def _moved(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone: Any, sign: int) -> Any:
+def _shift(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone: Any, sign: int) -> Any:
     if amount.__class__ is str:
         parts = _duration(amount)
         if parts is None:
-            return refuse(run, function, "this is no duration of ISO 8601", Number.INVALID_DATE_VALUE)
+            return warn_invalid(run, function, "invalid ISO 8601 duration", Number.INVALID_DATE_VALUE)
         months, days, rest = parts
         timezone = unit if timezone is None else timezone
     elif amount.__class__ is int or amount.__class__ is float:
         name = _unit(run, function, unit)
         if name is None:
             return None
-        if abs(amount) > LAST - FIRST:
-            return beyond(run, function)
+        if abs(amount) > TIMESTAMP_MAX - TIMESTAMP_MIN:
+            return warn_out_of_range(run, function)
         months, days, rest = _amount(amount, name)
     else:
-        return refuse(run, function, "the amount is a number with a unit, or a duration")
-    moment = read(date)
+        return warn_invalid(run, function, "the amount must be a number with a unit, or a duration string")
+    moment = parse_date(date)
     if moment is None:
-        return no_date(run, function, date)
+        return warn_invalid_date(run, function, date)
     zone = None
     if timezone is not None:
         zone = zone_of(run, function, timezone)
@@ -115,13 +115,13 @@ def _moved(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone:
     if months or (days and zone is not None):
         local = moment if zone is None else moment + zones.offset_at(zone, moment)
         at = fields_of(local)
-        local = moment_of(at.year, at.month + sign * months, at.day + sign * days) + local % DAY
-        if not FIRST <= local <= LAST:
-            return beyond(run, function)
-        moment = local if zone is None else zones.moment_of(zone, local)
+        local = timestamp_of(at.year, at.month + sign * months, at.day + sign * days) + local % DAY
+        if not TIMESTAMP_MIN <= local <= TIMESTAMP_MAX:
+            return warn_out_of_range(run, function)
+        moment = local if zone is None else zones.to_utc(zone, local)
         days = 0
     moment += sign * (days * DAY + rest)
-    return write(moment) if FIRST <= moment <= LAST else beyond(run, function)
+    return format_iso8601(moment) if TIMESTAMP_MIN <= moment <= TIMESTAMP_MAX else warn_out_of_range(run, function)
 
 
 def _amount(amount: float, unit: str) -> tuple[int, int, int]:
@@ -135,7 +135,7 @@ def _amount(amount: float, unit: str) -> tuple[int, int, int]:
 
 
 def _duration(text: str) -> tuple[int, int, int] | None:
-    """Return a duration as months, days and milliseconds; None if it is none."""
+    """Parse a duration into months, days and milliseconds; None if it is invalid."""
     found = _DURATION.fullmatch(text)
     if found is None:
         return None
@@ -161,18 +161,22 @@ def date_diff(
     timezone1: Any = None,
     timezone2: Any = None,
 ) -> Any:
-    """Return how many units lie between two dates: whole ones, or with a fraction; negative if the second is earlier.
+    """Return `date2` minus `date1` in a unit, truncated unless `as_float` is true.
 
-    A month is a twelfth of a year, and a year 365.2425 days. With time zones, what clocks on the wall show is compared;
-    the second one is as the first if it is not given. `as_float` may be left out before them.
+    A year is 365.2425 days and a month a twelfth of that. With time zones, wall-clock times are compared; the second
+    zone defaults to the first. `as_float` may be omitted before them.
     """
     if as_float.__class__ is str:
         as_float, timezone1, timezone2 = False, as_float, timezone1
     name = _unit(run, "DATE_DIFF", unit)
     if name is None:
         return None
-    start = local_of(run, "DATE_DIFF", date1, timezone1)
-    end = None if start is None else local_of(run, "DATE_DIFF", date2, timezone1 if timezone2 is None else timezone2)
+    start = local_timestamp(run, "DATE_DIFF", date1, timezone1)
+    end = (
+        None
+        if start is None
+        else local_timestamp(run, "DATE_DIFF", date2, timezone1 if timezone2 is None else timezone2)
+    )
     if end is None:
         return None
     units = (end - start) / _LENGTHS[name]
@@ -195,9 +199,9 @@ def date_compare(
     timezone1: Any = None,
     timezone2: Any = None,
 ) -> Any:
-    """Return whether two dates agree in a unit, or in all from one unit down to a smaller one.
+    """Return whether two dates are equal in one unit, or in all units from `first_unit` down to `last_unit`.
 
-    With time zones, what calendars and clocks there show is compared; the second is as the first if it is not given.
+    With time zones, local dates are compared; the second zone defaults to the first.
     """
     first = _unit(run, "DATE_COMPARE", first_unit, _FIELDS)
     last = first if last_unit is None or first is None else _unit(run, "DATE_COMPARE", last_unit, _FIELDS)
@@ -205,9 +209,13 @@ def date_compare(
         return None
     compared = slice(_FIELDS.index(first), _FIELDS.index(last) + 1)
     if compared.start >= compared.stop:
-        return refuse(run, "DATE_COMPARE", f"{last} is a bigger unit than {first}")
-    one = local_of(run, "DATE_COMPARE", date1, timezone1)
-    two = None if one is None else local_of(run, "DATE_COMPARE", date2, timezone1 if timezone2 is None else timezone2)
+        return warn_invalid(run, "DATE_COMPARE", f"the last unit ({last}) must not be larger than the first ({first})")
+    one = local_timestamp(run, "DATE_COMPARE", date1, timezone1)
+    two = (
+        None
+        if one is None
+        else local_timestamp(run, "DATE_COMPARE", date2, timezone1 if timezone2 is None else timezone2)
+    )
     return None if two is None else fields_of(one)[compared] == fields_of(two)[compared]
 
 
@@ -219,18 +227,18 @@ def date_compare(
     },
 )
 def date_trunc(run: Run, date: Any, unit: Any, timezone: Any = None) -> Any:
-    """Return the beginning of the year, month, day, hour, minute or second that a date is in."""
+    """Truncate a date to the start of its year, month, day, hour, minute or second."""
     name = _unit(run, "DATE_TRUNC", unit, _FIELDS)
     if name is None:
         return None
     if name == "year" or name == "month":
-        local = local_of(run, "DATE_TRUNC", date, timezone)
+        local = local_timestamp(run, "DATE_TRUNC", date, timezone)
         if local is None:
             return None
         year, month = fields_of(local)[:2]
-        begin = moment_of(year, month if name == "month" else 1)
-        return _written(run, "DATE_TRUNC", begin, timezone)
-    return _floored(run, "DATE_TRUNC", date, _LENGTHS[name], timezone)
+        begin = timestamp_of(year, month if name == "month" else 1)
+        return _format_local(run, "DATE_TRUNC", begin, timezone)
+    return _round_down(run, "DATE_TRUNC", date, _LENGTHS[name], timezone)
 
 
 @function(
@@ -238,27 +246,27 @@ def date_trunc(run: Run, date: Any, unit: Any, timezone: Any = None) -> Any:
     examples={'DATE_ROUND("2000-04-10T11:39:29Z", 15, "minutes")': '"2000-04-10T11:30:00.000Z"'},
 )
 def date_round(run: Run, date: Any, amount: Any, unit: Any, timezone: Any = None) -> Any:
-    """Return the beginning of the piece that a date is in, when time is cut into pieces of some days, hours or less."""
+    """Round a date down to a multiple of some days, hours or smaller units."""
     name = _unit(run, "DATE_ROUND", unit, _FIELDS[2:])
     if name is None:
         return None
     if (amount.__class__ is not int and amount.__class__ is not float) or amount < 1 or amount != int(amount):
-        return refuse(run, "DATE_ROUND", "the amount is a whole number from 1 on")
-    return _floored(run, "DATE_ROUND", date, int(amount) * _LENGTHS[name], timezone)
+        return warn_invalid(run, "DATE_ROUND", "the amount must be a positive integer")
+    return _round_down(run, "DATE_ROUND", date, int(amount) * _LENGTHS[name], timezone)
 
 
-def _floored(run: Run, function: str, date: Any, length: int, timezone: Any) -> Any:
-    """Return the last multiple of a length of time that is not after a date, as clocks in the time zone show it."""
-    local = local_of(run, function, date, timezone)
+def _round_down(run: Run, function: str, date: Any, length: int, timezone: Any) -> Any:
+    """Round a date down to a multiple of `length` milliseconds in local time."""
+    local = local_timestamp(run, function, date, timezone)
     if local is None:
         return None
     if timezone is None or length <= HOUR:
-        # Clocks run on evenly within an hour. So it stays the second of two equal hours when they were set back.
-        return _written(run, function, (read(date) or 0) - local % length)
-    return _written(run, function, local - local % length, timezone)
+        # The offset is constant within an hour; keeping it picks the right one of two repeated hours when DST ends.
+        return _format_local(run, function, (parse_date(date) or 0) - local % length)
+    return _format_local(run, function, local - local % length, timezone)
 
 
-def _written(run: Run, function: str, local: int, timezone: str | None = None) -> Any:
+def _format_local(run: Run, function: str, local: int, timezone: str | None = None) -> Any:
     zone = None if timezone is None else zones.find(timezone)
-    moment = local if zone is None else zones.moment_of(zone, local)
-    return write(moment) if FIRST <= moment <= LAST else beyond(run, function)
+    moment = local if zone is None else zones.to_utc(zone, local)
+    return format_iso8601(moment) if TIMESTAMP_MIN <= moment <= TIMESTAMP_MAX else warn_out_of_range(run, function)

@@ -9,23 +9,23 @@ from urllib.parse import quote
 
 import orjson
 
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_json, to_string
 
 _UNRESERVED: Final = "!~*'()"
-"""Beside letters, digits and `-_.`, what a part of a URI may hold as it is."""
+"""Characters besides letters, digits and `-_.` that a URI component may contain unescaped."""
 _OCTET: Final = r"(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)"
 _IPV4: Final = re.compile(rf"{_OCTET}\.{_OCTET}\.{_OCTET}\.{_OCTET}", re.ASCII)
 _IPV4_MAX: Final = (1 << 32) - 1
 _DEPTH_MAX: Final = 200
-"""So deep may arrays and objects that were text lie in one another: functions go down into them by calls."""
+"""The nesting limit for parsed JSON, because functions recurse into values."""
 
 
 @function("JSON_STRINGIFY", examples={"JSON_STRINGIFY([1.0, null])": '"[1,null]"', 'JSON_STRINGIFY("a")': "'\"a\"'"})
 def json_stringify(run: Run, value: Any) -> Any:
-    """Return a value as JSON without blanks."""
+    """Serialize a value as compact JSON."""
     return to_json(value)
 
 
@@ -33,18 +33,18 @@ def json_stringify(run: Run, value: Any) -> Any:
     "JSON_PARSE", examples={"JSON_PARSE('{\"a\": [1, true]}')": "{a: [1, true]}", 'JSON_PARSE("no JSON")': "null"}
 )
 def json_parse(run: Run, text: Any) -> Any:
-    """Return the value that a text describes in JSON; null if it describes none."""
+    """Parse a JSON string; null if it is invalid."""
     if text.__class__ is not str:
-        return refuse(run, "JSON_PARSE", "it needs a string")
+        return warn_invalid(run, "JSON_PARSE", "expected a string")
     raw = text.encode()
     try:
         value = orjson.loads(raw)
         if raw.count(b"[") + raw.count(b"{") > _DEPTH_MAX:
             _check_depth(value, _DEPTH_MAX)
     except orjson.JSONDecodeError as problem:
-        return refuse(run, "JSON_PARSE", f"this is not JSON: {problem}")
+        return warn_invalid(run, "JSON_PARSE", f"invalid JSON: {problem}")
     except RecursionError:
-        return refuse(run, "JSON_PARSE", f"more than {_DEPTH_MAX} arrays and objects lie in one another")
+        return warn_invalid(run, "JSON_PARSE", f"the JSON is nested more than {_DEPTH_MAX} levels deep")
     return value
 
 
@@ -55,25 +55,25 @@ def _check_depth(value: Any, depth: int) -> None:
         return
     if not depth:
         raise RecursionError
-    for member in value if kind is list else value.values():
-        _check_depth(member, depth - 1)
+    for element in value if kind is list else value.values():
+        _check_depth(element, depth - 1)
 
 
 @function("TO_BASE64", examples={'TO_BASE64("ABC.")': '"QUJDLg=="'})
 def to_base64(run: Run, value: Any) -> Any:
-    """Return the UTF-8 of a text in Base64."""
+    """Encode a string's UTF-8 bytes as Base64."""
     return b64encode(to_string(value).encode()).decode()
 
 
 @function("TO_HEX", examples={'TO_HEX("ü")': '"c3bc"'})
 def to_hex(run: Run, value: Any) -> Any:
-    """Return the UTF-8 of a text in hexadecimal digits."""
+    """Encode a string's UTF-8 bytes as hexadecimal digits."""
     return to_string(value).encode().hex()
 
 
 @function("ENCODE_URI_COMPONENT", examples={'ENCODE_URI_COMPONENT("fünf %")': '"f%C3%BCnf%20%25"'})
 def encode_uri_component(run: Run, value: Any) -> Any:
-    """Return a text as it may stand in a part of a URI, such as a parameter."""
+    """Percent-encode a string for use in a URI component, such as a query parameter."""
     return quote(to_string(value), safe=_UNRESERVED)
 
 
@@ -85,16 +85,16 @@ def is_ipv4(run: Run, value: Any) -> Any:
 
 @function("IPV4_TO_NUMBER", examples={'IPV4_TO_NUMBER("127.0.0.1")': "2130706433"})
 def ipv4_to_number(run: Run, address: Any) -> Any:
-    """Return an IPv4 address as a number, in whose order addresses are sorted and compared."""
+    """Convert an IPv4 address to a number, for sorting and comparing."""
     found = _IPV4.fullmatch(address) if address.__class__ is str else None
     if found is None:
-        return refuse(run, "IPV4_TO_NUMBER", "this is no IPv4 address")
+        return warn_invalid(run, "IPV4_TO_NUMBER", "invalid IPv4 address")
     return int.from_bytes(map(int, found.groups()))
 
 
 @function("IPV4_FROM_NUMBER", examples={"IPV4_FROM_NUMBER(2130706433)": '"127.0.0.1"'})
 def ipv4_from_number(run: Run, number: Any) -> Any:
-    """Return the IPv4 address that a number stands for."""
+    """Convert a number to an IPv4 address."""
     if (number.__class__ is not int and number.__class__ is not float) or not 0 <= number <= _IPV4_MAX:
-        return refuse(run, "IPV4_FROM_NUMBER", f"the number is 0 to {_IPV4_MAX}")
+        return warn_invalid(run, "IPV4_FROM_NUMBER", f"expected a number from 0 to {_IPV4_MAX}")
     return ".".join(map(str, int(number).to_bytes(4)))

@@ -1,6 +1,6 @@
 """Keys and identifiers of documents.
 
-Where an identifier is wanted, a document will do, too.
+A document is accepted wherever an identifier is expected.
 """
 
 from __future__ import annotations
@@ -10,15 +10,15 @@ from typing import Any, Final
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import InvalidUrn, Urn
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.values.calendar import write
+from themis_server.query.values.calendar import format_iso8601
 
 _IDENTIFIER: Final = re.compile(r"([^/]+)/([^/]+)")
 _REVISION: Final = re.compile(r"[1-9]\d{0,15}", re.ASCII)
 _COUNTER_BITS: Final = 12
-"""A version is so many bits of a counter behind the milliseconds since 2024."""
+"""A version is the milliseconds since 2024, followed by a counter of this many bits."""
 _VERSIONS_BEGIN: Final = 1_704_067_200_000
 
 
@@ -34,9 +34,9 @@ def _parts(run: Run, function: str, identifier: Any) -> Any:
             try:
                 urn = Urn.parse(identifier)
             except InvalidUrn as problem:
-                return refuse(run, function, f"this is no URN: {problem}")
+                return warn_invalid(run, function, f"invalid URN: {problem}")
             return urn.collection, urn.uuid
-    return refuse(run, function, "it needs an identifier such as users/jane, or a document that has one as _id")
+    return warn_invalid(run, function, "expected an identifier such as users/jane, or a document with an _id")
 
 
 @function("PARSE_IDENTIFIER", examples={'PARSE_IDENTIFIER("users/jane")': '{collection: "users", key: "jane"}'})
@@ -69,9 +69,9 @@ def parse_key(run: Run, identifier: Any) -> Any:
     },
 )
 def is_same_collection(run: Run, collection: Any, identifier: Any) -> Any:
-    """Return whether a document, or what an identifier names, is in a collection."""
+    """Return whether a document or identifier belongs to a collection."""
     if collection.__class__ is not str:
-        return refuse(run, "IS_SAME_COLLECTION", "the collection is given by its name")
+        return warn_invalid(run, "IS_SAME_COLLECTION", "the collection name must be a string")
     parts = _parts(run, "IS_SAME_COLLECTION", identifier)
     return None if parts is None else parts[0] == collection
 
@@ -90,8 +90,8 @@ def is_key(run: Run, value: Any) -> Any:
 
 @function("DECODE_REV", examples={'DECODE_REV("374129776160769")': '{date: "2026-11-23T04:17:57.383Z", count: 1}'})
 def decode_rev(run: Run, revision: Any) -> Any:
-    """Return when a version of a document was written, and which of that millisecond it is: from its `_rev`."""
+    """Decode a `_rev` into the time of the write and its counter within that millisecond."""
     if revision.__class__ is not str or not _REVISION.fullmatch(revision):
-        return refuse(run, "DECODE_REV", "it needs the _rev of a document")
+        return warn_invalid(run, "DECODE_REV", "expected the _rev of a document")
     milliseconds, count = divmod(int(revision), 1 << _COUNTER_BITS)
-    return {"date": write(_VERSIONS_BEGIN + milliseconds), "count": count}
+    return {"date": format_iso8601(_VERSIONS_BEGIN + milliseconds), "count": count}

@@ -1,6 +1,6 @@
 """Objects.
 
-Attributes are told by their names; a name that is given as a number or anything else is taken as text.
+An attribute name that is not a string is cast to one.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.functions.arguments import no_array, no_object, refuse, whole
+from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array, warn_not_object
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
@@ -27,9 +27,9 @@ _ABSENT: Final = object()
     },
 )
 def attributes(run: Run, object: Any, without_system: Any = False, sort: Any = False) -> Any:
-    """Return the names of an object's attributes, on request without those that begin with `_`, or sorted."""
+    """Return an object's attribute names, optionally without those that start with `_`, and sorted."""
     if object.__class__ is not dict:
-        return no_object(run, "ATTRIBUTES", object)
+        return warn_not_object(run, "ATTRIBUTES", object)
     names = [name for name in object if name[:1] != "_"] if to_bool(without_system) else list(object)
     return sorted(names) if to_bool(sort) else names
 
@@ -39,9 +39,9 @@ def attributes(run: Run, object: Any, without_system: Any = False, sort: Any = F
     examples={'VALUES({_key: "1", age: 35})': '["1", 35]', 'VALUES({_key: "1", age: 35}, true)': "[35]"},
 )
 def values(run: Run, object: Any, without_system: Any = False) -> Any:
-    """Return the values of an object's attributes, on request without those whose names begin with `_`."""
+    """Return an object's attribute values, optionally without those whose names start with `_`."""
     if object.__class__ is not dict:
-        return no_object(run, "VALUES", object)
+        return warn_not_object(run, "VALUES", object)
     if to_bool(without_system):
         return [value for name, value in object.items() if name[:1] != "_"]
     return list(object.values())
@@ -51,29 +51,29 @@ def values(run: Run, object: Any, without_system: Any = False) -> Any:
 def entries(run: Run, object: Any) -> Any:
     """Return an object's attributes as pairs of name and value."""
     if object.__class__ is not dict:
-        return no_object(run, "ENTRIES", object)
+        return warn_not_object(run, "ENTRIES", object)
     return [[name, value] for name, value in object.items()]
 
 
 @function("HAS", examples={'HAS({name: null}, "name")': "true", 'HAS({}, "name")': "false"})
 def has(_run: Run, object: Any, name: Any) -> Any:
-    """Say whether an object has an attribute, be it null."""
+    """Return whether an object has an attribute, even if its value is null."""
     return object.__class__ is dict and to_string(name) in object
 
 
 @function("VALUE", examples={'VALUE({a: [{b: 1}, {b: 2}]}, ["a", 1, "b"])': "2"})
 def value(run: Run, object: Any, path: Any) -> Any:
-    """Return what stands at the end of a path of names and positions; null if it leads nowhere."""
+    """Return the value at a path of attribute names and array positions; null if there is none."""
     if object.__class__ is not dict:
-        return no_object(run, "VALUE", object)
+        return warn_not_object(run, "VALUE", object)
     if path.__class__ is not list:
-        return no_array(run, "VALUE", path, Number.FUNCTION_ARGUMENT_TYPE_MISMATCH)
+        return warn_not_array(run, "VALUE", path, Number.FUNCTION_ARGUMENT_TYPE_MISMATCH)
     found: Any = object
     for step in path:
         if found.__class__ is dict:
             found = found.get(to_string(step))
         elif found.__class__ is list:
-            at = whole(step)
+            at = to_integer(step)
             found = found[at] if -len(found) <= at < len(found) else None
         else:
             return None
@@ -84,9 +84,9 @@ def value(run: Run, object: Any, path: Any) -> Any:
     "KEEP", examples={'KEEP({a: 1, b: 2, c: 3}, "a", "c")': "{a: 1, c: 3}", 'KEEP({a: 1, b: 2}, ["a"])': "{a: 1}"}
 )
 def keep(run: Run, object: Any, name: Any, *more: Any) -> Any:
-    """Return an object with nothing but the named attributes."""
+    """Return an object with only the named attributes."""
     if object.__class__ is not dict:
-        return no_object(run, "KEEP", object)
+        return warn_not_object(run, "KEEP", object)
     names = _names(name, *more)
     return {name: value for name, value in object.items() if name in names}
 
@@ -95,29 +95,29 @@ def keep(run: Run, object: Any, name: Any, *more: Any) -> Any:
 def unset(run: Run, object: Any, name: Any, *more: Any) -> Any:
     """Return an object without the named attributes."""
     if object.__class__ is not dict:
-        return no_object(run, "UNSET", object)
+        return warn_not_object(run, "UNSET", object)
     names = _names(name, *more)
     return {name: value for name, value in object.items() if name not in names}
 
 
 @function("KEEP_RECURSIVE", examples={'KEEP_RECURSIVE({a: {a: 1, b: 2}, b: 3}, "a")': "{a: {a: 1}}"})
 def keep_recursive(run: Run, object: Any, name: Any, *more: Any) -> Any:
-    """Return an object with nothing but the named attributes, in it and in the objects within."""
+    """Return an object with only the named attributes, applied recursively to nested objects."""
     if object.__class__ is not dict:
-        return no_object(run, "KEEP_RECURSIVE", object)
+        return warn_not_object(run, "KEEP_RECURSIVE", object)
     return _filtered(object, _names(name, *more), True)
 
 
 @function("UNSET_RECURSIVE", examples={'UNSET_RECURSIVE({a: {a: 1, b: 2}, b: 3}, "b")': "{a: {a: 1}}"})
 def unset_recursive(run: Run, object: Any, name: Any, *more: Any) -> Any:
-    """Return an object without the named attributes, neither in it nor in the objects within."""
+    """Return an object without the named attributes, applied recursively to nested objects."""
     if object.__class__ is not dict:
-        return no_object(run, "UNSET_RECURSIVE", object)
+        return warn_not_object(run, "UNSET_RECURSIVE", object)
     return _filtered(object, _names(name, *more), False)
 
 
 def _names(*given: Any) -> set[str]:
-    """Return the names in arguments that are texts, or arrays of them."""
+    """Return the names in arguments that are strings, or arrays of them."""
     names: set[str] = set()
     for name in given:
         if name.__class__ is list:
@@ -127,11 +127,11 @@ def _names(*given: Any) -> set[str]:
     return names
 
 
-def _filtered(object: dict[str, Any], names: set[str], kept: bool) -> dict[str, Any]:
+def _filtered(object: dict[str, Any], names: set[str], keep_named: bool) -> dict[str, Any]:
     return {
-        name: _filtered(value, names, kept) if value.__class__ is dict else value
+        name: _filtered(value, names, keep_named) if value.__class__ is dict else value
         for name, value in object.items()
-        if (name in names) is kept
+        if (name in names) is keep_named
     }
 
 
@@ -140,11 +140,11 @@ def _filtered(object: dict[str, Any], names: set[str], kept: bool) -> dict[str, 
     examples={"MERGE({a: 1, b: 2}, {b: 3})": "{a: 1, b: 3}", "MERGE([{a: 1}, {b: 2}, {c: 3}])": "{a: 1, b: 2, c: 3}"},
 )
 def merge(run: Run, first: Any, *more: Any) -> Any:
-    """Return one object with the attributes of several, or of those in an array; later ones win."""
+    """Merge several objects, or an array of objects; later attributes win."""
     merged: dict[str, Any] = {}
     for object in first if first.__class__ is list and not more else (first, *more):
         if object.__class__ is not dict:
-            return no_object(run, "MERGE", object)
+            return warn_not_object(run, "MERGE", object)
         merged.update(object)
     return merged
 
@@ -154,7 +154,7 @@ def merge(run: Run, first: Any, *more: Any) -> Any:
     examples={"MERGE_RECURSIVE({a: {b: 1, c: 2}}, {a: {c: 3}})": "{a: {b: 1, c: 3}}"},
 )
 def merge_recursive(run: Run, first: Any, *more: Any) -> Any:
-    """Return one object with the attributes of several, or of those in an array, merging the objects within, too."""
+    """Merge several objects, or an array of objects, including their nested objects."""
     if not more and first.__class__ is not list:
         raise QueryError(
             Number.FUNCTION_ARGUMENT_NUMBER_MISMATCH, "MERGE_RECURSIVE takes two or more objects, or an array of them"
@@ -162,7 +162,7 @@ def merge_recursive(run: Run, first: Any, *more: Any) -> Any:
     merged: dict[str, Any] = {}
     for object in (first, *more) if more else first:
         if object.__class__ is not dict:
-            return no_object(run, "MERGE_RECURSIVE", object)
+            return warn_not_object(run, "MERGE_RECURSIVE", object)
         merged = _merged(merged, object)
     return merged
 
@@ -185,12 +185,12 @@ def _merged(under: dict[str, Any], over: dict[str, Any]) -> dict[str, Any]:
     },
 )
 def matches(run: Run, object: Any, examples: Any, return_index: Any = False) -> Any:
-    """Say whether an object has all attributes of an example, or which of several examples is the first to match."""
+    """Return whether an object matches any example or, with `return_index`, the position of the first match."""
     found = -1
     if object.__class__ is dict:
         for at, example in enumerate(examples if examples.__class__ is list else [examples]):
             if example.__class__ is not dict:
-                return no_object(run, "MATCHES", example)
+                return warn_not_object(run, "MATCHES", example)
             if all(equal(object.get(name), value) for name, value in example.items()):
                 found = at
                 break
@@ -199,9 +199,9 @@ def matches(run: Run, object: Any, examples: Any, return_index: Any = False) -> 
 
 @function("ZIP", examples={'ZIP(["name", "active"], ["Jane", true])': '{name: "Jane", active: true}'})
 def zip_(run: Run, names: Any, values: Any) -> Any:
-    """Make an object of an array of names and one of as many values."""
+    """Build an object from an array of names and an array of values."""
     if names.__class__ is not list or values.__class__ is not list or len(names) != len(values):
-        return refuse(run, "ZIP", "two arrays of the same length are needed")
+        return warn_invalid(run, "ZIP", "expected two arrays of the same length")
     return dict(zip(map(to_string, names), values, strict=True))
 
 
@@ -214,7 +214,7 @@ def zip_(run: Run, names: Any, values: Any) -> Any:
     },
 )
 def translate(run: Run, value: Any, lookup: Any, default: Any = _ABSENT) -> Any:
-    """Return what an object has under a value as its name; else the default, or the value itself if there is none."""
+    """Look up a value as an attribute name; if it is absent, return `default`, or else the value itself."""
     if lookup.__class__ is not dict:
-        return no_object(run, "TRANSLATE", lookup)
+        return warn_not_object(run, "TRANSLATE", lookup)
     return lookup.get(to_string(value), value if default is _ABSENT else default)

@@ -1,4 +1,4 @@
-"""How a Python function becomes one of AQL: its names, how many arguments it takes, and what the manual says of it."""
+"""The registry of AQL functions: their names, arity, and entries in the manual."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 
 
 class Example(NamedTuple):
-    """A line of the manual that a test runs: an expression, and its value as an expression."""
+    """An example in the manual, run by a test: an expression and its expected value."""
 
     call: str
     value: str
@@ -22,7 +22,7 @@ class Function(NamedTuple):
     name: str
     aliases: tuple[str, ...]
     family: str
-    """What the manual lists it under: the first line of its module's docstring."""
+    """Its section in the manual: the first line of its module's docstring."""
     call: Callable[..., Any]
     """Called with the run and the arguments."""
     parameters: tuple[str, ...]
@@ -44,15 +44,15 @@ FUNCTIONS: Final[dict[str, Function]] = {}
 def function(
     *names: str, pure: bool = True, collections: tuple[int, ...] = (), examples: dict[str, str] | None = None
 ) -> Callable[[_FunctionT], _FunctionT]:
-    """Make a Python function one of AQL.
+    """Register a Python function as an AQL function.
 
-    Its parameters after the run are AQL's: those with a default are optional, `*rest` takes any number. The first
-    paragraph of its docstring is what the manual says.
+    Its parameters after `run` are the AQL parameters: those with a default are optional, and `*rest` is variadic. The
+    first paragraph of its docstring is its summary in the manual.
 
     Args:
-        names: its name in upper case, and its other names.
+        names: its upper-case name and aliases.
         pure: whether the same arguments always give the same value.
-        collections: positions of arguments that may be the bare name of a collection.
+        collections: positions of arguments that may be a bare collection name.
         examples: expressions and their values, for the manual.
     """
 
@@ -62,12 +62,12 @@ def function(
         needed = [parameter for parameter in fixed if parameter.default is parameter.empty]
         documentation = inspect.getdoc(call) or ""
         family = (inspect.getdoc(inspect.getmodule(call)) or "").partition("\n")[0].rstrip(".")
-        made = Function(
+        entry = Function(
             names[0],
             names[1:],
             family,
             call,
-            tuple([_written(parameter) for parameter in parameters]),
+            tuple([_format_parameter(parameter) for parameter in parameters]),
             len(needed),
             len(fixed) if len(fixed) == len(parameters) else None,
             pure,
@@ -77,14 +77,14 @@ def function(
         )
         for name in names:
             if name in FUNCTIONS:
-                raise ValueError(f"there are two functions {name}")
-            FUNCTIONS[name] = made
+                raise ValueError(f"the function {name} is already registered")
+            FUNCTIONS[name] = entry
         return call
 
     return add
 
 
-def _written(parameter: inspect.Parameter) -> str:
+def _format_parameter(parameter: inspect.Parameter) -> str:
     name = parameter.name.rstrip("_")
     if parameter.kind is parameter.VAR_POSITIONAL:
         return f"{name}..."

@@ -9,7 +9,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import SeriesPoints, SeriesQuery
@@ -18,7 +18,7 @@ from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit
 
 
 class _Windows(msgspec.Struct, forbid_unknown_fields=True):
-    """What is said of windows; see `queryPoints`."""
+    """The `windows` argument; see the API operation `queryPoints`."""
 
     every: str | None = None
     aggregates: tuple[str, ...] = ()
@@ -34,39 +34,38 @@ _TAGS: Final = dict[str, str | tuple[str, ...]]
 
 @function("POINTS", pure=False, collections=(0,))
 def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None) -> Any:
-    """Returns the points of time series from `start` on and before `end`, each an object of its time, tags and values.
+    """Return the time series points from `start` up to but excluding `end`, as objects of time, tags and values.
 
-    Times are numbers of milliseconds or texts; null: no limit. `tags` are those that the series must have, each a text
-    or an array of several. `windows` may have `every`, `aggregates`, `fields`, `by`, `fill`, `zone` and `unit`, as
-    `query_points` of the SDKs has them. The points of a series come together, in the order of their times. A tag that
-    has the name of a field gets a suffix (`user_1`), and so does a tag or field called `time`. An infinity is null,
-    with a warning.
+    Times are milliseconds or date strings; null means unbounded. `tags` selects series: each value is a string or an
+    array of alternatives. `windows` may have `every`, `aggregates`, `fields`, `by`, `fill`, `zone` and `unit`, as in
+    the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
+    suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
     """
     found = run.store.collection(collection) if collection.__class__ is str else None
     if found is None:
-        return run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: there is no collection {collection}")
+        return run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
     try:
-        wanted = msgspec.convert(tags or {}, _TAGS)
-        more = msgspec.convert(windows or {}, _Windows)
-        first, behind = [
-            limit if time is None else parse_query_time(time, more.unit, run.now_ms)
+        tag_filter = msgspec.convert(tags or {}, _TAGS)
+        options = msgspec.convert(windows or {}, _Windows)
+        first, stop = [
+            limit if time is None else parse_query_time(time, options.unit, run.now_ms)
             for time, limit in ((start, TIME_MIN), (end, TIME_MAX))
         ]
     except (msgspec.ValidationError, InvalidTime) as error:
-        return refuse(run, "POINTS", str(error))
-    asked = SeriesQuery(
-        {name: (value,) if isinstance(value, str) else value for name, value in wanted.items()},
+        return warn_invalid(run, "POINTS", str(error))
+    request = SeriesQuery(
+        {name: (value,) if isinstance(value, str) else value for name, value in tag_filter.items()},
         first,
-        behind,
-        more.fields,
-        more.every,
-        more.aggregates,
-        more.fill,
-        more.by,
-        more.zone,
-        more.unit,
+        stop,
+        options.fields,
+        options.every,
+        options.aggregates,
+        options.fill,
+        options.by,
+        options.zone,
+        options.unit,
     )
-    return _rows(run, run.store.points(found, asked))
+    return _rows(run, run.store.points(found, request))
 
 
 def _rows(run: Run, found: Sequence[SeriesPoints]) -> list[dict[str, Any]]:

@@ -1,6 +1,6 @@
 """Statistics over arrays.
 
-Nulls are left out. MIN and MAX compare values of any type; the others give null for an array with anything but numbers.
+Nulls are ignored. MIN and MAX compare values of any type; the others return null if an element is not a number.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from types import NoneType
 from typing import Any
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import no_array, no_number, refuse
+from themis_server.query.functions.arguments import warn_invalid, warn_not_array, warn_not_number
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS, TEXTS
@@ -21,20 +21,20 @@ from themis_server.query.values.order import sort_key
 
 @function("MIN", examples={"MIN([5, 9, null, -2])": "-2", "MIN([])": "null"})
 def min_(run: Run, array: Any) -> Any:
-    """Return the least member of an array."""
+    """Return the smallest element of an array."""
     if array.__class__ is not list:
-        return no_array(run, "MIN", array)
+        return warn_not_array(run, "MIN", array)
     kinds = set(map(type, array))
     if kinds and (kinds <= NUMBERS or kinds <= TEXTS):
         return min(array)
-    return min([member for member in array if member is not None], key=sort_key, default=None)
+    return min([element for element in array if element is not None], key=sort_key, default=None)
 
 
 @function("MAX", examples={"MAX([5, 9, null, -2])": "9", "MAX([])": "null"})
 def max_(run: Run, array: Any) -> Any:
-    """Return the greatest member of an array."""
+    """Return the greatest element of an array."""
     if array.__class__ is not list:
-        return no_array(run, "MAX", array)
+        return warn_not_array(run, "MAX", array)
     kinds = set(map(type, array))
     if kinds and (kinds <= NUMBERS or kinds <= TEXTS):
         return max(array)
@@ -70,7 +70,7 @@ def average(run: Run, numbers: Any) -> Any:
 
 @function("MEDIAN", examples={"MEDIAN([4, 2, 3, 1])": "2.5", "MEDIAN([1, 2, 9])": "2"})
 def median(run: Run, numbers: Any) -> Any:
-    """Return the number in the middle of an array's numbers, or the mean of the two that are there."""
+    """Return the median of an array's numbers."""
     found = _numbers(run, "MEDIAN", numbers)
     if not found:
         return None
@@ -84,74 +84,74 @@ def median(run: Run, numbers: Any) -> Any:
     examples={"PERCENTILE([1, 2, 3, 4], 50)": "2", 'PERCENTILE([1, 2, 3, 4], 50, "interpolation")': "2.5"},
 )
 def percentile(run: Run, numbers: Any, percent: Any, method: Any = "rank") -> Any:
-    """Return the number that so many percent of an array's numbers do not exceed.
+    """Return a percentile of an array's numbers.
 
-    The method is "rank", which gives a number of the array, or "interpolation" between two of them.
+    The method is "rank", which returns an element of the array, or "interpolation" between two elements.
     """
     found = _numbers(run, "PERCENTILE", numbers)
     if found is None:
         return None
     if type(percent) not in NUMBERS:
-        return no_number(run, "PERCENTILE", percent)
+        return warn_not_number(run, "PERCENTILE", percent)
     if not 0 < percent <= 100:
-        return refuse(run, "PERCENTILE", f"{percent} is not above 0 and up to 100 percent")
+        return warn_invalid(run, "PERCENTILE", f"the percentile must be greater than 0 and at most 100, got {percent}")
     if method not in ("rank", "interpolation"):
-        return refuse(run, "PERCENTILE", 'the method is "rank" or "interpolation"')
+        return warn_invalid(run, "PERCENTILE", 'the method must be "rank" or "interpolation"')
     if not found:
         return None
     found = sorted(found)
     if method == "rank":
         return found[math.ceil(percent * len(found) / 100) - 1]
-    place = percent * (len(found) + 1) / 100
-    below = int(place)
+    rank = percent * (len(found) + 1) / 100
+    below = int(rank)
     if below < 1:
         return found[0]
     if below >= len(found):
         return found[-1]
-    return finite(run, found[below - 1] + (place - below) * (found[below] - found[below - 1]), "PERCENTILE")
+    return finite(run, found[below - 1] + (rank - below) * (found[below] - found[below - 1]), "PERCENTILE")
 
 
 @function("VARIANCE_POPULATION", "VARIANCE", examples={"VARIANCE_POPULATION([19, 23])": "4"})
 def variance_population(run: Run, numbers: Any) -> Any:
     """Return the variance of an array's numbers, taken as the whole population."""
-    return _spread(run, "VARIANCE_POPULATION", numbers, 0)
+    return _variance(run, "VARIANCE_POPULATION", numbers, 0)
 
 
 @function("VARIANCE_SAMPLE", examples={"VARIANCE_SAMPLE([19, 23])": "8", "VARIANCE_SAMPLE([19])": "null"})
 def variance_sample(run: Run, numbers: Any) -> Any:
-    """Return the variance of an array's numbers, taken as a sample; null for less than two."""
-    return _spread(run, "VARIANCE_SAMPLE", numbers, 1)
+    """Return the variance of an array's numbers, taken as a sample; null for fewer than two."""
+    return _variance(run, "VARIANCE_SAMPLE", numbers, 1)
 
 
 @function("STDDEV_POPULATION", "STDDEV", examples={"STDDEV_POPULATION([19, 23])": "2"})
 def stddev_population(run: Run, numbers: Any) -> Any:
     """Return the standard deviation of an array's numbers, taken as the whole population."""
-    variance = _spread(run, "STDDEV_POPULATION", numbers, 0)
+    variance = _variance(run, "STDDEV_POPULATION", numbers, 0)
     return None if variance is None else math.sqrt(variance)
 
 
 @function("STDDEV_SAMPLE", examples={"STDDEV_SAMPLE([1, 2, 3])": "1", "STDDEV_SAMPLE([1])": "null"})
 def stddev_sample(run: Run, numbers: Any) -> Any:
-    """Return the standard deviation of an array's numbers, taken as a sample; null for less than two."""
-    variance = _spread(run, "STDDEV_SAMPLE", numbers, 1)
+    """Return the standard deviation of an array's numbers, taken as a sample; null for fewer than two."""
+    variance = _variance(run, "STDDEV_SAMPLE", numbers, 1)
     return None if variance is None else math.sqrt(variance)
 
 
-def _spread(run: Run, name: str, numbers: Any, missing: int) -> Any:
+def _variance(run: Run, name: str, numbers: Any, ddof: int) -> Any:
     found = _numbers(run, name, numbers)
-    return None if found is None else Moments.of(found).variance(run, missing, name)
+    return None if found is None else Moments.of(found).variance(run, ddof, name)
 
 
 def _numbers(run: Run, name: str, array: Any) -> list[Any] | None:
     """Return an array's numbers without its nulls; None, and a warning, if it has anything else."""
     if array.__class__ is not list:
-        return no_array(run, name, array)  # type: ignore[no-any-return]
+        return warn_not_array(run, name, array)  # type: ignore[no-any-return]
     kinds = set(map(type, array))
     if kinds <= NUMBERS:
         return array
     kinds -= NUMBERS
     kinds.discard(NoneType)
     if not kinds:
-        return [member for member in array if member is not None]
-    wrong = next(member for member in array if member.__class__ in kinds)
-    return no_number(run, name, wrong, Number.INVALID_ARITHMETIC_VALUE)  # type: ignore[no-any-return]
+        return [element for element in array if element is not None]
+    wrong = next(element for element in array if element.__class__ in kinds)
+    return warn_not_number(run, name, wrong, Number.INVALID_ARITHMETIC_VALUE)  # type: ignore[no-any-return]

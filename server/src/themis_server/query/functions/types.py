@@ -22,13 +22,13 @@ _NAMES: Final[dict[type, str]] = {
 
 @function("TO_BOOL", examples={'TO_BOOL("false")': "true", "TO_BOOL(0)": "false", "TO_BOOL([])": "true"})
 def to_bool(run: Run, value: Any) -> Any:
-    """Return whether a value counts as true: all do but null, false, 0 and the empty string."""
+    """Cast to a bool: null, false, 0 and the empty string are false, everything else is true."""
     return casts.to_bool(value)
 
 
 @function("TO_NUMBER", examples={'TO_NUMBER(" 12.5 ")': "12.5", 'TO_NUMBER("12 km")': "0", "TO_NUMBER([7])": "7"})
 def to_number(run: Run, value: Any) -> Any:
-    """Return a value as a number; what cannot be read as one is 0."""
+    """Cast to a number; a value that is not numeric is 0."""
     return casts.to_number(value)
 
 
@@ -36,7 +36,7 @@ def to_number(run: Run, value: Any) -> Any:
     "TO_STRING", examples={"TO_STRING(1.50)": '"1.5"', 'TO_STRING([1, "a"])': "'[1,\"a\"]'", "TO_STRING(null)": '""'}
 )
 def to_string(run: Run, value: Any) -> Any:
-    """Return a value as text: null is empty, arrays and objects are JSON without blanks."""
+    """Cast to a string: null is empty, and arrays and objects are compact JSON."""
     return casts.to_string(value)
 
 
@@ -44,13 +44,13 @@ def to_string(run: Run, value: Any) -> Any:
     "TO_ARRAY", "TO_LIST", examples={"TO_ARRAY(1)": "[1]", "TO_ARRAY({a: 1, b: 2})": "[1, 2]", "TO_ARRAY(null)": "[]"}
 )
 def to_array(run: Run, value: Any) -> Any:
-    """Return a value as an array: an object's values, any other value as its one member, and null as an empty one."""
+    """Cast to an array: an object gives its values, null an empty array, and a scalar one element."""
     return casts.to_array(value)
 
 
 @function("IS_NULL", examples={"IS_NULL({}.name)": "true", "IS_NULL(0)": "false"})
 def is_null(run: Run, value: Any) -> Any:
-    """Return whether a value is null, as what does not exist is, too."""
+    """Return whether a value is null; a missing attribute is null."""
     return value is None
 
 
@@ -80,7 +80,7 @@ def is_array(run: Run, value: Any) -> Any:
 
 @function("IS_OBJECT", "IS_DOCUMENT", examples={"IS_OBJECT({})": "true", "IS_OBJECT([])": "false"})
 def is_object(run: Run, value: Any) -> Any:
-    """Return whether a value is an object, as every document is."""
+    """Return whether a value is an object, such as a document."""
     return value.__class__ is dict
 
 

@@ -1,4 +1,4 @@
-"""Whether two shapes have the same vertices: parts in any order, rings begun anywhere and run either way."""
+"""Shape equality: the same vertices, regardless of the order of parts and the start and direction of rings."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from themis_server.query.geometry.measures import is_clockwise
 
 
 def normalized(shape: Shape) -> Hashable:
-    """Return a value that is equal for such shapes."""
+    """Return a canonical form that is equal for equal shapes."""
     return (
         frozenset(shape.points),
         frozenset([min(tuple(line), tuple(line[::-1])) for line in shape.lines]),

@@ -1,4 +1,4 @@
-"""Distances and areas in metres: on a sphere, or on the ellipsoid WGS 84 (Karney, 2013), which is exact but slower."""
+"""Distances and areas in meters: on a sphere, or on the ellipsoid WGS 84 (Karney, 2013), which is exact but slower."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from themis_server.indexes.geo.geojson import Position, Ring
 
 RADIUS_M = 6_371_000.0
 """The mean radius of the earth."""
-_FLATTER = 1.01
-"""Distances on the ellipsoid differ from those on the sphere by less."""
-_NEAR = 1e-6
+_ELLIPSOID_FACTOR = 1.01
+"""Distances on the ellipsoid and on the sphere differ by less than this factor."""
+_MARGIN_RADIANS = 1e-6
 _ELLIPSOID_M2 = 510_065_621_724_088.4
 
 
@@ -27,15 +27,15 @@ def distance_m(one: Position, two: Position) -> float:
     return 2 * RADIUS_M * math.asin(math.sqrt(min(1.0, max(0.0, square))))  # rounding may leave the range
 
 
-def boxes_around(place: Position, metres: float) -> list[Box]:
-    """Return boxes that have all places within a distance of one, on the sphere or the ellipsoid."""
-    angle = max(metres, 0.0) * _FLATTER / RADIUS_M + _NEAR
-    longitude, latitude = place
+def boxes_around(center: Position, metres: float) -> list[Box]:
+    """Return boxes that cover everything within a distance of a position, on the sphere or the ellipsoid."""
+    angle = max(metres, 0.0) * _ELLIPSOID_FACTOR / RADIUS_M + _MARGIN_RADIANS
+    longitude, latitude = center
     south, north = latitude - math.degrees(angle), latitude + math.degrees(angle)
-    if south <= -90 or north >= 90:  # a pole is within
+    if south <= -90 or north >= 90:  # the circle contains a pole
         return [Box(-180.0, max(south, -90.0), 180.0, min(north, 90.0))]
-    aside = math.degrees(math.asin(min(math.sin(angle) / math.cos(math.radians(latitude)), 1.0)))
-    west, east = longitude - aside, longitude + aside
+    half_width = math.degrees(math.asin(min(math.sin(angle) / math.cos(math.radians(latitude)), 1.0)))
+    west, east = longitude - half_width, longitude + half_width
     if west < -180:
         return [Box(-180.0, south, east, north), Box(west + 360, south, 180.0, north)]
     if east > 180:

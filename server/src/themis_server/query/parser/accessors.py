@@ -82,7 +82,7 @@ def _expansion(reader: TokenStream, outer: list[Expansion], value: Expression) -
 
 
 def _match(reader: TokenStream, of: Expression) -> Expression:
-    """Read `[? ...]`."""
+    """Parse `[? ...]`."""
     reader.index += 2
     quantifier: Any = "ANY"
     high = None

@@ -8,7 +8,7 @@ from themis_server.query.tree import Assign, Binary, Expression
 
 
 def limits(reader: TokenStream) -> tuple[Expression | None, Expression]:
-    """Read the `offset, count` or the `count` of a LIMIT."""
+    """Parse the `offset, count` or the `count` of a LIMIT."""
     first = reader.expression(reader)
     return (first, reader.expression(reader)) if reader.accept(",") else (None, first)
 
@@ -31,7 +31,7 @@ def span(value: Expression) -> tuple[Expression, Expression]:
 
 
 def assignments(reader: TokenStream) -> tuple[Assign, ...]:
-    """Read `name = value, name = value`."""
+    """Parse `name = value, name = value`."""
     found: list[Assign] = []
     while True:
         at = reader.at

@@ -22,7 +22,7 @@ _OUTPUTS: Final = {
 
 
 def graph_loop(reader: TokenStream, variables: tuple[str, ...], depth: Expression | None, at: int) -> Traverse | Paths:
-    """Read what follows `FOR variables IN depth`, from the direction on."""
+    """Parse what follows `FOR variables IN depth`, from the direction on."""
     direction: Any = reader.kind
     reader.index += 1
     low, high = _depths(depth)
@@ -67,7 +67,7 @@ def _depths(depth: Expression | None) -> tuple[Expression | None, Expression | N
 
 
 def _graph(reader: TokenStream) -> tuple[Expression | None, tuple[Edges, ...]]:
-    """Read `GRAPH name`, or collections of edges."""
+    """Parse `GRAPH name`, or collections of edges."""
     if reader.accept("GRAPH"):
         kind, name = reader.kind, str(reader.values[reader.index])
         if kind == "bind":

@@ -32,7 +32,7 @@ def number(digits: str) -> int | float:
 
 
 def radix_number(digits: str, at: int) -> int:
-    """Read `0x1F` or `0b101`.
+    """Parse `0x1F` or `0b101`.
 
     Raises:
         QueryError: it has more than 32 bits.

@@ -10,14 +10,14 @@ from themis_server.query.tree import BindCollection, Expression, Insert, Name, O
 
 
 def insert(reader: TokenStream) -> list[Operation]:
-    """Read `INSERT document INTO collection`."""
+    """Parse `INSERT document INTO collection`."""
     at = reader.advance()
     document = expression(reader, before_in=True)
     return [Insert(document=document, collection=_into(reader), options=options(reader), at=at)]
 
 
 def update(reader: TokenStream) -> list[Operation]:
-    """Read `UPDATE key WITH document IN collection` or `UPDATE document IN collection`, and REPLACE likewise."""
+    """Parse `UPDATE key WITH document IN collection` or `UPDATE document IN collection`, and REPLACE likewise."""
     replaces = reader.kind == "REPLACE"
     at = reader.advance()
     key: Expression | None = None
@@ -30,14 +30,14 @@ def update(reader: TokenStream) -> list[Operation]:
 
 
 def remove(reader: TokenStream) -> list[Operation]:
-    """Read `REMOVE key IN collection`."""
+    """Parse `REMOVE key IN collection`."""
     at = reader.advance()
     key = expression(reader, before_in=True)
     return [Remove(key=key, collection=_into(reader), options=options(reader), at=at)]
 
 
 def upsert(reader: TokenStream) -> list[Operation]:
-    """Read `UPSERT example INSERT document UPDATE document IN collection`, which may also FILTER or REPLACE."""
+    """Parse `UPSERT example INSERT document UPDATE document IN collection`, which may also FILTER or REPLACE."""
     at = reader.advance()
     example = where = None
     if reader.accept("FILTER"):

@@ -75,7 +75,7 @@ def _like(reader: TokenStream) -> Expression:
 
 
 def _call(reader: TokenStream, name: str, at: int) -> Expression:
-    """Read what follows the first word of a function's name."""
+    """Parse what follows the first word of a function's name."""
     while reader.accept("::"):
         if reader.kind != "name":
             raise reader.unexpected("a function name")

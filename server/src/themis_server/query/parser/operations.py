@@ -45,7 +45,7 @@ _MODIFICATIONS: Final = (Insert, Update, Remove, Upsert)
 
 
 def query(reader: TokenStream) -> Query:
-    """Read a whole query."""
+    """Parse a whole query."""
     at = reader.at
     collections: list[Name | BindCollection] = []
     if reader.accept("WITH"):

@@ -16,7 +16,7 @@ import msgspec
 
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.query.errors import Number, QueryError, UnsupportedError
-from themis_server.query.functions.words import checked
+from themis_server.query.functions.fulltext import check_analyzer
 from themis_server.query.planner.options import constant_of
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter, Variable
@@ -62,7 +62,7 @@ class Searches:
         self._resolve = resolve
         self._parameters = parameters
         self._sought: dict[int, list[Node]] = {}
-        """For the documents of a variable, what is looked for in them (see `functions.words.Sought`)."""
+        """For the documents of a variable, what is looked for in them (see `functions.words.ScoredField`)."""
 
     def filter(self, condition: Node, variable: Variable, collection: Collection) -> Node:
         """Return the condition of a SEARCH in the documents of a variable as that of a filter."""
@@ -86,7 +86,7 @@ class Searches:
     def _condition(self, node: Node, around: _Around) -> Node:
         match node:
             case Call("ANALYZER", (inner, name)):
-                analyzer = checked(constant_of(name, self._parameters))
+                analyzer = check_analyzer(constant_of(name, self._parameters))
                 return self._condition(inner, around._replace(analyzer=analyzer))
             case Call("BOOST", (inner, factor)):
                 boost = Binary(operator="*", left=around.boost, right=self._resolve(factor), at=factor.at)
@@ -170,7 +170,7 @@ class Searches:
         if len(parts) < 2 or _is_number(parts[-2]) or _is_number(parts[-1]):
             return None
         if around.analyzer == IDENTITY or _is_text(parts[-1]):
-            return checked(constant_of(call.arguments[-1], self._parameters))
+            return check_analyzer(constant_of(call.arguments[-1], self._parameters))
         # Inside ANALYZER() a parameter may as well be more words.
         value = constant_of(call.arguments[-1], self._parameters) if isinstance(parts[-1], Parameter) else None
         return str(value) if value in ANALYZERS else None

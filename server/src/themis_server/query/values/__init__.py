@@ -1,5 +1,5 @@
-"""What AQL means by order, equality, truth and casts.
+"""The semantics of AQL values: order, equality, truth, casts, and helpers for strings, numbers and dates.
 
-Values are those of JSON as Python has them: None, bool, int, float, str, list, dict. Integers stay within 64 bits,
-floats are finite, and nothing here changes a value it was given.
+Values are JSON as Python represents it: None, bool, int, float, str, list, dict. Integers stay within 64 bits, floats
+are finite, and nothing here mutates its arguments.
 """

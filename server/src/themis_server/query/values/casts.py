@@ -1,4 +1,4 @@
-"""Casts: what a value is as a bool, a number, a text, an array."""
+"""AQL's casts to bool, number, string and array."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ INTEGER_MAX: Final = (1 << 64) - 1
 """Integers are exact in the range that documents may hold: that of signed and of unsigned 64 bits together."""
 _NUMBER: Final = re.compile(r"[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?", re.ASCII)
 _INTEGER: Final = re.compile(r"[+-]?\d{1,20}", re.ASCII)
-_BLANKS: Final = " \t\n\r\f\v"
+_WHITESPACE: Final = " \t\n\r\f\v"
 _encoder: Final = msgspec.json.Encoder()
-_CHANGES_AT: Final = 1e21
-"""From here on JavaScript, and so drivers of AQL, write a number with an exponent."""
+_EXPONENT_FROM: Final = 1e21
+"""From here on, JavaScript (and so AQL drivers) formats numbers with an exponent."""
 
 
 def to_bool(value: Any) -> bool:
@@ -25,12 +25,12 @@ def to_bool(value: Any) -> bool:
 
 
 def to_number(value: Any) -> int | float:
-    """Return a value as a number: text that is none is 0, and so is what has no single value."""
+    """Cast to a number; a non-numeric string, an object, or an array without exactly one element is 0."""
     kind = value.__class__
     if kind is int or kind is float:
         return value  # type: ignore[no-any-return]
     if kind is str:
-        return _number_in(value)
+        return _parse_number(value)
     if kind is bool:
         return int(value)
     if kind is list and len(value) == 1:
@@ -39,14 +39,14 @@ def to_number(value: Any) -> int | float:
 
 
 def is_numeric_text(text: str) -> bool:
-    """Whether a string is a number and nothing else, as a decimal that was stored as text is."""
+    """Whether a string is a number and nothing else, as a decimal that was stored as a string is."""
     return _NUMBER.fullmatch(text) is not None
 
 
-def _number_in(text: str) -> int | float:
-    text = text.strip(_BLANKS)
-    if _INTEGER.fullmatch(text) and INTEGER_MIN <= (whole := int(text)) <= INTEGER_MAX:
-        return whole
+def _parse_number(text: str) -> int | float:
+    text = text.strip(_WHITESPACE)
+    if _INTEGER.fullmatch(text) and INTEGER_MIN <= (integer := int(text)) <= INTEGER_MAX:
+        return integer
     if not _NUMBER.fullmatch(text):
         return 0
     number = float(text)
@@ -56,12 +56,12 @@ def _number_in(text: str) -> int | float:
 
 
 def narrowed(number: float) -> int | float:
-    """Return a float without a fraction as the integer that it is, where that fits 64 bits."""
+    """Return a whole-numbered float as an integer, if it fits in 64 bits."""
     return int(number) if number.is_integer() and INTEGER_MIN <= number < INTEGER_MAX else number
 
 
 def to_string(value: Any) -> str:
-    """Return a value as text: null is empty, arrays and objects are compact JSON."""
+    """Return a value as a string: null is empty, arrays and objects are compact JSON."""
     kind = value.__class__
     if kind is str:
         return value  # type: ignore[no-any-return]
@@ -70,30 +70,30 @@ def to_string(value: Any) -> str:
     if kind is int:
         return str(value)
     if kind is float:
-        return _text_of(value)
+        return _format_float(value)
     if kind is bool:
         return "true" if value else "false"
     return to_json(value)
 
 
 def to_json(value: Any) -> str:
-    """Return a value as compact JSON, in which a float without a fraction has none."""
+    """Return compact JSON, with whole-numbered floats written as integers."""
     return _encoder.encode(_plain(value)).decode()
 
 
 def _plain(value: Any) -> Any:
     kind = value.__class__
     if kind is float:
-        return narrowed(value) if abs(value) < _CHANGES_AT else value
+        return narrowed(value) if abs(value) < _EXPONENT_FROM else value
     if kind is list:
-        return [_plain(member) for member in value]
+        return [_plain(element) for element in value]
     if kind is dict:
-        return {name: _plain(member) for name, member in value.items()}
+        return {name: _plain(element) for name, element in value.items()}
     return value
 
 
-def _text_of(number: float) -> str:
-    if number.is_integer() and abs(number) < _CHANGES_AT:
+def _format_float(number: float) -> str:
+    if number.is_integer() and abs(number) < _EXPONENT_FROM:
         return str(int(number))
     text = repr(number)
     mantissa, _, exponent = text.partition("e")
@@ -101,7 +101,7 @@ def _text_of(number: float) -> str:
 
 
 def to_array(value: Any) -> list[Any]:
-    """Return a value as an array: null has no member, an object's are its values."""
+    """Cast to an array: null is empty, and an object gives its values."""
     if value is None:
         return []
     if value.__class__ is list:

@@ -18,28 +18,28 @@ _SETTINGS: Final = frozenset(
 
 
 class UnknownLocale(ValueError):
-    """A locale cannot be honoured; the message continues "the locale ..."."""
+    """A locale is not supported; the message completes "the locale ..."."""
 
 
 def sort_key_in(tag: str) -> Callable[[str], bytes]:
-    """Return what makes the sort keys of texts, given a BCP 47 language tag; raises `UnknownLocale`."""
+    """Return the sort key function for a BCP 47 language tag; raises `UnknownLocale`."""
     try:
         locale = icu.Locale.forLanguageTag(tag.replace("_", "-"))
         collator = icu.Collator.createInstance(locale)
     except icu.ICUError:
-        raise UnknownLocale("is no language tag, or has a setting with a wrong value") from None
+        raise UnknownLocale("is not a valid language tag, or has a setting with an invalid value") from None
     has_rules = bool(collator.getLocale(icu.ULocDataLocaleType.VALID_LOCALE).getLanguage())
     if not (has_rules or locale.getLanguage() in _languages() or tag.lower().partition("-")[0] == "und"):
-        raise UnknownLocale("names no known language")
+        raise UnknownLocale("has an unknown language")
     region, script = locale.getCountry(), locale.getScript()
     is_region = not region or region in _regions()
     if not is_region or (script and not icu.Script.getCode(script)) or locale.getVariant():
-        raise UnknownLocale("names no known region or script")
+        raise UnknownLocale("has an unknown region or script")
     if not _SETTINGS.issuperset(locale.createKeywords() or ()):
-        raise UnknownLocale("has a setting that is none of co, ka, kb, kc, kf, kk, kn, kr and ks")
+        raise UnknownLocale("has an unsupported setting (supported: co, ka, kb, kc, kf, kk, kn, kr, ks)")
     kinds = list(icu.Collator.getKeywordValuesForLocale("collation", locale, False))
     if (locale.getKeywordValue("collation") or kinds[0]) not in kinds:
-        raise UnknownLocale(f"names a collation that its language lacks; it has {', '.join(kinds)}")
+        raise UnknownLocale(f"has a collation that its language lacks (available: {', '.join(kinds)})")
     sort_key: Callable[[str], bytes] = collator.getSortKey
     return sort_key
 

@@ -1,4 +1,4 @@
-"""A hash of any value, the same for equal ones, in every process and on every machine."""
+"""A stable hash of AQL values: equal values hash alike in every process and on every machine."""
 
 from __future__ import annotations
 
@@ -15,27 +15,27 @@ _encoder: Final = msgspec.json.Encoder(order="deterministic")
 
 
 def hash_of(value: Any) -> int:
-    """Return 64 bits that are the same for all values that are equal in AQL.
+    """Return a 64-bit hash that is the same for values equal in AQL.
 
-    A text is hashed as VelocyPack writes it: then signatures of sets of texts are those that ArangoDB makes.
+    A string is hashed in its VelocyPack encoding, so that MINHASH signatures of strings match ArangoDB's.
     """
     if value.__class__ is str:
         raw = value.encode()
         head = bytes([0x40 + len(raw)]) if len(raw) <= _SHORT_MAX else b"\xbf" + len(raw).to_bytes(8, "little")
         return xxh64_intdigest(head + raw, _SEED)
-    return xxh64_intdigest(_encoder.encode(_normal(value)), _SEED)
+    return xxh64_intdigest(_encoder.encode(_canonical(value)), _SEED)
 
 
-def _normal(value: Any) -> Any:
-    """Return a value so that equal ones are written alike: without what is null anyway, and without needless floats."""
+def _canonical(value: Any) -> Any:
+    """Canonicalize a value: drop null attributes and trailing nulls, and write whole floats as integers."""
     kind = value.__class__
     if kind is float:
         return narrowed(value)
     if kind is list:
-        members = [_normal(member) for member in value]
-        while members and members[-1] is None:
-            members.pop()
-        return members
+        elements = [_canonical(element) for element in value]
+        while elements and elements[-1] is None:
+            elements.pop()
+        return elements
     if kind is dict:
-        return {name: _normal(member) for name, member in value.items() if member is not None}
+        return {name: _canonical(element) for name, element in value.items() if element is not None}
     return value

@@ -1,4 +1,4 @@
-"""Variance: from a few figures of any part of the numbers, which can be put together."""
+"""Variance from mergeable partial statistics."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ if TYPE_CHECKING:
 
 
 class Moments(NamedTuple):
-    """What is known of some numbers.
+    """The count, mean and sum of squared deviations of some numbers.
 
-    Figures of parts are put together by the distance of their means (Chan, Golub and LeVeque, 1979): a sum of squares
-    would lose all digits where the numbers are large and close together.
+    Partial results are merged by the difference of their means (Chan, Golub and LeVeque, 1979); a plain sum of squares
+    would lose all precision for large numbers that are close together.
     """
 
     numbers: int = 0
     mean: float = 0.0
     squares: float = 0.0
-    """The sum of the squares of their distances from the mean."""
+    """The sum of squared deviations from the mean."""
 
     @classmethod
     def of(cls, numbers: Sequence[float]) -> Moments:
-        """Look at all numbers."""
+        """Compute the moments of some numbers."""
         if not numbers:
             return cls()
         try:
@@ -35,24 +35,24 @@ class Moments(NamedTuple):
         except OverflowError:
             return cls(len(numbers), 0.0, math.inf)
 
-    def with_(self, other: Moments) -> Moments:
-        """Return the figures of these numbers and others together."""
+    def merged_with(self, other: Moments) -> Moments:
+        """Return the moments of both sets of numbers together."""
         count = self.numbers + other.numbers
         if not self.numbers or not other.numbers:
             return self if self.numbers else other
-        apart = other.mean - self.mean
+        delta = other.mean - self.mean
         return Moments(
             count,
-            self.mean + apart * other.numbers / count,
-            self.squares + other.squares + apart * apart * self.numbers * other.numbers / count,
+            self.mean + delta * other.numbers / count,
+            self.squares + other.squares + delta * delta * self.numbers * other.numbers / count,
         )
 
-    def variance(self, run: Run, missing: int, function: str) -> Any:
+    def variance(self, run: Run, ddof: int, function: str) -> Any:
         """Return the variance; null for too few numbers.
 
         Args:
-            run: what is warned.
-            missing: 0 if these numbers are the whole population, 1 if they are a sample.
-            function: the function to name in the warning.
+            run: receives warnings.
+            ddof: 0 for a population, 1 for a sample.
+            function: the function to name in a warning.
         """
-        return finite(run, self.squares / (self.numbers - missing), function) if self.numbers > missing else None
+        return finite(run, self.squares / (self.numbers - ddof), function) if self.numbers > ddof else None

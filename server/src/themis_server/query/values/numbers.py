@@ -1,4 +1,4 @@
-"""Numbers as a query may show them: integers of 64 bits, finite floats, and sums that no order of rows can change."""
+"""AQL numbers: 64-bit integers, finite floats, and exact sums that do not depend on row order."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ if TYPE_CHECKING:
     from themis_server.query.run import Run
 
 _FLOATS_MAX: Final = 32
-"""So many floats wait in a sum before they are added up: more would cost memory in every group of a query."""
+"""Floats buffered per sum; more would cost memory in every group of a query."""
 _LARGE: Final = 2.0**960
-"""Floats from here on are added as integers where a sum overflows on its way to what may be a small result."""
+"""If a partial sum overflows, floats this large are added as integers, since the result may still be small."""
 
 
 def finite(run: Run, number: Any, function: str) -> Any:
-    """Return a number that was calculated: an integer beyond 64 bits is a float, and what no float holds is null.
+    """Normalize a computed number: an integer beyond 64 bits becomes a float, and a non-finite result null.
 
     Args:
-        run: what is warned.
-        number: an int or float, infinite or not a number included.
-        function: the function or operator to name in the warning.
+        run: receives warnings.
+        number: an int or float, possibly infinite or NaN.
+        function: the function or operator to name in a warning.
     """
     if number.__class__ is int:
         if INTEGER_MIN <= number <= INTEGER_MAX:
@@ -35,13 +35,13 @@ def finite(run: Run, number: Any, function: str) -> Any:
             number = math.inf
     if math.isfinite(number):
         return number
-    return run.warn(Number.NUMBER_OUT_OF_RANGE, f"{function}: the result is no number that can be shown")
+    return run.warn(Number.NUMBER_OUT_OF_RANGE, f"{function}: the result is not a finite number")
 
 
 class Sum:
-    """The exact sum of numbers, rounded once at its end: neither their order nor who added which part of them matters.
+    """An exact sum, rounded once at the end, so that neither order nor partitioning affects it.
 
-    Integers are added as such. Floats wait in a list until `math.fsum` takes them together; what it rounds off is kept.
+    Integers are added exactly. Floats are buffered and summed with `math.fsum`, and the rounding error is retained.
     """
 
     __slots__ = ("_floats", "_integer")
@@ -74,24 +74,24 @@ class Sum:
             return math.inf
 
     def parts(self) -> list[Any]:
-        """Return all that is known, as JSON: the sum of the integers, as text for it may be long; then floats."""
+        """Return the partial state as JSON: the integer sum (as a string, since it may be long), then floats."""
         self._condense()
         return [str(self._integer), *self._floats]
 
     def add_parts(self, parts: list[Any]) -> None:
-        """Add what the `parts` of another sum say."""
+        """Merge in the `parts` of another sum."""
         self._integer += int(parts[0])
         self.add(parts[1:])
 
     def _condense(self) -> None:
-        """Keep the few floats that have the same exact sum: it rounded, then what rounding lost, and so on."""
+        """Reduce the floats to a few with the same exact sum: the rounded sum, its rounding error, and so on."""
         rest, parts = self._floats, []
         try:
             while part := math.fsum(rest):
                 parts.append(part)
                 rest.append(-part)
             self._floats = parts
-        except OverflowError:  # in the first round, so that `rest` is as it was; the end may be small all the same
+        except OverflowError:  # only in the first iteration, so `rest` is unchanged; the total may still be small
             self._integer += sum([int(number) for number in rest if abs(number) >= _LARGE])
             self._floats = [number for number in rest if abs(number) < _LARGE]
 

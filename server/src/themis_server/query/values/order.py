@@ -1,7 +1,7 @@
-"""The total order of all values: null < bool < number < string < array < object.
+"""The total order of AQL values: null < bool < number < string < array < object.
 
-Numbers compare by value, strings by code point, arrays member by member (the shorter one goes on with nulls), objects
-by the union of their attribute names in order (a missing one is null).
+Numbers compare by value, strings by code point, arrays element by element (the shorter is padded with nulls), and
+objects by the sorted union of their attribute names (a missing attribute is null).
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def compare(left: Any, right: Any) -> int:
 
 
 def equal(left: Any, right: Any) -> bool:
-    """Whether two values are the same to AQL: 1 is 1.0, and true is not 1."""
+    """Whether two values are equal in AQL: 1 equals 1.0, but true does not equal 1."""
     one, two = left.__class__, right.__class__
     if one is two and one is not list and one is not dict:
         return bool(left == right)
@@ -38,7 +38,7 @@ def equal(left: Any, right: Any) -> bool:
 
 
 def sort_key(value: Any) -> Any:
-    """Return what Python compares, and hashes, as AQL compares the value: for sorting and for grouping."""
+    """Return a key that Python orders and hashes as AQL compares the value; for sorting and grouping."""
     kind = value.__class__
     if kind is str:
         return (3, value)
@@ -49,15 +49,15 @@ def sort_key(value: Any) -> Any:
     if kind is bool:
         return (1, value)
     if kind is list:
-        members = [sort_key(member) for member in value]
-        while members and members[-1] is _NULL:
-            members.pop()
-        return (4, *members)
+        elements = [sort_key(element) for element in value]
+        while elements and elements[-1] is _NULL:
+            elements.pop()
+        return (4, *elements)
     return (5, *[_Attribute(name, sort_key(value[name])) for name in sorted(value) if value[name] is not None])
 
 
 class _Attribute:
-    """An attribute in the key of an object: of two first ones, the later name is less, for there the other has null."""
+    """An attribute in an object's sort key. The later name sorts lower: that object has null for the earlier name."""
 
     __slots__ = ("name", "value")
 

@@ -1,7 +1,6 @@
-"""What patterns match: those of LIKE, and regular expressions in ICU's syntax. For functions and operators alike.
+"""LIKE patterns and ICU regular expressions, for both functions and operators.
 
-Patterns are compiled once and kept. Nothing a pattern can say takes endless memory; endless time is what
-`limit_matches` is for.
+Compiled patterns are cached. No pattern can use unbounded memory; `set_match_timeout` bounds time.
 """
 
 from __future__ import annotations
@@ -14,20 +13,20 @@ from typing import Any, Final, NamedTuple, TypeVar
 import regex
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.values.icu import Unreadable, from_icu
+from themis_server.query.values.icu import InvalidRegex, from_icu
 
 _ResultT = TypeVar("_ResultT")
 
-PATTERNS_KEPT: Final = 256
-KEPT_CHARACTERS_MAX: Final = 1_000
-"""Longer patterns are compiled at each use: those kept must not fill the memory."""
+PATTERN_CACHE_SIZE: Final = 256
+CACHED_LENGTH_MAX: Final = 1_000
+"""Longer patterns are not cached, to bound memory."""
 _seconds_max: float | None = 1.0
 
 
-def limit_matches(seconds: float | None) -> None:
-    """Say how long a regular expression may look at one text in this process.
+def set_match_timeout(seconds: float | None) -> None:
+    """Set this process's time limit for one regular expression match.
 
-    None is for a process that can be ended when a query takes too long: it looks twice as fast without a limit.
+    Use None in a process that can be killed when a query times out: matching is twice as fast without a limit.
     """
     global _seconds_max
     _seconds_max = seconds
@@ -37,17 +36,17 @@ def limit_matches(seconds: float | None) -> None:
 
 
 def like(text: str, pattern: str, ignores_case: bool = False) -> bool:
-    r"""Whether a pattern is all of a text: `%` is any text, `_` any character, `\%` and `\_` are themselves."""
-    if len(pattern) > KEPT_CHARACTERS_MAX:
+    r"""Whether a pattern matches a whole string: `%` is any string, `_` any character, `\%` and `\_` are literal."""
+    if len(pattern) > CACHED_LENGTH_MAX:
         return bool(_like_matcher.__wrapped__(pattern, ignores_case)(text))
     return bool(_like_matcher(pattern, ignores_case)(text))
 
 
-@lru_cache(PATTERNS_KEPT)
+@lru_cache(PATTERN_CACHE_SIZE)
 def _like_matcher(pattern: str, ignores_case: bool) -> Callable[[str], object]:
-    """Return what says of a text whether it matches, with a method of `str` where one will do."""
+    """Compile a LIKE pattern to a predicate, using a `str` method where one suffices."""
     pieces = [[""]]
-    """Texts between any characters, between any texts."""
+    """The literals of the pattern, split at `%` and then at `_`."""
     at = 0
     while at < len(pattern):
         character = pattern[at]
@@ -74,53 +73,53 @@ def _like_matcher(pattern: str, ignores_case: bool) -> Callable[[str], object]:
             case ["", part, ""]:
                 return lambda text: part in text
     first, *others = [".".join(map(re.escape, piece)) for piece in pieces]
-    written = first
+    source = first
     if others:
-        # The first place of a piece is as good as any later one, so no match ever has to go back.
-        written += "".join(f"(?>.*?{piece})" for piece in others[:-1]) + f".*{others[-1]}"
-    return re.compile(written + r"\Z", re.DOTALL | re.IGNORECASE if ignores_case else re.DOTALL).match
+        # The leftmost match of a piece is always good enough, so no backtracking is needed.
+        source += "".join(f"(?>.*?{piece})" for piece in others[:-1]) + f".*{others[-1]}"
+    return re.compile(source + r"\Z", re.DOTALL | re.IGNORECASE if ignores_case else re.DOTALL).match
 
 
 # Regular expressions
 
 
-class Invalid(NamedTuple):
-    """A regular expression that is none."""
+class InvalidPattern(NamedTuple):
+    """The reason why a regular expression is invalid."""
 
-    why: str
-
-
-def compiled(expression: str, ignores_case: bool = False) -> regex.Pattern[str] | Invalid:
-    """Return a regular expression ready for use, or what is wrong with it."""
-    if len(expression) > KEPT_CHARACTERS_MAX:
-        return _compiled.__wrapped__(expression, ignores_case)
-    return _compiled(expression, ignores_case)
+    reason: str
 
 
-@lru_cache(PATTERNS_KEPT)
-def _compiled(expression: str, ignores_case: bool) -> regex.Pattern[str] | Invalid:
+def compile_regex(expression: str, ignores_case: bool = False) -> regex.Pattern[str] | InvalidPattern:
+    """Return the compiled regular expression, or the reason why it is invalid."""
+    if len(expression) > CACHED_LENGTH_MAX:
+        return _compile_regex.__wrapped__(expression, ignores_case)
+    return _compile_regex(expression, ignores_case)
+
+
+@lru_cache(PATTERN_CACHE_SIZE)
+def _compile_regex(expression: str, ignores_case: bool) -> regex.Pattern[str] | InvalidPattern:
     try:
         return regex.compile(from_icu(expression), regex.V1 | regex.IGNORECASE if ignores_case else regex.V1)
-    except Unreadable as problem:
-        return Invalid(str(problem))
+    except InvalidRegex as problem:
+        return InvalidPattern(str(problem))
     except regex.error as problem:
-        return Invalid(str(problem).partition(" at position ")[0])
+        return InvalidPattern(str(problem).partition(" at position ")[0])
     except RecursionError:
-        return Invalid("its groups are nested too deeply")
+        return InvalidPattern("its groups are nested too deeply")
 
 
 def is_found(expression: regex.Pattern[str], text: str) -> bool:
-    """Whether a regular expression matches anywhere in a text; raises as `carry_out` does."""
+    """Whether a regular expression matches anywhere in a string; raises as `call_with_timeout` does."""
     if _seconds_max is None:
         return expression.search(text) is not None
-    return carry_out(expression.search, text) is not None
+    return call_with_timeout(expression.search, text) is not None
 
 
-def carry_out(method: Callable[..., _ResultT], *arguments: Any) -> _ResultT:
-    """Call a method of a compiled regular expression within the time that a match may take.
+def call_with_timeout(method: Callable[..., _ResultT], *arguments: Any) -> _ResultT:
+    """Call a method of a compiled regular expression under the match timeout.
 
     Raises:
-        QueryError: it took longer.
+        QueryError: the timeout was exceeded.
     """
     if _seconds_max is None:
         return method(*arguments)
@@ -129,6 +128,6 @@ def carry_out(method: Callable[..., _ResultT], *arguments: Any) -> _ResultT:
     except TimeoutError:
         raise QueryError(
             Number.RESOURCE_LIMIT,
-            f"a regular expression looked at one text for more than {_seconds_max:g} s; "
-            "simplify it, above all repetitions inside repetitions",
+            f"a regular expression took more than {_seconds_max:g} s on one string; "
+            "simplify it, especially nested repetitions",
         ) from None

@@ -1,4 +1,4 @@
-"""How much the words of a text say about what was looked for. Numbers or arrays of numbers, it is the same."""
+"""The BM25 and TF-IDF relevance formulas, for scalars and NumPy arrays alike."""
 
 from __future__ import annotations
 
@@ -8,29 +8,31 @@ from typing import Any, Literal, NamedTuple
 import numpy as np
 
 
-class Formula(NamedTuple):
-    """BM25, where `k` says how soon more of the same word count less, and `b` how much long texts are marked down;
-    or TF-IDF, which marks them down if `b` is not 0.
+class RelevanceFormula(NamedTuple):
+    """A relevance formula and its parameters.
+
+    For BM25, `k` controls term frequency saturation and `b` length normalization. TF-IDF normalizes by length unless
+    `b` is 0.
     """
 
     name: Literal["BM25", "TFIDF"]
     k: float
     b: float
 
-    def weight(self, texts: int, having: int) -> float:
-        """Return what a word is worth that so many of the texts have."""
+    def weight(self, documents: int, document_frequency: int) -> float:
+        """Return the inverse document frequency of a term."""
         if self.name == "BM25":
-            return log1p((texts - having + 0.5) / (having + 0.5))
-        return log((texts + 1) / (having + 1)) + 1
+            return log1p((documents - document_frequency + 0.5) / (document_frequency + 0.5))
+        return log((documents + 1) / (document_frequency + 1)) + 1
 
     def score(self, weight: float, count: Any, length: Any, average: float) -> Any:
-        """Return what a word adds that a text has so often.
+        """Return one term's contribution to a document's score.
 
         Args:
             weight: see `weight`.
-            count: how often it is there.
-            length: how many words the text has.
-            average: how many a text has on average.
+            count: the term frequency.
+            length: the number of terms in the document.
+            average: the average document length.
         """
         if self.name == "BM25":
             return weight * count * (self.k + 1) / (count + self.k * (1 - self.b + self.b * length / average))

@@ -1,6 +1,6 @@
-"""Time zones by their IANA names, from the package tzdata: every node has the same ones, whatever its machine has.
+"""IANA time zones from the tzdata package, so that all nodes agree regardless of their operating system.
 
-Moments are milliseconds since 1970 in UTC; local ones are what a clock on the wall showed, counted the same way.
+Timestamps are milliseconds since 1970 in UTC; local timestamps count wall-clock time in the same way.
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from zoneinfo import ZoneInfo
 
 from tzdata import IANA_VERSION as VERSION  # type: ignore[import-untyped]
 
-__all__ = ["VERSION", "Era", "era_at", "find", "moment_of", "names", "offset_at"]
+__all__ = ["VERSION", "OffsetPeriod", "find", "names", "offset_at", "period_at", "to_utc"]
 
 _CYCLE_MS: Final = 146_097 * 86_400_000
-"""400 years, after which days of the week, and so the rules of time zones, come again."""
+"""400 years, after which weekdays, and so time zone rules, repeat."""
 _FIRST_MS: Final = -62_135_596_800_000 + _CYCLE_MS
 _LAST_MS: Final = 253_402_300_800_000 - _CYCLE_MS
-"""Between them, Python's calendar has room for what is reckoned here."""
+"""Within these bounds, all calculations here stay in the range of Python's datetime."""
 _WEEK_MS: Final = 7 * 86_400_000
 _WEEKS_OF_A_YEAR: Final = 54
 
 
-class Era(NamedTuple):
-    """A time in which a zone's clocks ran alike; without a beginning or end it goes on for ever."""
+class OffsetPeriod(NamedTuple):
+    """A period with a constant UTC offset; `begin` or `end` is None if it is unbounded."""
 
     name: str
     offset_ms: int
-    is_summer: bool
+    is_dst: bool
     begin: int | None
     end: int | None
 
@@ -52,31 +52,31 @@ def find(name: str) -> ZoneInfo | None:
 
 
 def offset_at(zone: ZoneInfo, moment: int) -> int:
-    """Return by how many milliseconds local time was ahead of UTC at a moment."""
+    """Return by how many milliseconds local time was ahead of UTC at a timestamp."""
     return _ms(_local(zone, moment).utcoffset())
 
 
-def moment_of(zone: ZoneInfo, local: int) -> int:
-    """Return the moment of a local time.
+def to_utc(zone: ZoneInfo, local: int) -> int:
+    """Convert a local timestamp to UTC.
 
-    Of two moments it is the first one; a time that the clocks left out counts from before they were changed.
+    An ambiguous time gives the earlier instant; a skipped time uses the offset from before the transition.
     """
     return local - _ms((datetime(1970, 1, 1, tzinfo=zone) + timedelta(0, _inside(local) // 1000)).utcoffset())
 
 
-def era_at(zone: ZoneInfo, moment: int) -> Era:
-    """Return how a zone's clocks ran at a moment, and since and until when they did."""
+def period_at(zone: ZoneInfo, moment: int) -> OffsetPeriod:
+    """Return the period of constant offset that contains a timestamp."""
     local = _local(zone, moment)
-    changes = _changes(zone.key)
+    changes = _transitions(zone.key)
     at = bisect_right(changes, moment)
     begin = changes[at - 1] if at else None
     if at < len(changes):
         end: int | None = changes[at]
     else:
-        # Behind the last change that is written down a rule goes on: it has one within a year, or none.
-        begin = _next_change(zone, moment, -_WEEK_MS) or begin
-        end = _next_change(zone, moment, _WEEK_MS)
-    return Era(local.tzname() or "", _ms(local.utcoffset()), bool(local.dst()), begin, end)
+        # After the last listed transition a recurring rule applies, with a transition within a year or none.
+        begin = _next_transition(zone, moment, -_WEEK_MS) or begin
+        end = _next_transition(zone, moment, _WEEK_MS)
+    return OffsetPeriod(local.tzname() or "", _ms(local.utcoffset()), bool(local.dst()), begin, end)
 
 
 def _local(zone: ZoneInfo, moment: int) -> datetime:
@@ -91,8 +91,8 @@ def _ms(offset: timedelta | None) -> int:
     return 0 if offset is None else (offset.days * 86_400 + offset.seconds) * 1000
 
 
-def _next_change(zone: ZoneInfo, moment: int, step: int) -> int | None:
-    """Return when the clocks were changed nearest to a moment, within a year after it, or before if steps go back."""
+def _next_transition(zone: ZoneInfo, moment: int, step: int) -> int | None:
+    """Return the nearest transition within a year after `moment`, or before it if `step` is negative."""
 
     def state(at: int) -> tuple[timedelta | None, str | None]:
         local = _local(zone, at)
@@ -112,12 +112,12 @@ def _next_change(zone: ZoneInfo, moment: int, step: int) -> int | None:
 
 
 @lru_cache(1024)
-def _changes(name: str) -> tuple[int, ...]:
-    """Return the moments at which a zone's clocks were changed, as far as its file lists them (RFC 9636)."""
+def _transitions(name: str) -> tuple[int, ...]:
+    """Return the transition times listed in a zone's TZif file (RFC 9636)."""
     raw = files("tzdata.zoneinfo").joinpath(name).read_bytes()
     header = struct.Struct(">4sc15x6l")
     _, _, utc, standard, leaps, times, types, characters = header.unpack_from(raw)
-    # The first part has times of 32 bits, for old programs; the second one begins with a header of its own.
+    # The first block has legacy 32-bit times; the second has its own header.
     second = header.size + times * 5 + types * 6 + characters + leaps * 8 + standard + utc
     count = header.unpack_from(raw, second)[5]
     return tuple([at * 1000 for at in struct.unpack_from(f">{count}q", raw, second + header.size)])

@@ -9,7 +9,7 @@ import msgspec
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import FAMILIES, functions_of, new_run
+from server.tests.unit.query.functions.helpers import FAMILIES, functions_of, new_run
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 

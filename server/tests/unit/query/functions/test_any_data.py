@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import functions_of, new_run
+from server.tests.unit.query.functions.helpers import functions_of, new_run
 from themis_server.query.errors import QueryError
 from themis_server.query.functions import arithmetic, arrays, bits, geo, objects, sets, statistics, vectors
 from themis_server.query.functions.registry import Function

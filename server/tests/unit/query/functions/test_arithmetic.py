@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import call, new_run, warned
-from server.tests.unit.query.values.anything import NUMBERS
+from server.tests.unit.query.functions.helpers import call, new_run, warned
+from server.tests.unit.query.values.strategies import NUMBERS
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.values.casts import INTEGER_MIN

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import call, new_run, warned
+from server.tests.unit.query.functions.helpers import call, new_run, warned
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS
 

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import call, warned
+from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.query.errors import Number
 
 BITS = st.integers(0, 2**32 - 1)

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.functions.calling import call, new_run, warned
+from server.tests.unit.query.functions.helpers import call, new_run, warned
 from themis_server import __version__
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS

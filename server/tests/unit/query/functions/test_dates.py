@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import NOW_MS, call, warned
+from server.tests.unit.query.functions.helpers import NOW_MS, call, warned
 from themis_server.query.errors import Number
 from themis_server.query.values import zones
 

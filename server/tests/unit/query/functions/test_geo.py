@@ -5,17 +5,17 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.functions.calling import call, warned
+from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.indexes.geo.geojson import Shape
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions import geo
-from themis_server.query.geometry import figure
+from themis_server.query.geometry import prepared
 
 SQUARE = [[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]
 HOLE = [[4, 4], [6, 4], [6, 6], [4, 6], [4, 4]]
 BERLIN, COLOGNE = [13.3777, 52.5163], [6.94, 50.9322]
 
-pytestmark = pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+pytestmark = pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 
 
 def shape(kind: str, *coordinates: Any) -> dict[str, Any]:
@@ -267,11 +267,11 @@ def test_a_shape_that_is_compared_again_and_again_is_read_once(monkeypatch: pyte
     square = shape("Polygon", SQUARE)
     made: list[Shape] = []
 
-    def make(shape: Shape) -> figure.Figure:
+    def make(shape: Shape) -> prepared.PreparedGeometry:
         made.append(shape)
-        return figure.Figure(shape)
+        return prepared.PreparedGeometry(shape)
 
-    monkeypatch.setattr(geo, "Figure", make)
+    monkeypatch.setattr(geo, "PreparedGeometry", make)
 
     assert [call("GEO_CONTAINS", square, [5, latitude]) for latitude in (1, 5, 11)] == [True, True, False]
 

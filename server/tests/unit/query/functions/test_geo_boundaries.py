@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.functions.calling import call
-from themis_server.query.geometry import figure
+from server.tests.unit.query.functions.helpers import call
+from themis_server.query.geometry import prepared
 
-pytestmark = pytest.mark.skipif(not figure.IS_AVAILABLE, reason="s2geometry is not published for this machine")
+pytestmark = pytest.mark.skipif(not prepared.IS_AVAILABLE, reason="s2geometry is not published for this machine")
 
 _SIZE = 5
 Spot = tuple[int, int]

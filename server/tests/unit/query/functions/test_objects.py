@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.functions.calling import call, warned
+from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.query.errors import Number, QueryError
 
 JANE = {"_key": "jane", "name": "Jane", "home": {"city": "Bonn", "name": "flat"}}

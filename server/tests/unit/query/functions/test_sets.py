@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import call, warned
-from server.tests.unit.query.values.anything import VALUES
+from server.tests.unit.query.functions.helpers import call, warned
+from server.tests.unit.query.values.strategies import VALUES
 from themis_server.query.errors import Number
 from themis_server.query.values.order import compare, equal
 

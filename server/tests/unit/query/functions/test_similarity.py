@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import call, warned
+from server.tests.unit.query.functions.helpers import call, warned
 from themis_server.query.errors import Number, QueryError
 
 WORDS = st.text(alphabet="abc", max_size=6)

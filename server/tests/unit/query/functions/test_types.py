@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.functions.calling import call
+from server.tests.unit.query.functions.helpers import call
 
 ONE_OF_EACH: dict[str, Any] = {"null": None, "bool": False, "number": 1.5, "string": "", "array": [], "object": {}}
 CHECKS = {

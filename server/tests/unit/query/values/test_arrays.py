@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.values.anything import VALUES
+from server.tests.unit.query.values.strategies import VALUES
 from themis_server.query.values.arrays import distinct, index_of, key_of, keys_of, ordered, span
 from themis_server.query.values.order import equal, sort_key
 

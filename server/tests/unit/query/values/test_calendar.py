@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from themis_server.query.values.calendar import FIRST, LAST, read, write
+from themis_server.query.values.calendar import TIMESTAMP_MAX, TIMESTAMP_MIN, format_iso8601, parse_date
 
 
 @pytest.mark.parametrize(
@@ -25,10 +25,10 @@ from themis_server.query.values.calendar import FIRST, LAST, read, write
     ],
 )
 def test_dates_may_be_written_in_several_ways(text: str, written: str) -> None:
-    moment = read(text)
+    moment = parse_date(text)
 
     assert moment is not None
-    assert write(moment) == written
+    assert format_iso8601(moment) == written
 
 
 @pytest.mark.parametrize(
@@ -41,10 +41,15 @@ def test_dates_may_be_written_in_several_ways(text: str, written: str) -> None:
     ],
 )  # fmt: skip
 def test_what_is_no_date_of_the_years_0_to_9999_is_not_read(text: str) -> None:
-    assert read(text) is None
+    assert parse_date(text) is None
 
 
 def test_numbers_are_moments_within_the_same_years() -> None:
-    assert [read(FIRST), read(LAST), read(1.9)] == [FIRST, LAST, 1]
-    assert [write(FIRST), write(LAST)] == ["0000-01-01T00:00:00.000Z", "9999-12-31T23:59:59.999Z"]
-    assert [read(FIRST - 1), read(LAST + 1), read(True), read(None)] == [None] * 4
+    assert [parse_date(TIMESTAMP_MIN), parse_date(TIMESTAMP_MAX), parse_date(1.9)] == [TIMESTAMP_MIN, TIMESTAMP_MAX, 1]
+    assert [format_iso8601(TIMESTAMP_MIN), format_iso8601(TIMESTAMP_MAX)] == [
+        "0000-01-01T00:00:00.000Z",
+        "9999-12-31T23:59:59.999Z",
+    ]
+    assert [parse_date(TIMESTAMP_MIN - 1), parse_date(TIMESTAMP_MAX + 1), parse_date(True), parse_date(None)] == [
+        None
+    ] * 4

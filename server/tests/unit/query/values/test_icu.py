@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from themis_server.query.values.patterns import Invalid, compiled
+from themis_server.query.values.patterns import InvalidPattern, compile_regex
 
 
 def matches(expression: str, text: str) -> bool:
-    found = compiled(expression)
-    assert not isinstance(found, Invalid), found
+    found = compile_regex(expression)
+    assert not isinstance(found, InvalidPattern), found
     return found.fullmatch(text) is not None
 
 
@@ -43,10 +43,10 @@ def test_icus_syntax_means_what_icu_says(expression: str, text: str) -> None:
 
 @pytest.mark.parametrize("end", ["\n", "\r", "\r\n", "\u0085", "\u2028"])
 def test_lines_end_as_they_do_on_any_system(end: str) -> None:
-    found = compiled("^b.$")
-    several = compiled("(?m)^b$")
-    assert not isinstance(found, Invalid)
-    assert not isinstance(several, Invalid)
+    found = compile_regex("^b.$")
+    several = compile_regex("(?m)^b$")
+    assert not isinstance(found, InvalidPattern)
+    assert not isinstance(several, InvalidPattern)
 
     assert found.search(f"bc{end}")
     assert found.search(f"b{end}") is None
@@ -77,7 +77,7 @@ def test_lines_end_as_they_do_on_any_system(end: str) -> None:
     ],
 )
 def test_what_icu_would_refuse_or_no_memory_would_hold_is_refused(expression: str, why: str) -> None:
-    found = compiled(expression)
+    found = compile_regex(expression)
 
-    assert isinstance(found, Invalid)
-    assert re.search(why, found.why)
+    assert isinstance(found, InvalidPattern)
+    assert re.search(why, found.reason)

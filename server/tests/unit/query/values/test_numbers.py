@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.functions.calling import new_run
-from server.tests.unit.query.values.anything import NUMBERS
+from server.tests.unit.query.functions.helpers import new_run
+from server.tests.unit.query.values.strategies import NUMBERS
 from themis_server.query.errors import Number
 from themis_server.query.values.numbers import Sum, exact_sum, finite
 

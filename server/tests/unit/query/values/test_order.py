@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from hypothesis import given
 
-from server.tests.unit.query.values.anything import VALUES
+from server.tests.unit.query.values.strategies import VALUES
 from themis_server.query.values.order import compare, equal, sort_key
 
 ASCENDING: list[Any] = [

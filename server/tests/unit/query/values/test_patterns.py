@@ -9,14 +9,20 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.values.patterns import Invalid, carry_out, compiled, like, limit_matches
+from themis_server.query.values.patterns import (
+    InvalidPattern,
+    call_with_timeout,
+    compile_regex,
+    like,
+    set_match_timeout,
+)
 
 
 @pytest.fixture
 def _short_limit() -> Iterator[None]:
-    limit_matches(0.05)
+    set_match_timeout(0.05)
     yield
-    limit_matches(1.0)
+    set_match_timeout(1.0)
 
 
 @given(st.text(alphabet="ab\n", max_size=8), st.text(alphabet="ab%_", max_size=6), st.booleans())
@@ -60,25 +66,25 @@ def test_like_takes_no_longer_where_many_parts_nearly_match() -> None:
 
 def test_patterns_that_are_too_long_to_keep_work_as_well() -> None:
     assert like("x" * 5000, "x" * 4999 + "_")
-    assert not isinstance(compiled("x" * 5000), Invalid)
+    assert not isinstance(compile_regex("x" * 5000), InvalidPattern)
 
 
 @pytest.mark.usefixtures("_short_limit")
 def test_a_regular_expression_that_would_never_end_is_stopped() -> None:
-    endless = compiled("^(a|aa)+$")
-    assert not isinstance(endless, Invalid)
+    endless = compile_regex("^(a|aa)+$")
+    assert not isinstance(endless, InvalidPattern)
 
     with pytest.raises(QueryError, match=r"more than 0\.05 s") as stopped:
-        carry_out(endless.search, "a" * 200 + "b")
+        call_with_timeout(endless.search, "a" * 200 + "b")
 
     assert stopped.value.number == Number.RESOURCE_LIMIT
 
 
 def test_a_process_that_can_be_ended_needs_no_limit() -> None:
-    limit_matches(None)
+    set_match_timeout(None)
     try:
-        found = compiled("B", ignores_case=True)
-        assert not isinstance(found, Invalid)
-        assert carry_out(found.search, "abc") is not None
+        found = compile_regex("B", ignores_case=True)
+        assert not isinstance(found, InvalidPattern)
+        assert call_with_timeout(found.search, "abc") is not None
     finally:
-        limit_matches(1.0)
+        set_match_timeout(1.0)

@@ -5,18 +5,18 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.query.values import zones
-from themis_server.query.values.calendar import FIRST, LAST, read, write
+from themis_server.query.values.calendar import TIMESTAMP_MAX, TIMESTAMP_MIN, format_iso8601, parse_date
 
 HOUR = 3_600_000
 
 
 def era(zone: str, date: str) -> tuple[str, float, str | None, str | None]:
     """Return name, offset in hours, beginning and end."""
-    found, moment = zones.find(zone), read(date)
+    found, moment = zones.find(zone), parse_date(date)
     assert found is not None
     assert moment is not None
-    seen = zones.era_at(found, moment)
-    begin, end = (None if at is None else write(at) for at in (seen.begin, seen.end))
+    seen = zones.period_at(found, moment)
+    begin, end = (None if at is None else format_iso8601(at) for at in (seen.begin, seen.end))
     return seen.name, seen.offset_ms / HOUR, begin, end
 
 
@@ -36,19 +36,22 @@ def test_clocks_ran_alike_from_one_change_to_the_next(
     assert era(zone, date) == expected
 
 
-@given(st.integers(FIRST, LAST), st.sampled_from(["Europe/Berlin", "America/Sao_Paulo", "Africa/Casablanca"]))
+@given(
+    st.integers(TIMESTAMP_MIN, TIMESTAMP_MAX),
+    st.sampled_from(["Europe/Berlin", "America/Sao_Paulo", "Africa/Casablanca"]),
+)
 def test_every_moment_of_the_calendar_has_an_offset_of_less_than_a_day(moment: int, name: str) -> None:
     zone = zones.find(name)
     assert zone is not None
 
     assert abs(zones.offset_at(zone, moment)) < 15 * HOUR
-    assert abs(zones.moment_of(zone, moment) - moment) < 15 * HOUR
+    assert abs(zones.to_utc(zone, moment) - moment) < 15 * HOUR
 
 
 def test_a_day_that_began_at_one_o_clock_has_no_midnight() -> None:
     # The clocks in São Paulo were set forward at midnight on 4 November 2018.
-    zone, midnight = zones.find("America/Sao_Paulo"), read("2018-11-04")
+    zone, midnight = zones.find("America/Sao_Paulo"), parse_date("2018-11-04")
     assert zone is not None
     assert midnight is not None
 
-    assert write(zones.moment_of(zone, midnight)) == "2018-11-04T03:00:00.000Z"
+    assert format_iso8601(zones.to_utc(zone, midnight)) == "2018-11-04T03:00:00.000Z"

@@ -1,4 +1,4 @@
-"""Aggregates of a few plain values at once: what most groups have. What is not plain (None) is for the others."""
+"""Fast paths for small groups whose values have one scalar type. They return None if the general path is needed."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 
 _FLOATS: Final[set[type]] = {float}
 _INTEGERS: Final[set[type]] = {int}
-_ALIKE: Final[tuple[set[type], ...]] = (_FLOATS, _INTEGERS, {str})
+_COMPARABLE: Final[tuple[set[type], ...]] = (_FLOATS, _INTEGERS, {str})
 
 
 def _sum(values: Sequence[Any]) -> Any:
@@ -21,8 +21,8 @@ def _sum(values: Sequence[Any]) -> Any:
         except OverflowError:
             return None
         return total if math.isfinite(total) else None
-    if kinds == _INTEGERS and INTEGER_MIN <= (whole := sum(values)) <= INTEGER_MAX:
-        return whole
+    if kinds == _INTEGERS and INTEGER_MIN <= (integer := sum(values)) <= INTEGER_MAX:
+        return integer
     return None
 
 
@@ -32,18 +32,18 @@ def _mean(values: Sequence[Any]) -> Any:
 
 
 def _least(values: Sequence[Any]) -> Any:
-    return min(values) if set(map(type, values)) in _ALIKE else None
+    return min(values) if set(map(type, values)) in _COMPARABLE else None
 
 
 def _greatest(values: Sequence[Any]) -> Any:
-    return max(values) if set(map(type, values)) in _ALIKE else None
+    return max(values) if set(map(type, values)) in _COMPARABLE else None
 
 
-QUICK: Final[dict[str, Callable[[Sequence[Any]], Any]]] = {
+FAST_PATHS: Final[dict[str, Callable[[Sequence[Any]], Any]]] = {
     "SUM": _sum,
     "AVG": _mean,
     "AVERAGE": _mean,
     "MIN": _least,
     "MAX": _greatest,
 }
-"""By the names of aggregates. They give the same as these."""
+"""By aggregate name; the results equal those of the accumulators."""

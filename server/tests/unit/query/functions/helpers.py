@@ -16,16 +16,16 @@ from themis_server.query.functions import (
     encodings,
     hashes,
     identifiers,
-    searching,
+    matching,
     similarity,
-    text,
+    strings,
     types,
 )
 from themis_server.query.functions.registry import FUNCTIONS, Function
 from themis_server.query.run import Run
 
 FAMILIES = (
-    control, date_arithmetic, dates, encodings, hashes, identifiers, searching, similarity, text, types,
+    control, date_arithmetic, dates, encodings, hashes, identifiers, matching, similarity, strings, types,
 )  # fmt: skip
 NOW_MS = 1_767_225_600_000
 """New Year 2026."""

@@ -1,6 +1,6 @@
-"""Text.
+"""Strings.
 
-Lengths and positions count characters (code points) and begin at 0. What is no string is cast to one.
+Lengths and positions count characters (code points), starting at 0. Other values are cast to strings.
 """
 
 from __future__ import annotations
@@ -8,13 +8,13 @@ from __future__ import annotations
 from string import ascii_letters, digits
 from typing import Any, Final
 
-from themis_server.query.functions.arguments import no_array, refuse, whole
+from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_string
-from themis_server.query.values.texts import all_replaced, any_of, check_length, joined, replaced
+from themis_server.query.values.strings import any_of, check_length, join_checked, replace_checked, replace_many
 
-_BLANKS: Final = "\r\n \t"
+_WHITESPACE: Final = "\r\n \t"
 _TOKEN_CHARACTERS: Final = ascii_letters + digits
 _TOKEN_CHARACTERS_MAX: Final = 65_536
 _CODE_POINT_MAX: Final = 0x10FFFF
@@ -23,41 +23,41 @@ _SURROGATES: Final = range(0xD800, 0xE000)
 
 @function("CHAR_LENGTH", examples={'CHAR_LENGTH("🥑")': "1", "CHAR_LENGTH(true)": "4"})
 def char_length(run: Run, value: Any) -> Any:
-    """Count the characters of a text."""
+    """Count the characters of a string."""
     return len(value if value.__class__ is str else to_string(value))
 
 
 @function("LOWER", examples={'LOWER("AVOcado")': '"avocado"'})
 def lower(run: Run, value: Any) -> Any:
-    """Return a text in lower case."""
+    """Return a string in lower case."""
     return (value if value.__class__ is str else to_string(value)).lower()
 
 
 @function("UPPER", examples={'UPPER("Straße")': '"STRASSE"'})
 def upper(run: Run, value: Any) -> Any:
-    """Return a text in upper case."""
+    """Return a string in upper case."""
     return (value if value.__class__ is str else to_string(value)).upper()
 
 
 @function("REVERSE", examples={'REVERSE("abc")': '"cba"', "REVERSE([1, 2, 3])": "[3, 2, 1]"})
 def reverse(run: Run, value: Any) -> Any:
-    """Return a text or an array from its end to its beginning."""
+    """Reverse a string or an array."""
     if value.__class__ is not str and value.__class__ is not list:
-        return no_array(run, "REVERSE", value)
+        return warn_not_array(run, "REVERSE", value)
     return value[::-1]
 
 
 @function("LEFT", examples={'LEFT("foobar", 3)': '"foo"', 'LEFT("foobar", 10)': '"foobar"'})
 def left(run: Run, value: Any, length: Any) -> Any:
-    """Return the first characters of a text."""
-    length = whole(length)
+    """Return the first characters of a string."""
+    length = to_integer(length)
     return (value if value.__class__ is str else to_string(value))[:length] if length > 0 else ""
 
 
 @function("RIGHT", examples={'RIGHT("foobar", 3)': '"bar"', 'RIGHT("foobar", 10)': '"foobar"'})
 def right(run: Run, value: Any, length: Any) -> Any:
-    """Return the last characters of a text."""
-    length = whole(length)
+    """Return the last characters of a string."""
+    length = to_integer(length)
     return (value if value.__class__ is str else to_string(value))[-length:] if length > 0 else ""
 
 
@@ -65,12 +65,12 @@ def right(run: Run, value: Any, length: Any) -> Any:
     "SUBSTRING", examples={'SUBSTRING("Holy Guacamole!", 5)': '"Guacamole!"', 'SUBSTRING("foobar", -3, 2)': '"ba"'}
 )
 def substring(run: Run, value: Any, offset: Any, length: Any = None) -> Any:
-    """Return a part of a text, to its end or of some length; a negative offset counts from the end."""
+    """Return the substring at `offset`, to the end or of `length`; a negative offset counts from the end."""
     text = value if value.__class__ is str else to_string(value)
-    start = whole(offset)
+    start = to_integer(offset)
     if start < 0:
         start = max(start + len(text), 0)
-    return text[start:] if length is None else text[start : start + max(whole(length), 0)]
+    return text[start:] if length is None else text[start : start + max(to_integer(length), 0)]
 
 
 @function(
@@ -78,29 +78,31 @@ def substring(run: Run, value: Any, offset: Any, length: Any = None) -> Any:
     examples={'SUBSTRING_BYTES("10 € each", 3, 3)': '"€"', 'SUBSTRING_BYTES("10 € each", 3, 3, 2, 5)': '"0 € each"'},
 )
 def substring_bytes(run: Run, value: Any, offset: Any, length: Any = None, left: Any = None, right: Any = None) -> Any:
-    """Return a part of a text by its place in UTF-8, and some characters more on its left and right if asked for.
+    """Return a substring by UTF-8 byte offset and length, optionally extended by `left` and `right` characters.
 
-    A negative offset counts from the end. `right` is as `left` if it is not given.
+    A negative offset counts from the end. `right` defaults to `left`.
     """
-    written = to_string(value).encode()
-    start = whole(offset)
+    encoded = to_string(value).encode()
+    start = to_integer(offset)
     if start < 0:
-        start = max(start + len(written), 0)
-    end = len(written) if length is None else min(start + max(whole(length), 0), len(written))
+        start = max(start + len(encoded), 0)
+    end = len(encoded) if length is None else min(start + max(to_integer(length), 0), len(encoded))
     try:
-        before, part, after = written[:start].decode(), written[start:end].decode(), written[end:].decode()
+        before, part, after = encoded[:start].decode(), encoded[start:end].decode(), encoded[end:].decode()
     except UnicodeDecodeError:
-        return refuse(run, "SUBSTRING_BYTES", "this part begins or ends within a character")
-    left = max(whole(left), 0)
-    right = left if right is None else max(whole(right), 0)
+        return warn_invalid(run, "SUBSTRING_BYTES", "the byte range starts or ends inside a character")
+    left = max(to_integer(left), 0)
+    right = left if right is None else max(to_integer(right), 0)
     return before[max(len(before) - left, 0) :] + part + after[:right]
 
 
 @function("CONCAT", examples={'CONCAT("a", null, 1, [2])': '"a1[2]"', 'CONCAT(["a", "b"])': '"ab"'})
 def concat(run: Run, value: Any, *values: Any) -> Any:
-    """Return several values as one text, or the members of a single array; nulls are left out."""
-    members = (value, *values) if values or value.__class__ is not list else value
-    return joined("CONCAT", "", [member if member.__class__ is str else to_string(member) for member in members])
+    """Concatenate the arguments, or the elements of a single array; nulls are skipped."""
+    elements = (value, *values) if values or value.__class__ is not list else value
+    return join_checked(
+        "CONCAT", "", [element if element.__class__ is str else to_string(element) for element in elements]
+    )
 
 
 @function(
@@ -108,24 +110,24 @@ def concat(run: Run, value: Any, *values: Any) -> Any:
     examples={'CONCAT_SEPARATOR(", ", "a", null, 1)': '"a, 1"', 'CONCAT_SEPARATOR("-", [1, 2])': '"1-2"'},
 )
 def concat_separator(run: Run, separator: Any, value: Any, *values: Any) -> Any:
-    """Return several values as one text with a separator between them, or the members of a single array.
+    """Join the arguments, or the elements of a single array, with a separator.
 
-    Nulls are left out.
+    Nulls are skipped.
     """
-    members = (value, *values) if values or value.__class__ is not list else value
-    return joined(
+    elements = (value, *values) if values or value.__class__ is not list else value
+    return join_checked(
         "CONCAT_SEPARATOR",
         to_string(separator),
-        [member if member.__class__ is str else to_string(member) for member in members if member is not None],
+        [element if element.__class__ is str else to_string(element) for element in elements if element is not None],
     )
 
 
 @function("REPEAT", examples={'REPEAT("ab", 3)': '"ababab"', 'REPEAT("ab", 3, "-")': '"ab-ab-ab"'})
 def repeat(run: Run, value: Any, count: Any, separator: Any = None) -> Any:
-    """Return a text several times in a row, with a separator between them if one is given."""
-    text, between, times = to_string(value), to_string(separator), whole(count)
+    """Repeat a string `count` times, with an optional separator."""
+    text, between, times = to_string(value), to_string(separator), to_integer(count)
     if times < 0:
-        return refuse(run, "REPEAT", f"a text cannot be repeated {times} times")
+        return warn_invalid(run, "REPEAT", f"the count must not be negative, got {times}")
     if not times:
         return ""
     check_length("REPEAT", len(text) * times + len(between) * (times - 1))
@@ -137,29 +139,35 @@ def repeat(run: Run, value: Any, count: Any, separator: Any = None) -> Any:
     examples={'TRIM("  foo bar  ")': '"foo bar"', 'TRIM("--[foo]--", "-[]")': '"foo"', 'TRIM("  foo  ", 1)': '"foo  "'},
 )
 def trim(run: Run, value: Any, characters: Any = None) -> Any:
-    """Return a text without blanks, or without the given characters, at its beginning and end.
+    """Remove whitespace, or the given characters, from both ends of a string.
 
-    The number 1 instead of characters removes blanks at the beginning only, 2 at the end only.
+    Instead of characters, 1 removes only leading whitespace and 2 only trailing whitespace.
     """
     text = value if value.__class__ is str else to_string(value)
     if characters is None:
-        return text.strip(_BLANKS)
+        return text.strip(_WHITESPACE)
     if characters.__class__ is int or characters.__class__ is float:
-        side = whole(characters)
-        return text.lstrip(_BLANKS) if side == 1 else text.rstrip(_BLANKS) if side == 2 else text.strip(_BLANKS)
+        side = to_integer(characters)
+        return (
+            text.lstrip(_WHITESPACE)
+            if side == 1
+            else text.rstrip(_WHITESPACE)
+            if side == 2
+            else text.strip(_WHITESPACE)
+        )
     return text.strip(to_string(characters))
 
 
 @function("LTRIM", examples={'LTRIM("  foo  ")': '"foo  "', 'LTRIM("--foo--", "-")': '"foo--"'})
 def ltrim(run: Run, value: Any, characters: Any = None) -> Any:
-    """Return a text without blanks, or without the given characters, at its beginning."""
-    return to_string(value).lstrip(_BLANKS if characters is None else to_string(characters))
+    """Remove whitespace, or the given characters, from the start of a string."""
+    return to_string(value).lstrip(_WHITESPACE if characters is None else to_string(characters))
 
 
 @function("RTRIM", examples={'RTRIM("  foo  ")': '"  foo"', 'RTRIM("--foo--", "-")': '"--foo"'})
 def rtrim(run: Run, value: Any, characters: Any = None) -> Any:
-    """Return a text without blanks, or without the given characters, at its end."""
-    return to_string(value).rstrip(_BLANKS if characters is None else to_string(characters))
+    """Remove whitespace, or the given characters, from the end of a string."""
+    return to_string(value).rstrip(_WHITESPACE if characters is None else to_string(characters))
 
 
 @function(
@@ -172,21 +180,21 @@ def rtrim(run: Run, value: Any, characters: Any = None) -> Any:
     },
 )
 def split(run: Run, value: Any, separator: Any = None, limit: Any = None) -> Any:
-    """Return the parts of a text between separators: all of them, or the first ones.
+    """Split a string at one or more separators; `limit` returns only the first parts.
 
-    An empty separator gives the characters; without one the text is the only part.
+    An empty separator splits into characters; without a separator, the string is the only part.
     """
     text = value if value.__class__ is str else to_string(value)
-    count = None if limit is None else whole(limit)
+    count = None if limit is None else to_integer(limit)
     if count is not None and count < 0:
-        return refuse(run, "SPLIT", f"there are no {count} parts")
+        return warn_invalid(run, "SPLIT", f"the limit must not be negative, got {count}")
     if separator is None:
         return [text][:count]
     separators = list(map(to_string, separator)) if separator.__class__ is list else [to_string(separator)]
     if "" in separators:
         return list(text[:count])
     if len(separators) == 1:
-        # One more cut than parts asked for is enough, and what is behind it is left out.
+        # Split only `count` times and drop the remainder.
         return text.split(separators[0], -1 if count is None else min(count, len(text)))[:count]
     return any_of(tuple(separators)).split(text)[:count] if separators else [text][:count]
 
@@ -200,17 +208,17 @@ def split(run: Run, value: Any, separator: Any = None, limit: Any = None) -> Any
     },
 )
 def partition(run: Run, value: Any, separator: Any, occurrence: Any = 1) -> Any:
-    """Return what is before a separator, the separator, and what is behind it: always three texts.
+    """Split a string into three: the part before a separator, the separator, and the part after it.
 
-    `occurrence` says which of several separators counts, -1 the last one. Where there is none, the whole text comes
-    first, or last if it was looked for from the end.
+    `occurrence` selects which separator; -1 is the last. If it is not found, the whole string is the first part, or the
+    last part when searching from the end.
     """
     if value.__class__ is not str or separator.__class__ is not str or not separator:
-        return refuse(run, "PARTITION", "it needs a string and a separator that is not empty")
+        return warn_invalid(run, "PARTITION", "expected a string and a non-empty separator")
     if occurrence.__class__ is float and occurrence.is_integer():
         occurrence = int(occurrence)
     if occurrence.__class__ is not int or not occurrence:
-        return refuse(run, "PARTITION", "the occurrence is a whole number, and not 0")
+        return warn_invalid(run, "PARTITION", "the occurrence must be a non-zero integer")
     if occurrence > 0:
         at = -len(separator)
         for _ in range(occurrence):
@@ -235,61 +243,63 @@ def partition(run: Run, value: Any, separator: Any, occurrence: Any = 1) -> Any:
     },
 )
 def substitute(run: Run, value: Any, search: Any, replacement: Any = None, limit: Any = None) -> Any:
-    """Return a text with others in place of those that are looked for, everywhere or the first few times.
+    """Replace all occurrences of one or more strings, or the first `limit` of them.
 
-    What is looked for is a text, an array of texts, or an object with the replacement of each; then the limit comes
-    third. What has no replacement is removed.
+    `search` is a string, an array of strings, or an object that maps each string to its replacement (the limit is then
+    the third argument). A string without a replacement is removed.
     """
     text = value if value.__class__ is str else to_string(value)
     if search.__class__ is dict:
-        replacements = {sought: to_string(put) for sought, put in search.items()}
+        replacements = {needle: to_string(substitution) for needle, substitution in search.items()}
         limit = replacement if limit is None else limit
     elif search.__class__ is list:
-        sought = list(map(to_string, search))
+        needle = list(map(to_string, search))
         if replacement.__class__ is list:
-            put = [*map(to_string, replacement[: len(sought)]), *[""] * (len(sought) - len(replacement))]
+            substitution = [*map(to_string, replacement[: len(needle)]), *[""] * (len(needle) - len(replacement))]
         else:
-            put = [to_string(replacement)] * len(sought)
-        # Of two equal ones the first counts, as it would if they were looked for in turn.
-        replacements = dict(zip(reversed(sought), reversed(put), strict=True))
-        replacements = {each: replacements[each] for each in sought}
+            substitution = [to_string(replacement)] * len(needle)
+        # Of duplicate search strings, the first wins.
+        replacements = dict(zip(reversed(needle), reversed(substitution), strict=True))
+        replacements = {each: replacements[each] for each in needle}
     elif replacement.__class__ is list:
-        return refuse(run, "SUBSTITUTE", "an array of replacements needs an array of texts to look for")
+        return warn_invalid(run, "SUBSTITUTE", "an array of replacements requires an array of search strings")
     else:
         replacements = {to_string(search): to_string(replacement)}
     replacements.pop("", None)
-    count = None if limit is None else whole(limit)
+    count = None if limit is None else to_integer(limit)
     if count is not None and count < 0:
-        return refuse(run, "SUBSTITUTE", f"nothing can be replaced {count} times")
+        return warn_invalid(run, "SUBSTITUTE", f"the limit must not be negative, got {count}")
     if len(replacements) == 1:
-        return replaced("SUBSTITUTE", text, *replacements.popitem(), count)
-    return all_replaced("SUBSTITUTE", text, replacements, count) if replacements else text
+        return replace_checked("SUBSTITUTE", text, *replacements.popitem(), count)
+    return replace_many("SUBSTITUTE", text, replacements, count) if replacements else text
 
 
 @function("TO_CHAR", examples={"TO_CHAR(216)": '"Ø"', "TO_CHAR(0x1F951)": '"🥑"'})
 def to_char(run: Run, code: Any) -> Any:
     """Return the character with a code point."""
-    point = whole(code)
+    point = to_integer(code)
     if (
         (code.__class__ is not int and code.__class__ is not float)
         or not 0 <= point <= _CODE_POINT_MAX
         or point in _SURROGATES
     ):
-        return refuse(run, "TO_CHAR", "this is no character's code point")
+        return warn_invalid(run, "TO_CHAR", "the argument is not a valid code point")
     return chr(point)
 
 
 @function("RANDOM_TOKEN", pure=False, examples={"LENGTH(RANDOM_TOKEN(8))": "8"})
 def random_token(run: Run, length: Any) -> Any:
-    """Return random letters and digits. They are no secret: keys and passwords need a better source."""
-    count = whole(length)
+    """Return random letters and digits. Not cryptographically secure: do not use it for keys or passwords."""
+    count = to_integer(length)
     if not 0 <= count <= _TOKEN_CHARACTERS_MAX:
-        return refuse(run, "RANDOM_TOKEN", f"the length is 0 to {_TOKEN_CHARACTERS_MAX:,}")
+        return warn_invalid(run, "RANDOM_TOKEN", f"the length must be from 0 to {_TOKEN_CHARACTERS_MAX:,}")
     return "".join(run.random.choices(_TOKEN_CHARACTERS, k=count))
 
 
 @function("UUID", pure=False, examples={"LENGTH(UUID())": "36"})
 def uuid(run: Run) -> Any:
     """Return a new random UUID."""
-    made = f"{run.random.getrandbits(128):032x}"
-    return f"{made[:8]}-{made[8:12]}-4{made[13:16]}-{'89ab'[int(made[16], 16) & 3]}{made[17:20]}-{made[20:]}"
+    digits = f"{run.random.getrandbits(128):032x}"
+    return (
+        f"{digits[:8]}-{digits[8:12]}-4{digits[13:16]}-{'89ab'[int(digits[16], 16) & 3]}{digits[17:20]}-{digits[20:]}"
+    )

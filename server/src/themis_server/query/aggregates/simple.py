@@ -1,4 +1,4 @@
-"""Aggregates that keep one figure, or all values."""
+"""COUNT, PUSH, MIN, MAX and the bitwise aggregates."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import partial
 from operator import and_, or_, xor
 from typing import Any, Final
 
-from themis_server.query.aggregates.basic import Names
+from themis_server.query.aggregates.protocols import AggregateTable
 from themis_server.query.errors import Number
 from themis_server.query.functions.bits import bits_of
 from themis_server.query.run import Run
@@ -62,17 +62,17 @@ class _Push:
         return self._values.copy()
 
 
-class _Best:
-    """The least or the greatest value. Null is neither."""
+class _Extreme:
+    """MIN or MAX, ignoring nulls."""
 
     __slots__ = ("_best", "_kind", "_sign")
 
     def __init__(self, sign: int) -> None:
-        """Begin: with -1 for the least value, 1 for the greatest."""
+        """Start with `sign` -1 for MIN or 1 for MAX."""
         self._sign = sign
         self._best: Any = None
         self._kind: type | None = None
-        """The type of the best value, if Python compares such values as AQL does."""
+        """The type of the current extreme, if Python compares that type as AQL does."""
 
     def add(self, run: Run, value: Any) -> None:
         best = self._best
@@ -94,42 +94,44 @@ class _Best:
 
 
 class _Bits:
-    """The bits of all numbers combined; nulls are left out, and anything else makes the result null."""
+    """A bitwise aggregate. Nulls are ignored; any other non-integer makes the result null."""
 
-    __slots__ = ("_bits", "_combine", "_is_wrong", "_name")
+    __slots__ = ("_bits", "_combine", "_is_invalid", "_name")
 
     def __init__(self, name: str, combine: Callable[[int, int], int]) -> None:
         self._name = name
         self._combine = combine
         self._bits: int | None = None
-        self._is_wrong = False
+        self._is_invalid = False
 
     def add(self, run: Run, value: Any) -> None:
         if value is None:
             return
         bits = bits_of(value)
         if bits is None:
-            self._is_wrong = True
+            self._is_invalid = True
         else:
             self._bits = bits if self._bits is None else self._combine(self._bits, bits)
 
     def partial(self) -> Any:
-        return False if self._is_wrong else self._bits
+        return False if self._is_invalid else self._bits
 
     def merge(self, run: Run, partial: Any) -> None:
         self.add(run, partial)
 
     def result(self, run: Run) -> Any:
-        if self._is_wrong:
-            return run.warn(Number.FUNCTION_ARGUMENT_TYPE_MISMATCH, f"{self._name}: a value is no number of 32 bits")
+        if self._is_invalid:
+            return run.warn(
+                Number.FUNCTION_ARGUMENT_TYPE_MISMATCH, f"{self._name}: a value is not an unsigned 32-bit integer"
+            )
         return self._bits
 
 
-NAMES: Final[Names] = {
+NAMES: Final[AggregateTable] = {
     ("LENGTH", "COUNT"): _Count,
     ("PUSH",): _Push,
-    ("MIN",): partial(_Best, -1),
-    ("MAX",): partial(_Best, 1),
+    ("MIN",): partial(_Extreme, -1),
+    ("MAX",): partial(_Extreme, 1),
     ("BIT_AND",): partial(_Bits, "BIT_AND", and_),
     ("BIT_OR",): partial(_Bits, "BIT_OR", or_),
     ("BIT_XOR",): partial(_Bits, "BIT_XOR", xor),

@@ -1,6 +1,6 @@
-"""Searching in text.
+"""String matching.
 
-Regular expressions are written as ICU reads them. In a query a backslash needs another one: `"\\\\d+"` is `\\d+`.
+Regular expressions use ICU syntax. In a query, a backslash must be doubled: `"\\\\d+"` is `\\d+`.
 """
 
 from __future__ import annotations
@@ -11,20 +11,20 @@ from typing import Any, Final
 from regex import Match, Pattern
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import refuse, whole
+from themis_server.query.functions.arguments import to_integer, warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import patterns
 from themis_server.query.values.casts import to_bool, to_string
-from themis_server.query.values.patterns import Invalid, carry_out, compiled, is_found
-from themis_server.query.values.texts import CHARACTERS_MAX, check_length
+from themis_server.query.values.patterns import InvalidPattern, call_with_timeout, compile_regex, is_found
+from themis_server.query.values.strings import CHARACTERS_MAX, check_length
 
 _REFERENCE: Final = re.compile(r"\\(.)|\$(?:(\d+)|\{([A-Za-z][A-Za-z0-9]*)\})", re.DOTALL)
 
 
 @function("CONTAINS", examples={'CONTAINS("foobarbaz", "bar")': "true", 'CONTAINS("foobarbaz", "bar", true)': "3"})
 def contains(run: Run, text: Any, search: Any, returns_index: Any = False) -> Any:
-    """Return whether a text is found in another one, or its position there, -1 if there is none."""
+    """Return whether a string contains another or, with `returns_index`, its position (-1 if absent)."""
     text = text if text.__class__ is str else to_string(text)
     search = search if search.__class__ is str else to_string(search)
     return text.find(search) if to_bool(returns_index) else search in text
@@ -32,32 +32,32 @@ def contains(run: Run, text: Any, search: Any, returns_index: Any = False) -> An
 
 @function("FIND_FIRST", examples={'FIND_FIRST("foobarbaz", "ba")': "3", 'FIND_FIRST("foobarbaz", "ba", 4)': "6"})
 def find_first(run: Run, text: Any, search: Any, start: Any = None, end: Any = None) -> Any:
-    """Return the position of the first place where a text is found in another one, -1 if there is none.
+    """Return the position of the first occurrence of a substring, or -1.
 
-    `start` and `end` are the first and the last character to look at.
+    `start` and `end` are the first and last position to search.
     """
-    text, first, behind = _range(text, start, end)
-    return -1 if first < 0 else text.find(to_string(search), first, behind)
+    text, first, stop = _range(text, start, end)
+    return -1 if first < 0 else text.find(to_string(search), first, stop)
 
 
 @function("FIND_LAST", examples={'FIND_LAST("foobarbaz", "ba")': "6", 'FIND_LAST("foobarbaz", "ba", 0, 4)': "3"})
 def find_last(run: Run, text: Any, search: Any, start: Any = None, end: Any = None) -> Any:
-    """Return the position of the last place where a text is found in another one, -1 if there is none.
+    """Return the position of the last occurrence of a substring, or -1.
 
-    `start` and `end` are the first and the last character to look at.
+    `start` and `end` are the first and last position to search.
     """
-    text, first, behind = _range(text, start, end)
-    return -1 if first < 0 else text.rfind(to_string(search), first, behind)
+    text, first, stop = _range(text, start, end)
+    return -1 if first < 0 else text.rfind(to_string(search), first, stop)
 
 
 def _range(text: Any, start: Any, end: Any) -> tuple[str, int, int]:
-    """Return a text, the first character to look at (-1: there is none), and the first one behind the last."""
+    """Return the string and the range [first, end) to search; `first` is -1 if it is empty."""
     text = text if text.__class__ is str else to_string(text)
-    first = whole(start)
+    first = to_integer(start)
     if end is None:
         return text, first, len(text)
-    behind = whole(end) + 1
-    return text, first if 0 < behind > first else -1, behind
+    stop = to_integer(end) + 1
+    return text, first if 0 < stop > first else -1, stop
 
 
 @function(
@@ -69,14 +69,14 @@ def _range(text: Any, start: Any, end: Any) -> tuple[str, int, int]:
     },
 )
 def starts_with(run: Run, text: Any, prefix: Any, matches_min: Any = 1) -> Any:
-    """Return whether a text begins with another one, or with at least so many of an array of texts."""
+    """Return whether a string starts with a prefix, or with at least `matches_min` of an array of prefixes."""
     if text.__class__ is str and prefix.__class__ is str:
         return text.startswith(prefix)
     if text.__class__ is not str:
-        return refuse(run, "STARTS_WITH", "it needs a string to look at")
+        return warn_invalid(run, "STARTS_WITH", "the first argument must be a string")
     if prefix.__class__ is not list or any(each.__class__ is not str for each in prefix):
-        return refuse(run, "STARTS_WITH", "the beginning is a string or an array of strings")
-    return sum(map(text.startswith, prefix)) >= whole(matches_min)
+        return warn_invalid(run, "STARTS_WITH", "the prefix must be a string or an array of strings")
+    return sum(map(text.startswith, prefix)) >= to_integer(matches_min)
 
 
 @function(
@@ -88,9 +88,9 @@ def starts_with(run: Run, text: Any, prefix: Any, matches_min: Any = 1) -> Any:
     },
 )
 def like(run: Run, text: Any, pattern: Any, ignores_case: Any = False) -> Any:
-    """Return whether a whole text is as a pattern: `%` stands for any text, `_` for any character.
+    """Return whether a whole string matches a pattern in which `%` is any string and `_` any character.
 
-    A backslash before them makes them what they are.
+    A backslash escapes them.
     """
     return patterns.like(
         text if text.__class__ is str else to_string(text),
@@ -108,15 +108,15 @@ def like(run: Run, text: Any, pattern: Any, ignores_case: Any = False) -> Any:
     },
 )
 def regex_test(run: Run, text: Any, expression: Any, ignores_case: Any = False) -> Any:
-    """Return whether a regular expression matches anywhere in a text."""
-    ready = compiled(
+    """Return whether a regular expression matches anywhere in a string."""
+    pattern = compile_regex(
         expression if expression.__class__ is str else to_string(expression),
         ignores_case is not False and to_bool(ignores_case),
     )
-    if isinstance(ready, Invalid):
-        _invalid(run, "REGEX_TEST", ready)
+    if isinstance(pattern, InvalidPattern):
+        _warn_invalid_regex(run, "REGEX_TEST", pattern)
         return False
-    return is_found(ready, text if text.__class__ is str else to_string(text))
+    return is_found(pattern, text if text.__class__ is str else to_string(text))
 
 
 @function(
@@ -127,11 +127,11 @@ def regex_test(run: Run, text: Any, expression: Any, ignores_case: Any = False) 
     },
 )
 def regex_matches(run: Run, text: Any, expression: Any, ignores_case: Any = False) -> Any:
-    """Return what a regular expression matches first in a text, and behind it what each of its groups does."""
-    ready = compiled(to_string(expression), to_bool(ignores_case))
-    if isinstance(ready, Invalid):
-        return _invalid(run, "REGEX_MATCHES", ready)
-    found = carry_out(ready.search, to_string(text))
+    """Return the first match of a regular expression, followed by its capture groups; null if there is none."""
+    pattern = compile_regex(to_string(expression), to_bool(ignores_case))
+    if isinstance(pattern, InvalidPattern):
+        return _warn_invalid_regex(run, "REGEX_MATCHES", pattern)
+    found = call_with_timeout(pattern.search, to_string(text))
     return None if found is None else [found[0], *[group or "" for group in found.groups()]]
 
 
@@ -144,17 +144,17 @@ def regex_matches(run: Run, text: Any, expression: Any, ignores_case: Any = Fals
     },
 )
 def regex_split(run: Run, text: Any, expression: Any, ignores_case: Any = False, limit: Any = None) -> Any:
-    """Return the parts of a text between matches of a regular expression, and its groups between them.
+    """Split a string at the matches of a regular expression; capture groups are included in the result.
 
-    With a limit only the first ones.
+    `limit` returns only the first parts.
     """
-    ready = compiled(to_string(expression), to_bool(ignores_case))
-    if isinstance(ready, Invalid):
-        return _invalid(run, "REGEX_SPLIT", ready)
-    count = None if limit is None else whole(limit)
+    pattern = compile_regex(to_string(expression), to_bool(ignores_case))
+    if isinstance(pattern, InvalidPattern):
+        return _warn_invalid_regex(run, "REGEX_SPLIT", pattern)
+    count = None if limit is None else to_integer(limit)
     if count is not None and count < 0:
-        return refuse(run, "REGEX_SPLIT", f"there are no {count} parts")
-    return [part or "" for part in carry_out(ready.split, to_string(text))[:count]]
+        return warn_invalid(run, "REGEX_SPLIT", f"the limit must not be negative, got {count}")
+    return [part or "" for part in call_with_timeout(pattern.split, to_string(text))[:count]]
 
 
 @function(
@@ -166,37 +166,37 @@ def regex_split(run: Run, text: Any, expression: Any, ignores_case: Any = False,
     },
 )
 def regex_replace(run: Run, text: Any, expression: Any, replacement: Any, ignores_case: Any = False) -> Any:
-    """Return a text with another one in place of each match of a regular expression.
+    """Replace every match of a regular expression.
 
-    In the replacement `$1` is what the first group matched, and `\\\\$` a dollar sign.
+    In the replacement, `$1` is the first capture group and `\\\\$` a dollar sign.
     """
-    ready = compiled(to_string(expression), to_bool(ignores_case))
-    if isinstance(ready, Invalid):
-        return _invalid(run, "REGEX_REPLACE", ready)
-    text, put = to_string(text), to_string(replacement)
-    if "$" not in put and "\\" not in put and (len(text) + 1) * len(put) <= CHARACTERS_MAX:
-        return carry_out(ready.sub, put, text)
-    return carry_out(ready.sub, _Replacement(put, ready), text)
+    pattern = compile_regex(to_string(expression), to_bool(ignores_case))
+    if isinstance(pattern, InvalidPattern):
+        return _warn_invalid_regex(run, "REGEX_REPLACE", pattern)
+    text, template = to_string(text), to_string(replacement)
+    if "$" not in template and "\\" not in template and (len(text) + 1) * len(template) <= CHARACTERS_MAX:
+        return call_with_timeout(pattern.sub, template, text)
+    return call_with_timeout(pattern.sub, _Replacement(template, pattern), text)
 
 
 class _Replacement:
-    """What is put in place of a match; refuses to make too much of it."""
+    """Expands a replacement template for each match, enforcing the string length limit."""
 
     __slots__ = ("_characters", "_parts")
 
-    def __init__(self, written: str, expression: Pattern[str]) -> None:
+    def __init__(self, template: str, expression: Pattern[str]) -> None:
         self._characters = 0
         self._parts: list[str | int] = []
-        """Texts, and the numbers of groups."""
+        """Literals and group numbers."""
         at = 0
-        for found in _REFERENCE.finditer(written):
-            self._parts.append(written[at : found.start()])
+        for found in _REFERENCE.finditer(template):
+            self._parts.append(template[at : found.start()])
             at = found.end()
             escaped, number, name = found.groups()
             if escaped is not None:
                 self._parts.append(escaped)
                 continue
-            # As many digits belong to the number as there is a group for; a dollar sign before none is just that.
+            # Take the longest digit prefix that names a group; if there is none, the dollar sign is literal.
             while number and int(number) > expression.groups:
                 number = number[:-1]
                 at -= 1
@@ -204,14 +204,14 @@ class _Replacement:
             if group is None:
                 at = found.start() + 1
             self._parts.append("$" if group is None else group)
-        self._parts.append(written[at:])
+        self._parts.append(template[at:])
 
     def __call__(self, match: Match[str]) -> str:
-        made = "".join([part if isinstance(part, str) else match[part] or "" for part in self._parts])
-        self._characters += len(made)
+        result = "".join([part if isinstance(part, str) else match[part] or "" for part in self._parts])
+        self._characters += len(result)
         check_length("REGEX_REPLACE", self._characters)
-        return made
+        return result
 
 
-def _invalid(run: Run, function: str, expression: Invalid) -> Any:
-    return refuse(run, function, f"this is no regular expression: {expression.why}", Number.INVALID_REGEX)
+def _warn_invalid_regex(run: Run, function: str, expression: InvalidPattern) -> Any:
+    return warn_invalid(run, function, f"invalid regular expression: {expression.reason}", Number.INVALID_REGEX)

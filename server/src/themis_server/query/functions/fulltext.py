@@ -1,7 +1,7 @@
-"""Words of texts.
+"""Full-text search.
 
-Analyzers are `text_en` and those of other languages whose words stand apart; they compare words in small letters,
-without accents and endings. `identity` takes a value as it is.
+The analyzers are `text_en` and those of other languages that separate words with spaces. They lowercase, remove accents
+and stem. `identity` uses a value as it is.
 """
 
 from __future__ import annotations
@@ -20,16 +20,16 @@ from themis_server.indexes.fulltext.analyzers import (
 )
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.scan import scanned_pages
-from themis_server.query.functions.arguments import refuse
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, TermStatistics
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
-from themis_server.query.values.relevance import Formula
+from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage import attributes
 
-_REMEMBERED_MAX: Final = 64
+_CACHE_SIZE: Final = 64
 
 
 @function(
@@ -41,25 +41,25 @@ _REMEMBERED_MAX: Final = 64
     },
 )
 def tokens(run: Run, text: Any, analyzer: Any = IDENTITY) -> Any:
-    """Return the words of a text, or of each in an array, as an analyzer compares them."""
+    """Return the terms that an analyzer produces for a string, or for each string in an array."""
     if analyzer.__class__ is not str:
-        return refuse(run, "TOKENS", "the analyzer is given by its name")
-    return _tokens(run, text, checked(analyzer))
+        return warn_invalid(run, "TOKENS", "the analyzer name must be a string")
+    return _tokens(run, text, check_analyzer(analyzer))
 
 
 def _tokens(run: Run, text: Any, analyzer: str) -> Any:
     if text.__class__ is list:
-        return [_tokens(run, member, analyzer) for member in text]
+        return [_tokens(run, element, analyzer) for element in text]
     if text.__class__ is not str:
-        return refuse(run, "TOKENS", "it needs a string or an array of strings")
+        return warn_invalid(run, "TOKENS", "expected a string or an array of strings")
     return query_terms(text, analyzer)
 
 
-def checked(analyzer: Any) -> str:
-    """Return the name of an analyzer; raises an error if there is none."""
+def check_analyzer(analyzer: Any) -> str:
+    """Return a valid analyzer name; raises `QueryError` for an unknown one."""
     if analyzer not in ANALYZERS:
         raise QueryError(
-            Number.BAD_PARAMETER, f"there is no analyzer {str(analyzer)[:100]}; there are {', '.join(ANALYZERS)}"
+            Number.BAD_PARAMETER, f"unknown analyzer {str(analyzer)[:100]}; available: {', '.join(ANALYZERS)}"
         )
     return str(analyzer)
 
@@ -75,30 +75,30 @@ def checked(analyzer: Any) -> str:
     },
 )
 def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> list[Any]:
-    """Return the words of a text and of all texts in an array, one after the other. SEARCH looks for them.
+    """Return the terms of a string, or of all strings in an array, as one flat array. SEARCH matches these.
 
-    A word that has another stem when it is typed without accents gives that one too, unless `with_unaccented` is false.
+    A word whose unaccented spelling has a different stem also gives that stem, unless `with_unaccented` is false.
     """
     if analyzer == IDENTITY:
-        return list(_members(value))
+        return list(_flatten(value))
     if not to_bool(with_unaccented):
-        return [word for text in strings_in(value) for word in query_terms(text, checked(analyzer))]
-    known = run.shared("words", dict[Any, list[str]])
-    key = (checked(analyzer), value) if value.__class__ is str else None
-    found = known.get(key)
+        return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
+    cache = run.shared("words", dict[Any, list[str]])
+    key = (check_analyzer(analyzer), value) if value.__class__ is str else None
+    found = cache.get(key)
     if found is None:
-        found = [word for text in strings_in(value) for word in index_terms(text, checked(analyzer))]
+        found = [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
         if key is not None:
-            if len(known) >= _REMEMBERED_MAX:
-                known.clear()
-            known[key] = found
+            if len(cache) >= _CACHE_SIZE:
+                cache.clear()
+            cache[key] = found
     return found
 
 
-def _members(value: Any) -> Iterator[Any]:
+def _flatten(value: Any) -> Iterator[Any]:
     if value.__class__ is list:
-        for member in value:
-            yield from _members(member)
+        for element in value:
+            yield from _flatten(element)
     else:
         yield value
 
@@ -112,28 +112,28 @@ def _members(value: Any) -> Iterator[Any]:
     },
 )
 def phrase(run: Run, text: Any, part: Any, *others_and_analyzer: Any) -> Any:
-    """Return whether a text has some words in a row; a number between two parts is that of any words between them.
+    """Return whether a string contains a phrase; a number between two parts skips that many words.
 
-    The analyzer comes last.
+    The analyzer is the last argument.
     """
     *others, analyzer = others_and_analyzer or (IDENTITY,)
-    places = _places(run, [part, *others], checked(analyzer))
-    if not places:
-        return False if places is not None else None
-    last = places[-1][0]
-    for one in strings_in(text):
-        found = terms_by_position(one, analyzer)
+    positions = _phrase_terms(run, [part, *others], check_analyzer(analyzer))
+    if not positions:
+        return False if positions is not None else None
+    last = positions[-1][0]
+    for item in strings_in(text):
+        found = terms_by_position(item, analyzer)
         for start in range(len(found) - last):
-            if all([word in found[start + at] for at, word in places]):
+            if all([word in found[start + at] for at, word in positions]):
                 return True
     return False
 
 
-def _places(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, str]] | None:
-    """Return the words of a phrase with their places in it; None if it is none."""
+def _phrase_terms(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, str]] | None:
+    """Return the terms of a phrase with their positions; None if it is invalid."""
     found: list[tuple[int, str]] = []
     at = 0
-    for part in _members(parts):
+    for part in _flatten(parts):
         if part.__class__ is str:
             for word in query_terms(part, analyzer):
                 found.append((at, word))
@@ -141,51 +141,49 @@ def _places(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, str]] 
         elif part.__class__ is int and part >= 0:
             at += part
         else:
-            refuse(run, "PHRASE", "it consists of texts and of numbers of words between them")
+            warn_invalid(run, "PHRASE", "a phrase must consist of strings and non-negative numbers of words to skip")
             return None
     return found
 
 
 @function("BM25", pure=False)
 def bm25(run: Run, document: Any, k: Any = 1.2, b: Any = 0.75) -> Any:
-    """Returns how well a document that a SEARCH has found matches it, the best with the greatest number.
+    """Return the BM25 relevance of a document found by SEARCH; higher is better.
 
-    `k` says how soon more of the same word count less, `b` how much long texts are marked down.
+    `k` controls term frequency saturation, and `b` length normalization.
     """
-    return _score(run, document, Formula("BM25", to_number(k), to_number(b)))
+    return _score(run, document, RelevanceFormula("BM25", to_number(k), to_number(b)))
 
 
 @function("TFIDF", pure=False)
 def tfidf(run: Run, document: Any, normalizes: Any = False) -> Any:
-    """Returns the same by TF-IDF; `normalizes` says whether long texts are marked down."""
-    return _score(run, document, Formula("TFIDF", 0, float(to_bool(normalizes))))
+    """Return the TF-IDF relevance of a document found by SEARCH; `normalizes` enables length normalization."""
+    return _score(run, document, RelevanceFormula("TFIDF", 0, float(to_bool(normalizes))))
 
 
-class Sought(NamedTuple):
-    """What SEARCH looks for in one attribute of a document."""
+class ScoredField(NamedTuple):
+    """The SEARCH terms for one attribute, and a document's terms in it."""
 
     collection: str
     path: list[str]
     analyzer: str
-    found: list[str]
-    """The words that the document has."""
-    wanted: Any
-    """A word or an array of words."""
+    document_terms: list[str]
+    """The document's terms."""
+    query_terms: Any
+    """A query term or an array of them."""
     boost: Any
 
 
-def _score(run: Run, document: list[list[Any]], formula: Formula) -> Any:
+def _score(run: Run, document: list[list[Any]], formula: RelevanceFormula) -> Any:
     score = 0.0
-    for sought in [Sought(*one) for one in document]:
-        if not sought.found:
+    for field in [ScoredField(*item) for item in document]:
+        if not field.document_terms:
             continue
-        counts = counts_of(run, sought.collection, sought.path, sought.analyzer)
-        length = len(sought.found)
-        for word in sought.wanted if sought.wanted.__class__ is list else [sought.wanted]:
-            if count := sought.found.count(word):
-                weight = to_number(sought.boost) * formula.weight(
-                    counts.document_count, counts.document_frequency(word)
-                )
+        counts = term_statistics(run, field.collection, field.path, field.analyzer)
+        length = len(field.document_terms)
+        for word in field.query_terms if field.query_terms.__class__ is list else [field.query_terms]:
+            if count := field.document_terms.count(word):
+                weight = to_number(field.boost) * formula.weight(counts.document_count, counts.document_frequency(word))
                 try:
                     score += float(formula.score(weight, count, length, counts.token_count / counts.document_count))
                 except ZeroDivisionError:
@@ -193,20 +191,20 @@ def _score(run: Run, document: list[list[Any]], formula: Formula) -> Any:
     return finite(run, score, formula.name)
 
 
-def counts_of(run: Run, name: str, path: list[str], analyzer: str) -> TermStatistics:
-    """Return which words an attribute of a collection has, and how many; they are counted once a query."""
+def term_statistics(run: Run, name: str, path: list[str], analyzer: str) -> TermStatistics:
+    """Return the term statistics of a collection's attribute, computed once per query."""
 
     def count() -> TermStatistics:
         collection = run.store.collection(name)
         assert collection is not None
-        kept = run.store.term_statistics(collection, path[0], analyzer) if len(path) == 1 else None
-        return _Counted(run, collection, path, analyzer) if kept is None else kept
+        indexed = run.store.term_statistics(collection, path[0], analyzer) if len(path) == 1 else None
+        return _ScannedTermStatistics(run, collection, path, analyzer) if indexed is None else indexed
 
     return run.shared(("words", name, *path, analyzer), count)
 
 
-class _Counted:
-    """A `TermStatistics` made of all documents."""
+class _ScannedTermStatistics:
+    """`TermStatistics` computed by a full scan."""
 
     def __init__(self, run: Run, collection: Collection, path: list[str], analyzer: str) -> None:
         self.document_count = self.token_count = 0
@@ -223,5 +221,5 @@ class _Counted:
                     self._having.update(set(found))
 
     def document_frequency(self, word: str) -> int:
-        """Return how many texts have a word."""
+        """Return the number of documents that contain a term."""
         return self._having[word]

@@ -1,7 +1,7 @@
-"""What lies in what, and what meets what, on the sphere.
+"""Containment and intersection of shapes on the sphere, using the S2 library.
 
-Shapes are closed sets: a boundary belongs to its polygon. S2 decides with exact arithmetic and gives a boundary to only
-one of the areas that it separates, so where S2 says no, what lies within a small tolerance is looked at as well.
+Shapes are closed sets: a polygon includes its boundary. S2 uses exact arithmetic and assigns a boundary to only one of
+the areas that it separates, so a negative result from S2 is rechecked with a small tolerance.
 """
 
 from __future__ import annotations
@@ -19,35 +19,35 @@ from themis_server.indexes.geo.geojson import InvalidShape, Polygon, Position, R
 
 try:
     import s2geometry as s2  # type: ignore[import-not-found, import-untyped, unused-ignore]
-except ImportError:  # not published for every machine, such as Linux on ARM
+except ImportError:  # no wheels for some platforms, such as Linux on ARM
     s2 = None
 
 IS_AVAILABLE: Final = s2 is not None
-"""Whether figures can be made here."""
-_TOUCH: Final = 1e-10
-"""What is this near, in radians, has a point in common: less than a millimetre, for no float is exactly on a line."""
+"""Whether S2 is installed."""
+_TOLERANCE: Final = 1e-10
+"""The touching tolerance in radians (under a millimeter); floats are never exactly on a line."""
 _SPHERE: Final = 4 * math.pi
 
 _Vectors = npt.NDArray[np.float64]
 """Points on the unit sphere, one in each row."""
 
 
-class Figure:
-    """A shape made ready for comparisons. Making one takes longer than a comparison: keep it."""
+class PreparedGeometry:
+    """A shape prepared for spatial predicates. Preparing costs more than a test, so reuse it."""
 
     def __init__(self, shape: Shape) -> None:
-        """Make it.
+        """Prepare a shape.
 
         Raises:
-            BadShape: it has no clear lines, or the edges of a polygon cross.
+            InvalidShape: an edge is ambiguous, or the edges of a polygon cross.
         """
-        self._points = [_point(place) for place in shape.points]
-        self._lines = [_line(places) for places in shape.lines]
+        self._points = [_point(position) for position in shape.points]
+        self._lines = [_line(positions) for positions in shape.lines]
         self._area: Any = _union([_polygon(one) for one in shape.polygons]) if shape.polygons else None
         self.is_area = bool(shape.polygons)
 
-    def contains(self, other: Figure) -> bool:
-        """Whether another figure has a point, and none outside of this one."""
+    def contains(self, other: PreparedGeometry) -> bool:
+        """Whether `other` is non-empty and has no point outside this geometry."""
         return (
             bool(other._points or other._lines or other.is_area)
             and all(map(self._covers_point, other._points))
@@ -55,8 +55,8 @@ class Figure:
             and (not other.is_area or self._covers_area(other))
         )
 
-    def intersects(self, other: Figure) -> bool:
-        """Whether two figures have a point in common."""
+    def intersects(self, other: PreparedGeometry) -> bool:
+        """Whether the geometries have a point in common."""
         if any(map(self._covers_point, other._points)) or any(map(other._covers_point, self._points)):
             return True
         if not (self._parts and other._parts and self._cap.Intersects(other._cap)):
@@ -71,7 +71,7 @@ class Figure:
         )
 
     def centroid(self) -> Position:
-        """Return the centre of mass of its polygons; without any, that of its lines, or else of its points."""
+        """Return the center of mass of its polygons; without any, that of its lines, or else of its points."""
         parts = [self._area] if self.is_area else self._lines
         return _mean([part.GetCentroid() for part in parts] or self._points)
 
@@ -94,9 +94,9 @@ class Figure:
 
     @cached_property
     def _cap(self) -> Any:
-        """A circle around its lines and polygons, and all that touches them."""
+        """A bounding cap of its lines and polygons, widened by the tolerance."""
         cap = reduce(s2.S2Cap.Union, [part.GetCapBound() for part in self._parts])
-        return cap.Expanded(s2.S1Angle.Radians(2 * _TOUCH))
+        return cap.Expanded(s2.S1Angle.Radians(2 * _TOLERANCE))
 
     @cached_property
     def _corners(self) -> _Vectors:
@@ -114,12 +114,12 @@ class Figure:
     def _covers_point(self, point: Any) -> bool:
         if self.is_area and self._area.Contains(point):
             return True
-        if self._points and np.linalg.norm(self._point_vectors - _axes(point), axis=1).min() < _TOUCH:
+        if self._points and np.linalg.norm(self._point_vectors - _axes(point), axis=1).min() < _TOLERANCE:
             return True
         if not (self._parts and self._cap.Contains(point)):
             return False
-        return (self.is_area and self._area.GetDistance(point).radians() < _TOUCH) or any(
-            math.dist(_axes(point), _axes(line.Project(point)[0])) < _TOUCH for line in self._lines
+        return (self.is_area and self._area.GetDistance(point).radians() < _TOLERANCE) or any(
+            math.dist(_axes(point), _axes(line.Project(point)[0])) < _TOLERANCE for line in self._lines
         )
 
     def _covers_line(self, line: Any) -> bool:
@@ -128,17 +128,17 @@ class Figure:
         vertices = _vertices(line)
         if not all(map(self._covers_point, vertices)):
             return False
-        # The line can leave the figure only at one of these. Between two of them its middle speaks for all of it.
+        # The line can leave the geometry only at these points, so testing the midpoints between them suffices.
         inside = self._area.IntersectWithPolyline(line) if self.is_area else ()
         ends = _vectors([piece.vertex(at) for piece in inside for at in (0, piece.num_vertices() - 1)])
         cuts = np.concatenate([self._corners, ends])
         return all(
-            self._covers_point(_point_at(middle))
+            self._covers_point(_point_at(midpoint))
             for start, end in pairwise(_vectors(vertices))
-            for middle in _middles(start, end, cuts).tolist()
+            for midpoint in _midpoints(start, end, cuts).tolist()
         )
 
-    def _covers_area(self, other: Figure) -> bool:
+    def _covers_area(self, other: PreparedGeometry) -> bool:
         if not self.is_area:
             return False
         if self._area.Contains(other._area):
@@ -148,14 +148,14 @@ class Figure:
             return False
         # What is left uncovered now is a sliver along the outline, or a whole hole.
         uncovered = (1 - s2.S2Polygon.GetOverlapFractions(self._area, other._area)[1]) * other.steradians()
-        sliver = _TOUCH * math.fsum([outline.GetLength().radians() for outline in outlines])
+        sliver = _TOLERANCE * math.fsum([outline.GetLength().radians() for outline in outlines])
         smallest = min(min(loop.GetArea(), _SPHERE - loop.GetArea()) for loop in self._loops)
         return bool(uncovered <= min(sliver, smallest / 2))
 
 
-def mean_of(places: Iterable[Position]) -> Position:
-    """Return the centre of mass of some positions."""
-    return _mean([_point(place) for place in places])
+def mean_of(positions: Iterable[Position]) -> Position:
+    """Return the center of mass of some positions."""
+    return _mean([_point(position) for position in positions])
 
 
 def _mean(points: Iterable[Any]) -> Position:
@@ -167,48 +167,50 @@ def _position(vector: Sequence[float]) -> Position:
     return math.degrees(math.atan2(y, x)), math.degrees(math.atan2(z, math.hypot(x, y)))
 
 
-def _middles(start: _Vectors, end: _Vectors, cuts: _Vectors) -> _Vectors:
-    """Cut an edge at those of some points that lie on it, and return the middle of each piece."""
+def _midpoints(start: _Vectors, end: _Vectors, cuts: _Vectors) -> _Vectors:
+    """Split an edge at the `cuts` that lie on it and return the midpoint of each piece."""
     normal = np.cross(start, end - start)
     normal /= np.linalg.norm(normal) or 1.0
     ahead = np.cross(normal, start)
     length = math.atan2(end @ ahead, end @ start)
-    on_circle = cuts[np.abs(cuts @ normal) < 2 * _TOUCH]
+    on_circle = cuts[np.abs(cuts @ normal) < 2 * _TOLERANCE]
     angles = np.arctan2(on_circle @ ahead, on_circle @ start)
     angles = np.unique([0.0, *angles[(angles > 0) & (angles < length)], length])
     halfway = (angles[:-1] + angles[1:]) / 2
-    middles: _Vectors = np.outer(np.cos(halfway), start) + np.outer(np.sin(halfway), ahead)
-    return middles
+    midpoints: _Vectors = np.outer(np.cos(halfway), start) + np.outer(np.sin(halfway), ahead)
+    return midpoints
 
 
-def _point(place: Position) -> Any:
-    return s2.S2LatLng.FromDegrees(float(place[1]), float(place[0])).ToPoint()
+def _point(position: Position) -> Any:
+    return s2.S2LatLng.FromDegrees(float(position[1]), float(position[0])).ToPoint()
 
 
 def _point_at(vector: Sequence[float]) -> Any:
     return _point(_position(vector))  # the binding has no constructor from coordinates
 
 
-def _path(places: Sequence[Position]) -> list[Position]:
-    """Return a path with one spelling for each point: a pole and the date line have several."""
-    spelled = [places[0]]
-    for (longitude, latitude), place in pairwise(places):
-        if abs(latitude) == 90 and place == (longitude, -latitude):
-            spelled.append((longitude, 0))  # from pole to pole, the longitude says which way
-        spelled.append(place)
-    unique = [(180 if x == -180 or abs(y) == 90 else x, y) for x, y in spelled]
-    path = [place for place, _ in groupby(unique)]
+def _path(positions: Sequence[Position]) -> list[Position]:
+    """Canonicalize a path: the poles and points on the antimeridian have several coordinates."""
+    expanded = [positions[0]]
+    for (longitude, latitude), position in pairwise(positions):
+        if abs(latitude) == 90 and position == (longitude, -latitude):
+            expanded.append((longitude, 0))  # from pole to pole, the longitude says which way
+        expanded.append(position)
+    unique = [(180 if x == -180 or abs(y) == 90 else x, y) for x, y in expanded]
+    path = [position for position, _ in groupby(unique)]
     for (x, y), (next_x, next_y) in pairwise(path):
         if y == -next_y and (abs(x - next_x) == 180 or abs(y) == 90):
-            raise InvalidShape(f"no shortest line joins {[x, y]} and {[next_x, next_y]}: put a position between them")
+            raise InvalidShape(
+                f"the geodesic from {[x, y]} to {[next_x, next_y]} is ambiguous: add a position between them"
+            )
     return path
 
 
-def _line(places: Sequence[Position]) -> Any:
-    path = _path(places)
-    line = _polyline([_point(place) for place in path])
+def _line(positions: Sequence[Position]) -> Any:
+    path = _path(positions)
+    line = _polyline([_point(position) for position in path])
     if len(path) < 2 or not line.IsValid():
-        raise InvalidShape("a line has neighbouring positions that are the same point, or opposite ones on the earth")
+        raise InvalidShape("a line has consecutive positions that are identical or antipodal")
     return line
 
 
@@ -219,14 +221,14 @@ def _polyline(points: list[Any]) -> Any:
 
 
 def _without_seam(ring: Ring) -> Ring:
-    """Drop where a ring runs along the date line and straight back, as those around a pole do on a map."""
-    kept: Ring = []
-    for place in ring:
-        if len(kept) > 1 and place == kept[-2] and place[0] == kept[-1][0] == 180:
-            kept.pop()
+    """Remove spikes along the antimeridian, which rings around a pole have on a map."""
+    result: Ring = []
+    for position in ring:
+        if len(result) > 1 and position == result[-2] and position[0] == result[-1][0] == 180:
+            result.pop()
         else:
-            kept.append(place)
-    return kept
+            result.append(position)
+    return result
 
 
 def _loop(ring: Ring) -> Any:
@@ -234,25 +236,23 @@ def _loop(ring: Ring) -> Any:
     start = next((at for at, (longitude, _) in enumerate(path) if longitude != 180), 0)
     path = _without_seam(path[start:] + path[: start + 1])[:-1]
     if len(path) < 3:
-        raise InvalidShape(
-            "a ring encloses no area: its edges are the shortest lines, and -180 is the same as 180 degrees"
-        )
+        raise InvalidShape("a ring encloses no area: edges are geodesics, and longitude -180 equals 180")
     loop = s2.S2Loop()
-    loop.Init([_point(place) for place in path])
+    loop.Init([_point(position) for position in path])
     if not loop.IsValid():
         raise InvalidShape("a ring of a polygon crosses or touches itself")
     return loop
 
 
 def _polygon(polygon: Polygon) -> Any:
-    """Make a polygon: a point is in it if an odd number of rings has it on its inner side."""
+    """Build an S2 polygon by the even-odd rule."""
     loops = [_loop(ring) for ring in polygon.rings]
     for loop in loops[1:] if polygon.is_oriented else loops:
         loop.Normalize()
     area = s2.S2Polygon()
     area.InitNested(loops)
     if not area.IsValid():
-        raise InvalidShape("the rings of a polygon cross each other, or have an edge in common")
+        raise InvalidShape("the rings of a polygon cross or share an edge")
     return area
 
 
