@@ -211,7 +211,7 @@ errors:
     remedy: Ask for less at once, or give it more by `options.max_runtime_ms` or `options.memory_limit`.
     retryable: "no"
     example:
-      detail: "the query took more than 30 s, which is its limit (max_runtime_ms)"
+      detail: "the query exceeded its time limit of 30 s (max_runtime_ms)"
       error_num: 1500
       limit: 30000
   # 403 ---------------------------------------------------------------------------------------------------------------
@@ -365,7 +365,7 @@ errors:
     remedy: Ask the query again.
     retryable: "no"
     example:
-      detail: "there is no such cursor: it was read to its end or closed, or nobody asked for 60 s"
+      detail: "cursor not found: it expired after 60 s without a fetch (idle_ttl_s)"
       error_num: 1600
   - code: export_not_found
     status: 404

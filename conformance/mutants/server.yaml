@@ -180,7 +180,7 @@
 - name: query-of-nobody
   about: "A query goes on although whoever asked it has gone."
   file: themis_server/coordinator/running_query.py
-  find: "            self.stop(failures.stopped(\"whoever asked the query has gone\"))\n"
+  find: "            self.stop(failures.stopped(\"the client disconnected\"))\n"
   replace: ""
   cases:
   - live/query-stopping/a-cancelled-query-ends-at-the-server

@@ -1,5 +1,5 @@
-"""What is read again and again, kept where it costs least.
+"""In-memory caching of stored entities (`entities`).
 
-Its one job: answer reads of entities from memory, exactly as storage would. Invariant: nobody is given a value that
-was replaced before the read began. Must not know: what an entity means, who asks, or why.
+Serves reads exactly as storage would. Invariant: a read never returns a value that was replaced before the read began.
+Must not know: the meaning of an entity, or the caller.
 """

@@ -1,11 +1,14 @@
-"""Stored entities in a dictionary, in front of the engine that the state machine writes to.
+"""A read-through cache of stored entities, in front of the engine that the state machine writes to.
 
-A look-up in RocksDB takes 2 to 3 us, one in a dictionary 0.1 us. Which entities have an entry in an index is kept, too:
-that takes a seek in every shard.
+A RocksDB lookup takes 2 to 3 us, a dictionary lookup 0.1 us. The keys under an index entry are cached too, because
+finding them takes a seek in every shard.
 
-Readers belong to the event loop; writes come from the driver's thread. A value is only kept if no write was under way
-or ended while it was read: otherwise a reader could put an old value back after the writer had removed it. It goes
-before the write, so nothing here is older than what the engine shows. The state machine never reads from here.
+Reads run on the event loop, writes on the driver's thread. A value is cached only if no write overlapped its read;
+otherwise a reader could put back a value that the writer had just invalidated. Invalidation precedes the write, so the
+cache is never older than the engine. The state machine never reads from the cache.
+
+Eviction is first in, first out, not by `LruCache`: a hit must be one lock-free dictionary read, and recording recency
+would change the dictionary while the driver's thread invalidates entries.
 """
 
 from __future__ import annotations
@@ -22,26 +25,26 @@ from themis_server.storage.engine import Engine, Overlay
 _ENTITY = b"E"
 _ENTRY = b"A"
 _RANGES = ((_ENTRY, b"B"), (_ENTITY, b"F"))
-"""When a range of these is deleted, everything is forgotten."""
+"""Deleting a range that overlaps these clears the cache."""
 _KEY_BYTES = layout.ENTITY_PREFIX_BYTES + 16
 _CACHED_PREFIXES = (_ENTITY, b"O")
-"""Entities, and how far indexes are built: look-ups by them ask that each time. No range of those goes alone."""
+"""Entities, and index layouts, which every index lookup reads. Layouts are never range-deleted on their own."""
 _VALUE_BYTES_MAX = 16 << 10
 _OVERHEAD_BYTES = 200 - _KEY_BYTES
-"""What is taken beside a key and its value: two objects, and their place in the dictionary."""
+"""The memory of an entry beyond its key and value: two object headers and a dictionary slot."""
 _EVICTED_SHARE = 256
-"""One of so many values goes at once: to find its oldest, a dictionary passes over all that have gone before."""
+"""Evict one in this many entries at once: to find its oldest key, a dictionary skips over all deleted slots."""
 
 
 class EntityCache:
-    """Answers point reads of entities from memory where it can; the oldest go first."""
+    """Serves point reads from memory where possible."""
 
     def __init__(self, engine: Engine, bytes_max: int) -> None:
         self._engine = engine
         self._bytes_max = bytes_max
         self._values: dict[bytes, bytes] = {}
         self._shards: Sequence[int] = ()
-        """Those in which the entries of indexes were looked up that are kept."""
+        """The shards that the cached index entries cover."""
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
@@ -55,11 +58,11 @@ class EntityCache:
         if value is not None:
             self.hits += 1
             return value
-        seen = self._writes
+        writes_before = self._writes
         value = self._engine.get(key)
         if value is not None and key[:1] in _CACHED_PREFIXES:
             self.misses += 1
-            self._insert([(key, value)], seen)
+            self._insert([(key, value)], writes_before)
         return value
 
     def multi_get(self, keys: list[bytes]) -> list[bytes | None]:
@@ -71,41 +74,40 @@ class EntityCache:
         missing = [position for position, value in enumerate(values) if value is None]
         self.hits += len(values) - len(missing)
         self.misses += len(missing)
-        seen = self._writes
+        writes_before = self._writes
         wanted = [keys[position] for position in missing]
         loaded = self._engine.multi_get(wanted)
         for position, value in zip(missing, loaded, strict=True):
             values[position] = value
         self._insert(
             [(key, value) for key, value in zip(wanted, loaded, strict=True) if value and key[:1] in _CACHED_PREFIXES],
-            seen,
+            writes_before,
         )
         return values
 
-    def with_entry(
+    def lookup_entry(
         self, shards: Sequence[int], collection: int, index: int, entry: bytes, count_max: int
     ) -> list[bytes] | None:
-        """Return the keys of the entities with a whole entry in an index, as `indexes.secondary.lookup.lookup_keys`
-        does."""
+        """Like `indexes.secondary.lookup.lookup_keys`, for exactly one index entry, and cached."""
         if shards != self._shards:
             with self._lock:
                 if self._shards:
                     self._clear()
                 self._shards = shards
-        place = layout.shardless_entry(collection, index, entry)
-        kept = self._values.get(place)
-        if kept is not None:
-            found = [kept[at : at + _KEY_BYTES] for at in range(0, len(kept), _KEY_BYTES)]
+        cache_key = layout.shardless_entry(collection, index, entry)
+        cached = self._values.get(cache_key)
+        if cached is not None:
+            found = [cached[at : at + _KEY_BYTES] for at in range(0, len(cached), _KEY_BYTES)]
             return found if len(found) <= count_max else None
-        seen = self._writes
+        writes_before = self._writes
         read = lookup_keys(self, shards, collection, index, [Span(entry, layout.after_prefix(entry))], count_max)
         if read is not None:
-            self._insert([(place, b"".join(read))], seen)
+            self._insert([(cache_key, b"".join(read))], writes_before)
         return read
 
-    def _insert(self, loaded: list[tuple[bytes, bytes]], seen: int) -> None:
+    def _insert(self, loaded: list[tuple[bytes, bytes]], writes_before: int) -> None:
         with self._lock:
-            if self._writing or self._writes != seen:
+            if self._writing or self._writes != writes_before:
                 return
             values = self._values
             for key, value in loaded:
@@ -126,7 +128,7 @@ class EntityCache:
         self.size_bytes = 0
 
     def begin_write(self, overlay: Overlay) -> None:
-        """A write is about to change the engine: forget the entities it names, and keep nothing until it has ended."""
+        """Invalidate the keys of a write that is about to start, and cache nothing until `end_write`."""
         with self._lock:
             self._writing += 1
             if any(start < high and end > low for start, end in overlay.ranges for low, high in _RANGES):
@@ -139,13 +141,13 @@ class EntityCache:
                     self._remove(key)
 
     def end_write(self) -> None:
-        """The write ended, well or not."""
+        """Record that a write has finished or failed."""
         with self._lock:
             self._writing -= 1
             self._writes += 1
 
     def keys_within(self, ranges: Sequence[tuple[bytes, bytes]], limit: int) -> list[bytes]:
-        """Return the keys of some ranges, range after range, `limit` at most."""
+        """Return at most `limit` keys of some ranges, range by range."""
         return self._engine.keys_within(ranges, limit)
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
@@ -158,9 +160,9 @@ def _bytes_of(key: bytes, value: bytes) -> int:
 
 
 class CoherentEngine:
-    """The engine as the driver uses it: every write tells the cache, and no read comes from it.
+    """The engine as the driver uses it: writes invalidate the cache, and reads bypass it.
 
-    The state machine must see what is stored; a cache would only be one more thing that replicas could differ in.
+    The state machine must see what is stored; a cache would be one more way for replicas to diverge.
     """
 
     def __init__(self, engine: Engine, cache: EntityCache) -> None:
@@ -181,7 +183,7 @@ class CoherentEngine:
         self.close = engine.close
 
     def write(self, overlay: Overlay) -> None:
-        """Apply what `overlay` collected, and have the cache forget what it changes."""
+        """Invalidate the overlay's keys and apply it."""
         self._cache.begin_write(overlay)
         try:
             self._engine.write(overlay)
@@ -189,7 +191,7 @@ class CoherentEngine:
             self._cache.end_write()
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Replace `ranges` by a load, as one long write: what is read meanwhile is not kept."""
+        """Replace `ranges` with a bulk load, as one long write during which nothing is cached."""
         slices = self._engine.replace(ranges, name, verify=verify)
         return self._replace(ranges, slices)
 
@@ -200,5 +202,5 @@ class CoherentEngine:
         try:
             yield from slices
         finally:
-            # Also when nobody asks for the last slices.
+            # Also if the iterator is abandoned.
             self._cache.end_write()

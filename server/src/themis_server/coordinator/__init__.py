@@ -1,23 +1,20 @@
-"""Queries of clients: admitted, given a worker, their rows handed out, ended.
+"""The query coordinator: admits client queries, runs them inline or on workers, and serves their cursors.
 
-Its one job: decide what runs, how long, and who hears of it. Invariants: a query ends once, for a reason that whoever
-waits is told; rows that were answered and got lost can be had again; values of parameters are neither shown nor logged.
-Must not know: HTTP, what a query means.
+Invariants: a query ends exactly once, and every waiter learns why; the last batch can be fetched again if its response
+was lost; bind parameter values are never shown or logged. Must not know: HTTP, the semantics of AQL.
 
-    asked         a query as it was asked, and what bounds it
-    query         one query: its worker, its time, its rows
-    turns         how many work at once, and who waits
-    data          what a query reads and writes, carried out as reads and writes of clients are
-    here          which shards it may read from the files of this node by itself
-    columns       the files of columns, vectors and words that workers have made, and what was written since
-    lasting       these files from one run to the next, by `notes` beside them and the `positions` of their shards
-    changes       its writes
-    remembered    answers in memory, while nothing that they came from has changed
-    parts         what of it runs next to the data, in other nodes too
-    failures      what it ended in, as an error for the caller
-    queries       all queries of this node
-    over          those that have ended: a last answer may have got lost
-    slow, seen    those that took long; what is shown of a query
-    figures       metrics
-    everywhere    the queries of all nodes: a cursor leads to the node that has it
+    query_manager          the entry point: all queries of this node
+    request, response      a query with its options and limits; the encoding of result batches
+    running_query          one query on a worker: state, time limit, cursor; `finished` retains its last batch
+    admission              limits concurrent queries and queues the rest
+    statements             the statement cache
+    inline                 runs small queries on the event loop, with `inline_store` and `inline_vectors`
+    result_cache           results that are valid while their collections are unchanged
+    data_service           serves a worker's data requests; `query_writer` its writes, `locks` its exclusive locks
+    fragments              the parts of a distributed query that run next to the data
+    cluster_queries        cursors, fragments, listing and stopping across nodes
+    generated_queries      server-written AQL, for `graph_search` and `vector_search` (with `vector_filters`)
+    index_verifier         checks an index against its documents on every node
+    failures               the errors that clients get
+    query_info, slow_log, query_metrics    observability
 """

@@ -1,4 +1,4 @@
-"""How many queries work at once, and who waits for a turn: first come, first served."""
+"""Admission control: limits how many queries run at once, and queues the rest in arrival order."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 
 
 class AdmissionQueue:
-    """Belongs to the event loop."""
+    """A bounded queue for execution slots. Event loop only."""
 
     def __init__(self, *, running_max: int, waiting_max: int, wait_s: float) -> None:
         self._free = asyncio.Semaphore(running_max)
@@ -22,20 +22,20 @@ class AdmissionQueue:
 
     @asynccontextmanager
     async def slot(self) -> AsyncIterator[None]:
-        """Wait for a turn, and have it inside.
+        """Wait for an execution slot and hold it inside the context.
 
         Raises:
-            ThemisServerError: too_many_requests: too many wait already, or it took too long.
+            ThemisServerError: too_many_requests, if the queue is full or the wait times out.
         """
         if self._free.locked() and self.waiting >= self._waiting_max:
-            raise self._rejection(f"{self.waiting} queries wait already, which is as many as may (query.waiting_max)")
+            raise self._rejection(f"too many queries are queued (limit {self._waiting_max}, query.waiting_max)")
         self.waiting += 1
         try:
             async with asyncio.timeout(self._wait_s):
                 await self._free.acquire()
         except TimeoutError:
             raise self._rejection(
-                f"the query has waited {self._wait_s:g} s while {self._running_max} others ran (query.running_max)"
+                f"the query waited {self._wait_s:g} s for one of {self._running_max} slots (query.running_max)"
             ) from None
         finally:
             self.waiting -= 1
@@ -48,5 +48,8 @@ class AdmissionQueue:
 
     def _rejection(self, detail: str) -> ThemisServerError:
         return ThemisServerError(
-            ErrorCode.TOO_MANY_REQUESTS, f"{detail}; nothing happened", limit=self._running_max, retry_after_s=1
+            ErrorCode.TOO_MANY_REQUESTS,
+            f"{detail}; it was not started, retry later",
+            limit=self._running_max,
+            retry_after_s=1,
         )

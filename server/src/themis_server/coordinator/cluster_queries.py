@@ -1,13 +1,13 @@
-"""The queries of all nodes, as seen from any of them.
+"""Operations on the queries of the whole cluster, from any node.
 
-The methods between nodes (MessagePack; fields may be added, with defaults):
+The peer methods (MessagePack; fields may be added, with defaults):
 
-    query.next      rows of a cursor of the node that is asked: a `QueryResult` as JSON
-    query.close     end the query of such a cursor
+    query.next      fetch a batch from a cursor of the called node: a `QueryResult` as JSON
+    query.close     close such a cursor
     query.renew     restart the idle timeout of such a cursor
-    query.part      run the part of a query that works next to the data, and answer its first rows
-    query.stop      stop the queries that have an id
-    query.list      those that run, or the latest that were slow
+    query.part      start a query fragment and return its first batch
+    query.stop      stop the queries with an id
+    query.list      list the running queries, or the recent slow ones
 """
 
 from __future__ import annotations
@@ -39,16 +39,16 @@ STOP: Final = "query.stop"
 LIST: Final = "query.list"
 
 _FRAGMENT_GRACE_S: Final = 5.0
-"""So much longer than a part may work its node has to answer."""
+"""Added to a fragment's time limit to give the timeout of the call."""
 _NEXT_WAIT_S: Final = 590.0
-"""So long another node may compute rows; whoever asks again then is answered them when they are there."""
+"""The timeout for fetching a batch from another node. The query continues, and a retry gets the batch."""
 
 T = TypeVar("T")
 Handler = Callable[[Identity, bytes], Awaitable[bytes]]
 
 
 class NextRequest(msgspec.Struct, frozen=True):
-    """Which rows are wanted: see `Query.next`."""
+    """The arguments of `RunningQuery.next`."""
 
     token: str
     number: int
@@ -57,32 +57,32 @@ class NextRequest(msgspec.Struct, frozen=True):
 
 
 class CursorRequest(msgspec.Struct, frozen=True):
-    """The query of which cursor is to end, or to be renewed."""
+    """The cursor to close or renew."""
 
     token: str
 
 
 class StopRequest(msgspec.Struct, frozen=True):
-    """The queries of which id are to stop."""
+    """The id of the queries to stop."""
 
     query_id: str
 
 
 class ListRequest(msgspec.Struct, frozen=True):
-    """Which queries are to be shown: the slow ones, or those that run."""
+    """Whether to list the slow queries or the running ones."""
 
     slow: bool = False
 
 
 class StopResponse(msgspec.Struct, frozen=True):
-    """A query that does not run any more, and whether it did until now."""
+    """`stopped` is False if the query had already ended."""
 
     query_id: str
     stopped: bool
 
 
 class FragmentRequest(msgspec.Struct, frozen=True):
-    """A part of a query: the question as it was asked, and which shards it reads (see `QueryRequest`)."""
+    """The wire form of a fragment's `QueryRequest`. `remembers` is its `use_cache`."""
 
     text: str
     params: bytes
@@ -102,19 +102,19 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     session: dict[str, int] = {}
     remembers: bool = False
     release: str = ""
-    """That of the node that asks. Each plans the part anew, and another release may do that in another way."""
+    """The caller's release. Each node plans the fragment itself, and another release may plan it differently."""
     profile: bool = False
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
-    """The first rows of a part, as a `QueryResult` in JSON, and up to where it has seen its shards."""
+    """The first batch of a fragment (a `QueryResult` as JSON), and the shard versions that it has read."""
 
     body: bytes
     session: dict[str, int]
 
 
 class QueryListing(NamedTuple):
-    """Queries of all nodes that answered, and the ids of the others."""
+    """The queries of the nodes that responded, and the ids of the nodes that did not."""
 
     queries: list[QueryInfo]
     missing: list[str]
@@ -132,65 +132,69 @@ _query_infos = msgspec.msgpack.Decoder(list[QueryInfo])
 
 
 class ClusterQueries:
-    """Finds queries wherever they run. Belongs to the event loop."""
+    """Routes query operations to the node that runs the query. Event loop only."""
 
-    def __init__(self, me: str, here: QueryManager, standing: ClusterHealth, calls: NodeCalls) -> None:
+    def __init__(self, me: str, manager: QueryManager, standing: ClusterHealth, calls: NodeCalls) -> None:
         self._node_id = me
-        self._manager = here
+        self._manager = manager
         self._standing = standing
         self._calls = calls
 
     def handlers(self) -> dict[str, Handler]:
-        """Return the methods for other nodes."""
-        here = self._manager
+        """Return the handlers of the peer methods."""
+        manager = self._manager
 
-        async def following(_: Identity, payload: bytes) -> bytes:
-            asked = _decode(_next_request, payload)
-            cursor = Cursor(self._node_id, asked.token, asked.number)
-            return (await here.next(cursor, asked.after, asked.rows_max)).body
+        async def next_batch(_: Identity, payload: bytes) -> bytes:
+            request = _decode(_next_request, payload)
+            cursor = Cursor(self._node_id, request.token, request.number)
+            return (await manager.next(cursor, request.after, request.rows_max)).body
 
         async def close(_: Identity, payload: bytes) -> bytes:
             return _encode(
-                StopResponse(*here.close_cursor(Cursor(self._node_id, _decode(_cursor_request, payload).token, 0)))
+                StopResponse(*manager.close_cursor(Cursor(self._node_id, _decode(_cursor_request, payload).token, 0)))
             )
 
         async def renew(_: Identity, payload: bytes) -> bytes:
-            here.renew(_decode(_cursor_request, payload).token)
+            manager.renew(_decode(_cursor_request, payload).token)
             return b""
 
-        async def part(_: Identity, payload: bytes) -> bytes:
-            asked = _decode(_fragment_request, payload)
-            if asked.release != __version__:
-                raise not_ready("parts of a query run in nodes of its release; these are being upgraded")
-            body, seen = await self._run_fragment_locally(_from_wire(asked))
-            return _encode(FragmentResponse(body, dict(seen)))
+        async def fragment(_: Identity, payload: bytes) -> bytes:
+            request = _decode(_fragment_request, payload)
+            if request.release != __version__:
+                raise not_ready(
+                    "the cluster is being upgraded, and query fragments run only on nodes of the same release"
+                )
+            body, versions = await self._run_fragment_locally(_from_wire(request))
+            return _encode(FragmentResponse(body, dict(versions)))
 
         async def stop(_: Identity, payload: bytes) -> bytes:
             query_id = _decode(_stop_request, payload).query_id
-            return _encode(StopResponse(query_id, here.stop(query_id)))
+            return _encode(StopResponse(query_id, manager.stop(query_id)))
 
-        async def show(_: Identity, payload: bytes) -> bytes:
-            return _encode(here.slow() if _decode(_list_request, payload).slow else here.running())
+        async def list_queries(_: Identity, payload: bytes) -> bytes:
+            return _encode(manager.slow() if _decode(_list_request, payload).slow else manager.running())
 
-        return {NEXT: following, CLOSE: close, RENEW: renew, FRAGMENT: part, STOP: stop, LIST: show}
+        return {NEXT: next_batch, CLOSE: close, RENEW: renew, FRAGMENT: fragment, STOP: stop, LIST: list_queries}
 
     # Cursors
 
     async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
-        """Return the rows that a cursor leads to, as a `QueryResult` in JSON; raises `ThemisServerError`."""
+        """Return the batch at a cursor, as a `QueryResult` in JSON; raises `ThemisServerError`."""
         cursor = parse_cursor(text)
         if cursor.node_id == self._node_id:
             return (await self._manager.next(cursor, after, rows_max)).body
-        asked = NextRequest(cursor.token, cursor.number, after, rows_max)
+        request = NextRequest(cursor.token, cursor.number, after, rows_max)
         try:
-            return await self._calls.call(self._node(cursor), NEXT, _encode(asked), timeout_s=_NEXT_WAIT_S, lane="bulk")
+            return await self._calls.call(
+                self._node(cursor), NEXT, _encode(request), timeout_s=_NEXT_WAIT_S, lane="bulk"
+            )
         except ThemisServerError as error:
-            if error.code == ErrorCode.OUTCOME_UNKNOWN:  # to ask again does no harm
+            if error.code == ErrorCode.OUTCOME_UNKNOWN:  # fetching is idempotent
                 raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, error.detail, retry_after_s=1) from None
             raise
 
     async def close(self, text: str) -> StopResponse:
-        """End the query of a cursor; one that has ended already is no error."""
+        """Close a cursor; it is not an error if its query has already ended."""
         cursor = parse_cursor(text)
         if cursor.node_id == self._node_id:
             return StopResponse(*self._manager.close_cursor(cursor))
@@ -201,31 +205,31 @@ class ClusterQueries:
     def _node(self, cursor: Cursor) -> Node:
         node = self._standing.topology.node(cursor.node_id)
         if node is None:
-            raise failures.cursor_not_found(f"{cursor.node_id} is no node of this cluster")
+            raise failures.cursor_not_found(f"{cursor.node_id} is not a node of this cluster")
         return node
 
-    # Parts of queries
+    # Fragments
 
-    async def begin_fragment(self, node_id: str, asked: QueryRequest) -> FirstBatch:
-        """Run a part of a query in a node and return its first rows; raises `ThemisServerError`."""
+    async def begin_fragment(self, node_id: str, request: QueryRequest) -> FirstBatch:
+        """Start a fragment on a node and return its first batch; raises `ThemisServerError`."""
         if node_id == self._node_id:
-            return await self._run_fragment_locally(asked)
+            return await self._run_fragment_locally(request)
         node = self._standing.topology.node(node_id)
         if node is None:
-            raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, f"{node_id} is no node of this cluster any more")
-        payload = _encode(_to_wire(asked))
+            raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, f"{node_id} is no longer a node of this cluster")
+        payload = _encode(_to_wire(request))
         found = await self._calls.call(
-            node, FRAGMENT, payload, timeout_s=asked.runtime_s + _FRAGMENT_GRACE_S, lane="bulk"
+            node, FRAGMENT, payload, timeout_s=request.runtime_s + _FRAGMENT_GRACE_S, lane="bulk"
         )
-        begun = _fragment_response.decode(found)
-        return FirstBatch(begun.body, begun.session)
+        response = _fragment_response.decode(found)
+        return FirstBatch(response.body, response.session)
 
-    async def _run_fragment_locally(self, asked: QueryRequest) -> FirstBatch:
-        first = await self._manager.run(asked)
+    async def _run_fragment_locally(self, request: QueryRequest) -> FirstBatch:
+        first = await self._manager.run(request)
         return FirstBatch(first.body, session.parse(first.session) if first.session else {})
 
     async def renew_fragment(self, text: str) -> None:
-        """Restart the idle timeout of the part that a cursor leads to; parts run in nodes of this release only."""
+        """Restart the idle timeout of a fragment's cursor. Its node runs this release, so it has the method."""
         cursor = parse_cursor(text)
         if cursor.node_id == self._node_id:
             self._manager.renew(cursor.token)
@@ -233,47 +237,49 @@ class ClusterQueries:
             await self._calls.read(self._node(cursor), RENEW, _encode(CursorRequest(cursor.token)))
 
     async def end_fragment(self, text: str) -> None:
-        """End the part that a cursor leads to."""
+        """Close the cursor of a fragment."""
         await self.close(text)
 
     # Queries
 
     async def stop(self, query_id: str) -> StopResponse:
-        """Stop a query, wherever it runs.
+        """Stop a query on whichever node runs it.
 
         Raises:
-            ThemisServerError: node_unreachable: it was not found, and a node that may run it did not answer.
+            ThemisServerError: node_unreachable, if it was not found and a node that might run it did not respond.
         """
         if self._manager.stop(query_id):
             return StopResponse(query_id, True)
-        answers = await self._calls.read_each(
+        responses = await self._calls.read_each(
             self._peers(), STOP, _encode(StopRequest(query_id)), _stop_response.decode
         )
-        if any(answer is not None and answer.stopped for answer in answers.values()):
+        if any(response is not None and response.stopped for response in responses.values()):
             return StopResponse(query_id, True)
-        silent = [node_id for node_id, answer in answers.items() if answer is None and not self._is_down(node_id)]
-        if silent:
+        unresponsive = [
+            node_id for node_id, response in responses.items() if response is None and not self._is_down(node_id)
+        ]
+        if unresponsive:
             raise ThemisServerError(
                 ErrorCode.NODE_UNREACHABLE,
-                f"no node that answered runs the query, and {', '.join(silent)} did not answer",
+                f"the query was not found, but {', '.join(unresponsive)} did not respond; retry later",
                 retry_after_s=1,
             )
         return StopResponse(query_id, False)
 
     async def running(self) -> QueryListing:
-        """Return the queries that run, the oldest first."""
-        everyone = await self._list_all(self._manager.running(), ListRequest())
-        return QueryListing(sorted(everyone.queries, key=lambda query: query.started_ms), everyone.missing)
+        """Return the running queries, oldest first."""
+        listing = await self._list_all(self._manager.running(), ListRequest())
+        return QueryListing(sorted(listing.queries, key=lambda query: query.started_ms), listing.missing)
 
     async def slow(self) -> QueryListing:
-        """Return the latest that took long, the latest first."""
-        everyone = await self._list_all(self._manager.slow(), ListRequest(slow=True))
-        return QueryListing(sorted(everyone.queries, key=_ended_ms, reverse=True), everyone.missing)
+        """Return the recent slow queries, newest first."""
+        listing = await self._list_all(self._manager.slow(), ListRequest(slow=True))
+        return QueryListing(sorted(listing.queries, key=_ended_ms, reverse=True), listing.missing)
 
-    async def _list_all(self, here: list[QueryInfo], asked: ListRequest) -> QueryListing:
-        answers = await self._calls.read_each(self._peers(), LIST, _encode(asked), _query_infos.decode)
-        found = [query for answer in answers.values() if answer is not None for query in answer]
-        return QueryListing([*here, *found], [node_id for node_id, answer in answers.items() if answer is None])
+    async def _list_all(self, local: list[QueryInfo], request: ListRequest) -> QueryListing:
+        responses = await self._calls.read_each(self._peers(), LIST, _encode(request), _query_infos.decode)
+        found = [query for response in responses.values() if response is not None for query in response]
+        return QueryListing([*local, *found], [node_id for node_id, response in responses.items() if response is None])
 
     def _peers(self) -> list[Node]:
         return [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
@@ -282,49 +288,49 @@ class ClusterQueries:
         return self._standing.health(node_id).health == "down"
 
 
-def _to_wire(asked: QueryRequest) -> FragmentRequest:
-    level, max_lag_ms, seen = asked.consistency
+def _to_wire(request: QueryRequest) -> FragmentRequest:
+    level, max_lag_ms, versions = request.consistency
     return FragmentRequest(
-        asked.text,
-        asked.params,
-        asked.namespace,
-        asked.fragment_shards,
-        asked.query_id,
-        asked.rows_max,
-        asked.runtime_s,
-        asked.memory_bytes_max,
-        asked.idle_ttl_s,
-        asked.full_count,
-        asked.fail_on_warning,
-        asked.max_warning_count,
-        asked.rules,
+        request.text,
+        request.params,
+        request.namespace,
+        request.fragment_shards,
+        request.query_id,
+        request.rows_max,
+        request.runtime_s,
+        request.memory_bytes_max,
+        request.idle_ttl_s,
+        request.full_count,
+        request.fail_on_warning,
+        request.max_warning_count,
+        request.rules,
         int(level),
         max_lag_ms,
-        dict(seen),
-        asked.use_cache,
+        dict(versions),
+        request.use_cache,
         __version__,
-        asked.profile,
+        request.profile,
     )
 
 
-def _from_wire(part: FragmentRequest) -> QueryRequest:
+def _from_wire(fragment: FragmentRequest) -> QueryRequest:
     return QueryRequest(
-        text=part.text,
-        params=part.params,
-        namespace=part.namespace,
-        rows_max=part.rows_max,
-        runtime_s=part.runtime_s,
-        memory_bytes_max=part.memory_bytes_max,
-        idle_ttl_s=part.idle_ttl_s,
-        query_id=part.query_id,
-        full_count=part.full_count,
-        fail_on_warning=part.fail_on_warning,
-        max_warning_count=part.max_warning_count,
-        rules=part.rules,
-        consistency=Consistency(Level(part.level), part.max_lag_ms, part.session),
-        use_cache=part.remembers,
-        fragment_shards=part.shards,
-        profile=part.profile,
+        text=fragment.text,
+        params=fragment.params,
+        namespace=fragment.namespace,
+        rows_max=fragment.rows_max,
+        runtime_s=fragment.runtime_s,
+        memory_bytes_max=fragment.memory_bytes_max,
+        idle_ttl_s=fragment.idle_ttl_s,
+        query_id=fragment.query_id,
+        full_count=fragment.full_count,
+        fail_on_warning=fragment.fail_on_warning,
+        max_warning_count=fragment.max_warning_count,
+        rules=fragment.rules,
+        consistency=Consistency(Level(fragment.level), fragment.max_lag_ms, fragment.session),
+        use_cache=fragment.remembers,
+        fragment_shards=fragment.shards,
+        profile=fragment.profile,
     )
 
 
@@ -336,4 +342,4 @@ def _decode(decoder: msgspec.msgpack.Decoder[T], payload: bytes) -> T:
     try:
         return decoder.decode(payload)
     except msgspec.MsgspecError as error:
-        raise ThemisServerError(ErrorCode.INVALID_BODY, f"the call cannot be read: {error}") from None
+        raise ThemisServerError(ErrorCode.INVALID_BODY, f"cannot decode the peer request: {error}") from None

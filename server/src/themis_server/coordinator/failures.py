@@ -1,4 +1,4 @@
-"""What a query ended in, as an error for its caller."""
+"""The errors that clients get when a query fails."""
 
 from __future__ import annotations
 
@@ -35,138 +35,143 @@ _RUNTIME_ERRORS: Final = (
     Number.INVALID_DATE_VALUE,
     Number.ASSERTION_FAILED,
 )
-"""What shows only when a query is carried out, as it is to measure its plan."""
+"""Errors that arise only during execution, which includes profiling a plan."""
 
 
-def from_outcome(end: Outcome, asked: QueryRequest, query_id: str) -> ThemisServerError:
-    """Return the error of a query that has ended in one."""
-    if isinstance(end, OutOfMemory):
-        return out_of_memory(asked)
-    if isinstance(end, InternalFailure):
-        _log.error("query.failed", query_id=query_id, trace=end.trace)
-        return ThemisServerError(ErrorCode.INTERNAL, "the query failed; its id finds the cause in the node's log")
-    if isinstance(end, RequestFailure):
+def from_outcome(outcome: Outcome, request: QueryRequest, query_id: str) -> ThemisServerError:
+    """Return the error for a worker's failure outcome."""
+    if isinstance(outcome, OutOfMemory):
+        return out_of_memory(request)
+    if isinstance(outcome, InternalFailure):
+        _log.error("query.failed", query_id=query_id, trace=outcome.trace)
+        return ThemisServerError(
+            ErrorCode.INTERNAL, "internal error in the query; search the node's log for the query id"
+        )
+    if isinstance(outcome, RequestFailure):
         try:
-            code = ErrorCode(end.code)
+            code = ErrorCode(outcome.code)
         except ValueError:
             code = ErrorCode.INTERNAL
-        return ThemisServerError(code, end.detail, **end.fields)
-    assert isinstance(end, QueryFailure), "the others are no failures"
-    place = {"line": end.line, "column": end.column} if end.line else {}
-    if end.number == Number.LOCKED:
-        return outcome_unknown(end.detail)
-    written = {"writes_executed": end.written} if end.written else {}
-    return ThemisServerError(_code(end), end.detail, error_num=end.number, **place, **written)
+        return ThemisServerError(code, outcome.detail, **outcome.fields)
+    assert isinstance(outcome, QueryFailure), "the other outcomes are not failures"
+    position = {"line": outcome.line, "column": outcome.column} if outcome.line else {}
+    if outcome.number == Number.LOCKED:
+        return outcome_unknown(outcome.detail)
+    written = {"writes_executed": outcome.written} if outcome.written else {}
+    return ThemisServerError(_code(outcome), outcome.detail, error_num=outcome.number, **position, **written)
 
 
-def _code(end: QueryFailure) -> ErrorCode:
-    if end.unsupported:
+def _code(outcome: QueryFailure) -> ErrorCode:
+    if outcome.unsupported:
         return ErrorCode.QUERY_UNSUPPORTED
-    if end.number in _SYNTAX_ERRORS:
+    if outcome.number in _SYNTAX_ERRORS:
         return ErrorCode.QUERY_SYNTAX
-    if end.number in _DOCUMENT_ERRORS:
-        return _DOCUMENT_ERRORS[Number(end.number)]
-    if end.number == Number.RESOURCE_LIMIT:
+    if outcome.number in _DOCUMENT_ERRORS:
+        return _DOCUMENT_ERRORS[Number(outcome.number)]
+    if outcome.number == Number.RESOURCE_LIMIT:
         return ErrorCode.QUERY_LIMIT
-    return ErrorCode.QUERY_FAILED if end.at_runtime or end.number in _RUNTIME_ERRORS else ErrorCode.QUERY_INVALID
+    return (
+        ErrorCode.QUERY_FAILED if outcome.at_runtime or outcome.number in _RUNTIME_ERRORS else ErrorCode.QUERY_INVALID
+    )
 
 
 def unexpected(error: Exception, query_id: str) -> ThemisServerError:
-    """Return the error of a query that this node has failed at."""
+    """Log an unexpected exception and return its error."""
     _log.error("query.failed", query_id=query_id, exc=error)
-    return ThemisServerError(ErrorCode.INTERNAL, "the query failed; its id finds the cause in the node's log")
+    return ThemisServerError(ErrorCode.INTERNAL, "internal error in the query; search the node's log for the query id")
 
 
-def out_of_memory(asked: QueryRequest) -> ThemisServerError:
-    """Return the error of a query that has taken all the memory it may."""
-    limit = asked.memory_bytes_max
+def out_of_memory(request: QueryRequest) -> ThemisServerError:
+    """Return the error for a query that exceeded its memory limit."""
+    limit = request.memory_bytes_max
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
-        f"the query took more than {limit / _MIB:g} MiB of memory, which is its limit (memory_limit)",
+        f"the query exceeded its memory limit of {limit / _MIB:g} MiB (memory_limit)",
         error_num=int(Number.RESOURCE_LIMIT),
         limit=limit,
     )
 
 
 def node_out_of_memory(limit: int) -> ThemisServerError:
-    """Return the error of the query that took most when all of them together took too much memory."""
+    """Return the error for the largest query when all queries together exceed the node's limit."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
-        f"all queries of the node together took more than {limit / _MIB:g} MiB of memory, and this one the most of it "
-        "(query.memory_total_bytes_max)",
+        f"the node's queries together exceeded {limit / _MIB:g} MiB of memory (query.memory_total_bytes_max), "
+        "and this one used the most",
         error_num=int(Number.RESOURCE_LIMIT),
         limit=limit,
     )
 
 
-def timed_out(asked: QueryRequest, *, is_prepared: bool = False) -> ThemisServerError:
-    """Return the error of a query that has worked as long as it may.
+def timed_out(request: QueryRequest, *, is_building: bool = False) -> ThemisServerError:
+    """Return the error for a query that exceeded its time limit.
 
-    `is_prepared`: the node goes on with what will make the same question fast.
+    `is_building`: the node continues to build a derived file that will make the query fast.
     """
-    more = ". What will make it fast is being prepared: ask again in a while" if is_prepared else ""
+    hint = ". A vector, text or column index is being built; retry later" if is_building else ""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
-        f"the query took more than {asked.runtime_s:g} s, which is its limit (max_runtime_ms){more}",
+        f"the query exceeded its time limit of {request.runtime_s:g} s (max_runtime_ms){hint}",
         error_num=int(Number.KILLED),
-        limit=round(asked.runtime_s * 1000),
+        limit=round(request.runtime_s * 1000),
     )
 
 
 def text_too_long(size: int, limit: int) -> ThemisServerError:
-    """Return the error of a text that is longer than one may be."""
+    """Return the error for a query text that is too long."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
-        f"the text of the query has {size} bytes, and one may have {limit} (query.text_bytes_max); values belong into "
-        "its parameters",
+        f"the query text is too long: {size} bytes (limit {limit}, query.text_bytes_max); pass values as bind "
+        "parameters",
         error_num=int(Number.RESOURCE_LIMIT),
         limit=limit,
     )
 
 
-def stopped(why: str = "the query was stopped") -> ThemisServerError:
-    """Return the error of a query that somebody has stopped."""
-    return ThemisServerError(ErrorCode.QUERY_STOPPED, why, error_num=int(Number.KILLED))
+def stopped(reason: str = "the query was stopped") -> ThemisServerError:
+    """Return the error for a query that was stopped."""
+    return ThemisServerError(ErrorCode.QUERY_STOPPED, reason, error_num=int(Number.KILLED))
 
 
-def cursor_not_found(why: str = "") -> ThemisServerError:
-    """Return the error of a cursor that leads nowhere."""
-    why = why or "it was read to its end or closed, nobody asked for its rows for too long, or its node was restarted"
+def cursor_not_found(reason: str = "") -> ThemisServerError:
+    """Return the error for an unknown cursor."""
+    reason = reason or "it was exhausted or closed, its idle timeout expired, or its node was restarted"
     return ThemisServerError(
-        ErrorCode.CURSOR_NOT_FOUND, f"there is no such cursor: {why}", error_num=int(Number.CURSOR_NOT_FOUND)
+        ErrorCode.CURSOR_NOT_FOUND, f"cursor not found: {reason}", error_num=int(Number.CURSOR_NOT_FOUND)
     )
 
 
-def too_many_cursors() -> ThemisServerError:
-    """Return the error of a query that would need a cursor when there is none left."""
+def too_many_cursors(limit: int) -> ThemisServerError:
+    """Return the error for a query that needs a cursor when the limit is reached."""
     return ThemisServerError(
         ErrorCode.TOO_MANY_REQUESTS,
-        "the query has more rows than one answer, and as many cursors are open as may be (query.cursors_max)",
+        f"too many open cursors (limit {limit}, query.cursors_max), and the result does not fit one batch; "
+        "close a cursor or raise batch_size",
         retry_after_s=1,
     )
 
 
 def row_too_large(size: int, limit: int) -> ThemisServerError:
-    """Return the error of a row that no answer has room for."""
+    """Return the error for a row that does not fit a response."""
     return ThemisServerError(
         ErrorCode.QUERY_LIMIT,
-        f"a row of the query has {size} bytes, and an answer may have {limit} (limits.batch_response_bytes_max)",
+        f"a result row is too large: {size} bytes (limit {limit}, limits.batch_response_bytes_max)",
         error_num=int(Number.RESOURCE_LIMIT),
         limit=limit,
     )
 
 
-def worker_lost(lost: WorkerLost, asked: QueryRequest, query_id: str, *, wrote: bool) -> ThemisServerError:
-    """Return the error of a query whose process has ended under it."""
-    if lost.status == -signal.SIGABRT:  # what is written in C++ or Rust ends so when it is refused memory
-        return out_of_memory(asked)
+def worker_lost(lost: WorkerLost, request: QueryRequest, query_id: str, *, wrote: bool) -> ThemisServerError:
+    """Return the error for a query whose worker process exited."""
+    if lost.status == -signal.SIGABRT:  # C++ and Rust code aborts when an allocation fails
+        return out_of_memory(request)
     _log.warning("query.worker.lost", query_id=query_id, status=lost.status)
-    if lost.status == -signal.SIGSEGV:  # so do orjson and msgspec; the log has it, in case it was something else
-        return out_of_memory(asked)
-    how = "" if lost.status is None else f" ({_describe_exit(lost.status)})"
+    if lost.status == -signal.SIGSEGV:  # orjson and msgspec crash instead; it is logged in case of another cause
+        return out_of_memory(request)
+    status = "" if lost.status is None else f" ({_describe_exit(lost.status)})"
     if wrote:
-        return outcome_unknown(f"the process that carried out the query has ended{how}; it had written some already")
-    return not_ready(f"the process that carried out the query has ended{how}; it had written nothing, so ask it again")
+        return outcome_unknown(f"the query's worker process exited{status} after it had written data")
+    return not_ready(f"the query's worker process exited{status} before it wrote anything; retry the query")
 
 
 def _describe_exit(status: int) -> str:

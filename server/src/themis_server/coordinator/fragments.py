@@ -1,10 +1,10 @@
-"""The parts of a query that run next to the data: one in each node that leads some of the shards.
+"""Distributed queries: one fragment runs next to the data on each node that leads shards.
 
-    worker of the query  <── rows ── Parts <── a query of its own in this node
-                                          <── one in another node, by its cursor
+    the query's worker  <── rows ── Fragments <── a separate query on this node
+                                              <── one on another node, through its cursor
 
-Each part is an answer ahead of what was taken, and its cursor is kept alive for as long as the query's own. One that
-never began where it should runs here instead: its reads find the data wherever that is.
+Each fragment is fetched one batch ahead, and its cursor is kept alive as long as the parent query's. A fragment that
+cannot start on its node runs on this one instead: its reads reach the data wherever it is.
 """
 
 from __future__ import annotations
@@ -23,11 +23,11 @@ from themis_server.gateway.routing import Routing
 from themis_server.query.store import FragmentRows, StepProfile
 
 _BATCH_ROWS: Final = 20_000
-"""So many rows a part sends at once, if they are no more bytes than an answer may have."""
+"""Rows per fragment batch, within the byte limit of a batch."""
 _IDLE_TTL_MIN_S: Final = 10.0
-"""A part outlasts a hiccup between nodes, however short the life of its query's cursor."""
+"""Lets a fragment survive a network hiccup, however short the parent cursor's timeout."""
 _RENEWALS: Final = 4
-"""So often a waiting part is renewed within the life of its cursor."""
+"""Renewals of a waiting fragment per idle timeout."""
 _RUN_LOCALLY_ON: Final = frozenset(
     {
         ErrorCode.NODE_UNREACHABLE,
@@ -38,33 +38,33 @@ _RUN_LOCALLY_ON: Final = frozenset(
         ErrorCode.TOO_MANY_REQUESTS,
     }
 )
-"""After these a part that has not begun runs here."""
+"""If starting a fragment fails with one of these, it runs on this node."""
 
 
 class FirstBatch(NamedTuple):
-    """The first rows of a part, as a `QueryResult` in JSON, and up to where it has seen its shards."""
+    """The first batch of a fragment (a `QueryResult` as JSON), and the shard versions that it has read."""
 
     body: bytes
     session: Mapping[str, int]
 
 
 class FragmentRunner(Protocol):
-    """Runs parts wherever they belong (see `everywhere`)."""
+    """Runs fragments on any node (`cluster_queries.ClusterQueries`)."""
 
-    async def begin_fragment(self, node_id: str, asked: QueryRequest) -> FirstBatch:
-        """Run a part in a node and return its first rows."""
+    async def begin_fragment(self, node_id: str, request: QueryRequest) -> FirstBatch:
+        """Start a fragment on a node and return its first batch."""
         ...
 
     async def next(self, text: str, after: int | None, rows_max: int | None) -> bytes:
-        """Return the rows that a cursor leads to."""
+        """Return the batch at a cursor."""
         ...
 
     async def renew_fragment(self, text: str) -> None:
-        """Restart the idle timeout of the part that a cursor leads to."""
+        """Restart the idle timeout of a fragment's cursor."""
         ...
 
     async def end_fragment(self, text: str) -> None:
-        """End the part that a cursor leads to."""
+        """Close the cursor of a fragment."""
         ...
 
 
@@ -97,7 +97,7 @@ _decode: Final = msgspec.json.Decoder(_Result).decode
 
 
 def shards_by_leader(routing: Routing) -> dict[str, tuple[int, ...]]:
-    """Return the nodes that lead shards, with the numbers of these; nothing if one has no leader that is known."""
+    """Return the numbers of the shards that each node leads; empty if any shard has no known leader."""
     found: dict[str, list[int]] = {}
     for place in routing.placements():
         leader = routing.leader(place)
@@ -108,34 +108,34 @@ def shards_by_leader(routing: Routing) -> dict[str, tuple[int, ...]]:
 
 
 class Fragments:
-    """The parts of one query. Belongs to the event loop."""
+    """The fragments of one query. Event loop only."""
 
     def __init__(
         self,
         me: str,
-        asked: QueryRequest,
-        places: Mapping[str, tuple[int, ...]],
+        request: QueryRequest,
+        shards_by_node: Mapping[str, tuple[int, ...]],
         runner: FragmentRunner,
-        sources: Provenance,
+        provenance: Provenance,
     ) -> None:
-        """Prepare; nothing runs before the first rows are wanted."""
+        """The fragments start at the first call of `next`."""
         self._node_id = me
-        # A part answers rows, also where only the plan of the whole is wanted.
+        # A fragment returns rows even if the parent query is only explained.
         self._request = msgspec.structs.replace(
-            asked,
+            request,
             explain=False,
-            profile=asked.profile and not asked.is_index_build,
-            idle_ttl_s=max(asked.idle_ttl_s, _IDLE_TTL_MIN_S),
+            profile=request.profile and not request.is_index_build,
+            idle_ttl_s=max(request.idle_ttl_s, _IDLE_TTL_MIN_S),
         )
-        self._shards_by_node = places
+        self._shards_by_node = shards_by_node
         self._runner = runner
-        self._provenance = sources
-        self._ready: asyncio.Queue[FragmentRows | Exception | None] = asyncio.Queue(len(places))
+        self._provenance = provenance
+        self._ready: asyncio.Queue[FragmentRows | Exception | None] = asyncio.Queue(len(shards_by_node))
         self._running: list[asyncio.Task[None]] = []
-        self._unfinished = len(places)
+        self._unfinished = len(shards_by_node)
 
     async def next(self) -> FragmentRows | None:
-        """Return rows of any part, None after the last; raises what a part has ended in."""
+        """Return rows of any fragment, or None after the last; raises the error of a failed fragment."""
         if not self._running:
             self._running = [
                 asyncio.create_task(self._run(node_id, shards), name=f"query-part-{node_id}")
@@ -151,25 +151,25 @@ class Fragments:
         return None
 
     def close(self) -> None:
-        """End what still runs."""
+        """Cancel the fragments that still run."""
         for task in self._running:
             task.cancel()
 
     async def _run(self, node_id: str, shards: tuple[int, ...]) -> None:
         cursor: str | None = None
         try:
-            begun = await self._begin(
+            first = await self._begin(
                 node_id, msgspec.structs.replace(self._request, fragment_shards=shards, rows_max=_BATCH_ROWS)
             )
-            for shard_id, version in begun.session.items():
+            for shard_id, version in first.session.items():
                 self._provenance.add(ServedBy(node_id, shard_id, "leader", 0, version))
-            body: bytes | None = begun.body
-            scanned = told = 0
+            body: bytes | None = first.body
+            scanned = warning_count = 0
             while body is not None:
                 result = _decode(body)
                 cursor, extra = result.cursor, result.extra
-                warnings = tuple([(warning.code, warning.message) for warning in extra.warnings[told:]])
-                count, told, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
+                warnings = tuple([(warning.code, warning.message) for warning in extra.warnings[warning_count:]])
+                count, warning_count, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
                 scanned += count
                 steps = () if extra.plan is None else extra.plan.steps
                 await self._enqueue(FragmentRows(bytes(result.results), warnings, count, node_id, steps), cursor)
@@ -178,14 +178,14 @@ class Fragments:
             await self._ready.put(None)
         except asyncio.CancelledError:
             if cursor is not None:
-                with suppress(ThemisServerError):  # it ends by itself when nobody asks for its rows
+                with suppress(ThemisServerError):  # otherwise its idle timeout ends it
                     await self._runner.end_fragment(cursor)
             raise
-        except Exception as error:  # whoever waits for rows has to be told, whatever it is
+        except Exception as error:  # every error has to reach the consumer
             await self._ready.put(error)
 
     async def _enqueue(self, rows: FragmentRows, cursor: str | None) -> None:
-        """Wait until there is room for rows: that takes as long as the client needs for those of all parts."""
+        """Queue rows, renewing the cursor meanwhile: the wait lasts until the client has consumed earlier ones."""
         renewing = None if cursor is None else asyncio.create_task(self._renew(cursor), name="query-part-renewal")
         try:
             await self._ready.put(rows)
@@ -196,13 +196,13 @@ class Fragments:
     async def _renew(self, cursor: str) -> None:
         while True:
             await asyncio.sleep(self._request.idle_ttl_s / _RENEWALS)
-            with suppress(ThemisServerError):  # if the part is lost, the request for its next rows says so
+            with suppress(ThemisServerError):  # if the fragment is lost, the next fetch reports it
                 await self._runner.renew_fragment(cursor)
 
-    async def _begin(self, node_id: str, asked: QueryRequest) -> FirstBatch:
+    async def _begin(self, node_id: str, request: QueryRequest) -> FirstBatch:
         try:
-            return await self._runner.begin_fragment(node_id, asked)
+            return await self._runner.begin_fragment(node_id, request)
         except ThemisServerError as error:
             if node_id == self._node_id or error.code not in _RUN_LOCALLY_ON:
                 raise
-        return await self._runner.begin_fragment(self._node_id, asked)
+        return await self._runner.begin_fragment(self._node_id, request)

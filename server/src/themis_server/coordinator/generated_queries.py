@@ -1,4 +1,4 @@
-"""Questions that need no AQL of their caller: each becomes a query whose text the server has written."""
+"""Runs AQL that the server generates for the graph and vector search endpoints."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _IDLE_TTL_S: Final = 60
 
 
 class _Batch(msgspec.Struct):
-    """What is needed of an answer to a query."""
+    """The members of a `QueryResult` that are needed here."""
 
     results: list[Any]
     cursor: str | None = None
@@ -27,17 +27,17 @@ _batch: Final = msgspec.json.Decoder(_Batch)
 
 
 class GeneratedQueries:
-    """Asks them."""
+    """Runs a generated query and collects its complete result."""
 
-    def __init__(self, here: QueryManager, everywhere: ClusterQueries, settings: Settings) -> None:
-        self._manager = here
-        self._cluster = everywhere
+    def __init__(self, manager: QueryManager, cluster: ClusterQueries, settings: Settings) -> None:
+        self._manager = manager
+        self._cluster = cluster
         self._settings = settings
 
     async def rows(self, text: str, params: Mapping[str, Any], namespace: str) -> list[Any]:
-        """Return all rows of a query; whatever a caller gives is in `params`. Raises `ThemisServerError`."""
+        """Return all rows of a query. User input belongs in `params` only. Raises `ThemisServerError`."""
         settings = self._settings
-        asked = QueryRequest(
+        request = QueryRequest(
             text=text,
             params=msgspec.json.encode(params),
             namespace=namespace,
@@ -48,9 +48,9 @@ class GeneratedQueries:
             use_cache=True,
             is_generated=True,
         )
-        part = _batch.decode((await self._manager.run(asked)).body)
-        rows = part.results
-        while part.cursor is not None:
-            part = _batch.decode(await self._cluster.next(part.cursor, None, None))
-            rows += part.results
+        batch = _batch.decode((await self._manager.run(request)).body)
+        rows = batch.results
+        while batch.cursor is not None:
+            batch = _batch.decode(await self._cluster.next(batch.cursor, None, None))
+            rows += batch.results
         return rows

@@ -1,6 +1,6 @@
-"""Questions about graphs that need no AQL of their caller: each becomes a query.
+"""The graph endpoints (traversal, shortest paths), implemented as generated AQL.
 
-Its text consists of words that stand here; whatever a caller gives is a parameter.
+Query texts are made of the constants here; all user input is passed as bind parameters.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ FOR p IN {direction} K_SHORTEST_PATHS @start TO @target {edges} OPTIONS {{weight
 
 
 class GraphSearch:
-    """Asks about graphs."""
+    """Runs graph searches."""
 
-    def __init__(self, gateway: Gateway, questions: GeneratedQueries) -> None:
+    def __init__(self, gateway: Gateway, queries: GeneratedQueries) -> None:
         self._gateway = gateway
-        self._queries = questions
+        self._queries = queries
 
     async def traverse(
         self,
@@ -54,18 +54,18 @@ class GraphSearch:
         limit: int | None,
         ids: bool = False,
     ) -> list[str]:
-        """Return the URNs (or `ids`) of what can be reached from an entity, the nearest first.
+        """Return the URNs (or `ids`) of the entities reachable from `start`, in breadth-first order.
 
         Raises:
-            ThemisServerError: the query cannot be carried out, or without a `limit` there are more than `NODES_MAX`.
+            ThemisServerError: the query fails, or there is no `limit` and more than `NODES_MAX` are reachable.
         """
-        most = NODES_MAX + 1 if limit is None else limit
-        params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": most}
+        rows_max = NODES_MAX + 1 if limit is None else limit
+        params = {"start": start, "low": depth_min, "high": max(depth_min, depth_max), "limit": rows_max}
         text = _TRAVERSAL + ("v._id" if ids else "URN(v)")
         rows = await self._rows(text, _namespace_of(start, "start", namespace), edges, direction, params)
         if len(rows) > NODES_MAX:
             raise ThemisServerError(
-                ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities can be reached: give a limit", limit=NODES_MAX
+                ErrorCode.QUERY_LIMIT, f"more than {NODES_MAX:,} entities are reachable; set a limit", limit=NODES_MAX
             )
         return rows
 
@@ -80,7 +80,7 @@ class GraphSearch:
         weight: str | None,
         limit: int,
     ) -> list[Any]:
-        """Return the best paths between two entities: as the API has them."""
+        """Return the shortest paths between two entities, in the form of the API."""
         _namespace_of(target, "target", namespace)
         params = {"start": start, "target": target, "limit": limit, "weight": weight or ""}
         return await self._rows(_PATHS, _namespace_of(start, "start", namespace), edges, direction, params)
@@ -92,11 +92,11 @@ class GraphSearch:
         if not names:
             return []
         collections = {f"@e{at}": name for at, name in enumerate(names)}
-        written = text.format(direction=direction.upper(), edges=", ".join([f"@{key}" for key in collections]))
-        return await self._queries.rows(written, {**params, **collections}, namespace)
+        query = text.format(direction=direction.upper(), edges=", ".join([f"@{key}" for key in collections]))
+        return await self._queries.rows(query, {**params, **collections}, namespace)
 
     async def _edge_collections(self, namespace: str, name: str | None) -> list[str]:
-        """Return the collections of edges to follow: the one that is named, or all of them."""
+        """Return the edge collections to follow: the named one, or all in the namespace."""
         if name is not None:
             await self._gateway.resolve(QualifiedName(namespace, name), Action.READ)
             return [name]
@@ -104,11 +104,11 @@ class GraphSearch:
         return [handle.collection.name for handle in handles if handle.collection.record.model == _EDGE_MODEL]
 
 
-def _namespace_of(reference: str, what: str, namespace: str) -> str:
-    """Return the namespace of an entity: that of its URN, or the one where others are looked for."""
+def _namespace_of(reference: str, field: str, namespace: str) -> str:
+    """Return the namespace of an entity reference: that of its URN, or else `namespace`."""
     found = canonical_reference(normalized_reference(reference), namespace)
     if found is None:
-        detail = f"{what} is a URN, or a collection and a key as in airports/JFK"
-        raise ThemisServerError(ErrorCode.INVALID_URN, detail, pointer=f"/{what}")
-    # Only a URN of another namespace is still one.
+        detail = f"{field} must be a URN, or a collection and a key as in airports/JFK"
+        raise ThemisServerError(ErrorCode.INVALID_URN, detail, pointer=f"/{field}")
+    # Normalization leaves a URN only for another namespace.
     return parse_prefix(split_urn(found)[0]).namespace if found.startswith("urn:") else namespace

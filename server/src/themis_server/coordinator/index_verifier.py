@@ -1,6 +1,6 @@
-"""Indexes are compared with the documents, on every node that has some of them.
+"""Verifies a secondary index against its documents on every node.
 
-index.verify    compare an index in the replicas of the node that is asked (MessagePack)
+The peer method `index.verify` (MessagePack) verifies the replicas of the called node.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _decode_result: Final = msgspec.msgpack.Decoder(IndexReport).decode
 
 
 class IndexVerifier:
-    """Compares them. Belongs to the event loop."""
+    """Runs index verification on workers. Event loop only."""
 
     def __init__(
         self,
@@ -54,7 +54,7 @@ class IndexVerifier:
         self._lock = asyncio.Lock()
 
     def handlers(self) -> dict[str, Callable[[Identity, bytes], Awaitable[bytes]]]:
-        """Return the methods for other nodes."""
+        """Return the handlers of the peer methods."""
 
         async def verify(_: Identity, payload: bytes) -> bytes:
             return _encode(await self._verify_locally(_decode_request(payload)))
@@ -62,47 +62,49 @@ class IndexVerifier:
         return {VERIFY: verify}
 
     async def verify(self, collection: int, index: int) -> dict[str, IndexReport | None]:
-        """Return for each node what it has found, None if it did not say; raises `ThemisServerError` for this one."""
-        wanted = VerifyIndex(collection, index, self._memory_bytes_max)
-        others = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
-        here, *found = await asyncio.gather(
-            self._verify_locally(wanted), *[self._verify_on(node, wanted) for node in others]
+        """Return each node's report, None if it did not respond. Raises `ThemisServerError` if this node fails."""
+        command = VerifyIndex(collection, index, self._memory_bytes_max)
+        peers = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        local, *remote = await asyncio.gather(
+            self._verify_locally(command), *[self._verify_on(node, command) for node in peers]
         )
-        return {self._node_id: here, **{node.node_id: one for node, one in zip(others, found, strict=True)}}
+        return {self._node_id: local, **{node.node_id: report for node, report in zip(peers, remote, strict=True)}}
 
-    async def _verify_on(self, node: Node, wanted: VerifyIndex) -> IndexReport | None:
+    async def _verify_on(self, node: Node, command: VerifyIndex) -> IndexReport | None:
         try:
             return _decode_result(
-                await self._calls.call(node, VERIFY, _encode(wanted), timeout_s=_TIMEOUT_S, lane="bulk")
+                await self._calls.call(node, VERIFY, _encode(command), timeout_s=_TIMEOUT_S, lane="bulk")
             )
         except ThemisServerError:
             return None
 
-    async def _verify_locally(self, wanted: VerifyIndex) -> IndexReport:
-        """Have a worker compare it in all replicas of this node, one index at a time."""
-        asked = QueryRequest(
+    async def _verify_locally(self, command: VerifyIndex) -> IndexReport:
+        """Verify an index in all local replicas; one verification runs at a time."""
+        request = QueryRequest(
             text="",
             params=b"{}",
             namespace="",
             rows_max=1,
             runtime_s=_TIMEOUT_S,
-            memory_bytes_max=wanted.memory_bytes_max,
+            memory_bytes_max=command.memory_bytes_max,
             idle_ttl_s=0,
             consistency=_ANY_REPLICA,
         )
-        data = QueryDataService(self._data, asked, self._data.gateway.read_session(_ANY_REPLICA), None)
+        data = QueryDataService(self._data, request, self._data.gateway.read_session(_ANY_REPLICA), None)
         async with self._lock:
             worker = await self._workers.acquire()
             try:
-                outcome = await worker.verify(wanted, data.serve)
+                outcome = await worker.verify(command, data.serve)
             except WorkerLost:
                 self._workers.kill(worker)
-                raise not_ready("the process that compared the index has ended; ask again") from None
+                raise not_ready("the worker process exited while it verified the index; retry") from None
             except BaseException:
                 self._workers.kill(worker)
                 raise
             self._workers.release(worker)
         if isinstance(outcome, IndexReport):
             return outcome
-        why = outcome.detail if isinstance(outcome, RequestFailure) else f"it ended with {type(outcome).__name__}"
-        raise ThemisServerError(ErrorCode.INTERNAL, f"the index could not be compared: {why}")
+        reason = (
+            outcome.detail if isinstance(outcome, RequestFailure) else f"the worker reported {type(outcome).__name__}"
+        )
+        raise ThemisServerError(ErrorCode.INTERNAL, f"cannot verify the index: {reason}")

@@ -91,7 +91,7 @@ class InlineStore:
             shards = tuple([group for group, _ in local.shards])
             if len(spans) != 1 or not isinstance(spans[0], EntrySpan):
                 return lookup_documents(cache, shards, collection.id, index, spans, count_max)
-            keys = cache.with_entry(shards, collection.id, index, spans[0].start, count_max)
+            keys = cache.lookup_entry(shards, collection.id, index, spans[0].start, count_max)
             if keys is None:
                 return None
             return [(key[_UUID], stored) for key, stored in zip(keys, cache.multi_get(keys), strict=True) if stored]

@@ -18,15 +18,15 @@ from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.vectors import vector_file_names
 
 _NUMBERS_MAX: Final = 2_000_000
-"""So many are multiplied in half a millisecond."""
+"""The budget of multiplications: about half a millisecond."""
 _FILTERED_MAX: Final = 200_000
 _VALUES_BYTES_MAX: Final = 64 << 10
-"""To bring more entities, or more values, into relation with a file for the first time would take too long."""
+"""With more entities or dictionary bytes than these, preparing a pre-filter takes too long for the event loop."""
 _CHANGED_MAX: Final = 100
 
 
 class InlineVectorSearch:
-    """Looks into the files. Belongs to the event loop."""
+    """Searches existing files within a small budget. Event loop only."""
 
     def __init__(self, vectors: DerivedFileRegistry, columns: DerivedFileRegistry) -> None:
         self._vector_registry = vectors
@@ -37,9 +37,9 @@ class InlineVectorSearch:
     def nearest(
         self, collection: int, near: VectorQuery, local: LocalView, count_max: int
     ) -> tuple[list[Pairs], bool] | None:
-        """Return the nearest entities, as many as are wanted or some more, and whether those are all.
+        """Return pages with at least the requested number of nearest entities, and whether they are all that exist.
 
-        None if a worker has to look: there is no file, too much has changed, or it takes too long.
+        None if a worker must search: there is no file, too much has changed, or the budget is exceeded.
         """
         try:
             search = self._search(collection, near, local)
@@ -64,34 +64,34 @@ class InlineVectorSearch:
             OSError: a file cannot be opened.
         """
         engine, shards = local.engine, tuple(sorted(local.shards))
-        known = _find_file(self._vector_registry, collection, vector_file_names(near), shards)
-        if known is None:
+        file = _find_file(self._vector_registry, collection, vector_file_names(near), shards)
+        if file is None:
             return None
-        path, changed = known
-        vectors, passing = self._vectors.open(path), None
+        path, changed = file
+        vectors, prefilter = self._vectors.open(path), None
         if near.predicates:
             names = tuple(dict.fromkeys([name for name, _ in near.predicates]))
-            known = (
+            file = (
                 None
                 if len(vectors.uuids) > _FILTERED_MAX
                 else _find_file(self._column_registry, collection, names, shards)
             )
-            if known is None:
+            if file is None:
                 return None
-            columns = self._columns.open(known[0])
+            columns = self._columns.open(file[0])
             if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
                 return None
-            passing = MergedColumns(columns, names, known[1], collection, engine).prefilter(near.predicates, vectors)
+            prefilter = MergedColumns(columns, names, file[1], collection, engine).prefilter(near.predicates, vectors)
         reader = VectorReader(near.attribute, len(near.target))
-        return NeighborSearch(vectors, changed, collection, engine, reader, passing=passing, numbers_max=_NUMBERS_MAX)
+        return NeighborSearch(vectors, changed, collection, engine, reader, passing=prefilter, numbers_max=_NUMBERS_MAX)
 
 
 def _find_file(
-    kept: DerivedFileRegistry, collection: int, names: Sequence[str], shards: ShardInstalls
+    registry: DerivedFileRegistry, collection: int, names: Sequence[str], shards: ShardInstalls
 ) -> tuple[str, list[bytes]] | None:
-    """Return a file, and the keys that were written since it was made; None: there is none, or they are many."""
-    found = kept.find(collection, names, shards, kept.marks())
+    """Return a file's path and the keys written since it was built; None if there is none, or too many keys."""
+    found = registry.find(collection, names, shards, registry.marks())
     if found is not None and found.build_attributes:
-        kept.postpone_build(found.path)
+        registry.postpone_build(found.path)
         return None
     return None if found is None or len(found.changed) > _CHANGED_MAX else (found.path, found.changed)

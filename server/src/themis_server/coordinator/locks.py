@@ -1,7 +1,8 @@
-"""The option `exclusive`: one such query at a time writes a collection, in the whole cluster.
+"""Cluster-wide collection locks, for the query option `exclusive`.
 
-The lock is a record that its holder changes every two seconds. Whoever has seen it unchanged for ten takes it over, so
-no two clocks are compared. A holder that has not changed it lately does so before it writes, and fails if it is lost.
+A lock is a lease: a record that its holder rewrites every 2 s. A waiter that sees it unchanged for 10 s takes it over,
+so clocks are never compared. A holder that has not renewed recently does so before it writes, and fails if it has lost
+the lock.
 """
 
 from __future__ import annotations
@@ -18,11 +19,12 @@ from themis_server.observability.log import get_logger
 from themis_server.query.errors import Number
 
 Swap: TypeAlias = Callable[[str, bytes, bytes | None, bytes], Awaitable[bytes]]
-"""See `Records.swap`."""
+"""Compare-and-swap of a replicated record: name, fingerprint, expected value, new value; returns the value afterwards.
+"""
 
 LEASE_S: Final = 10.0
 _RENEWALS: Final = 5
-"""In the time of a lease."""
+"""Renewals per lease period."""
 _POLL_S: Final = 0.02
 _TOKEN_BYTES: Final = 16
 _log = get_logger(__name__).limited()
@@ -40,9 +42,9 @@ class _Lease:
         self._renewing = asyncio.Lock()
 
     async def _replace(self, expected: bytes) -> bytes:
-        """Try to put a new value of this holder in place of one; return what is there then."""
+        """Try to replace `expected` with a new value of this holder; return the value afterwards."""
         began_s, wanted = self._now_s(), self._holder + secrets.token_bytes(_TOKEN_BYTES)
-        self._value = self._value or wanted  # so that it is released even if the answer is lost
+        self._value = self._value or wanted  # so that it is released even if the response is lost
         found = await self._swap(self._name, b"", expected, wanted)
         self._value = found if found.startswith(self._holder) else b""
         if found == wanted:
@@ -67,7 +69,7 @@ class _Lease:
         if not self._value:
             raise ThemisServerError(
                 ErrorCode.QUERY_CONFLICT,
-                f"the query has lost its exclusive lock: its node could not renew it for {self._lease_s:g} s",
+                f"the query lost its exclusive lock: its node could not renew it for {self._lease_s:g} s",
                 error_num=int(Number.CONFLICT),
             )
 
@@ -80,23 +82,24 @@ class _Lease:
 
 
 class LockManager:
-    """The locks that queries of this node hold or wait for. Belongs to the event loop."""
+    """The locks that this node's queries hold or wait for. Event loop only."""
 
     def __init__(self, swap: Swap, lease_s: float = LEASE_S) -> None:
         self.swap = swap
         self.lease_s = lease_s
         self.holders: set[asyncio.Task[None]] = set()
         self.observed: dict[str, tuple[bytes, float]] = {}
-        """The values of locks that others hold, and since when: queries with little time wait out a lease together."""
+        """The value of each foreign lock and when it was first seen; shared, so that short queries can outwait a lease.
+        """
         self._queues: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
     def queue(self, name: str) -> asyncio.Lock:
-        """Return where the queries of this node wait, so that only the first of them asks the shard."""
+        """Return the local queue of a lock, so that only its first waiter polls the shard."""
         return self._queues.setdefault(name, asyncio.Lock())
 
 
 class HeldLocks:
-    """The locks of one query. A task of their own holds them, so they are released however the query ends."""
+    """The locks of one query. A separate task holds them, so they are released however the query ends."""
 
     def __init__(self, locks: LockManager, namespace: str, collections: Sequence[str]) -> None:
         self._locks = locks
@@ -109,7 +112,7 @@ class HeldLocks:
         self._task.add_done_callback(locks.holders.discard)
 
     async def acquired(self) -> None:
-        """Wait until all are held; raises `ThemisServerError`."""
+        """Wait until all locks are held; raises `ThemisServerError`."""
         await asyncio.wait([self._acquired, self._task], return_when=asyncio.FIRST_COMPLETED)
         if not self._acquired.done():
             raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended while it waited for an exclusive lock")
@@ -117,12 +120,12 @@ class HeldLocks:
             raise error
 
     async def confirm(self) -> None:
-        """Make sure that all are held for some more seconds; raises `ThemisServerError`."""
+        """Ensure that all locks remain held for several more seconds; raises `ThemisServerError`."""
         for lease in self._leases:
             await lease.renew()
 
     def release(self) -> None:
-        """Release them, or stop waiting for them."""
+        """Release the locks, or stop waiting for them."""
         if not self._is_released:
             self._is_released = True
             self._task.cancel()
@@ -149,5 +152,5 @@ class HeldLocks:
             await asyncio.sleep(self._locks.lease_s / _RENEWALS)
             try:
                 await lease.renew()
-            except ThemisServerError as error:  # `confirm` tells the query before its next write
+            except ThemisServerError as error:  # `confirm` fails before the query's next write
                 _log.warning("query.lock.unrenewed", code=error.code)

@@ -1,4 +1,4 @@
-"""What is shown of a query, here and to other nodes. Never the values of its parameters."""
+"""The description of a query in listings and the slow query log. It never includes bind parameter values."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ TEXT_MAX: Final = 4096
 
 
 class QueryInfo(msgspec.Struct, frozen=True):
-    """A query that runs, or ran. `running_s` is since when, or how long it worked."""
+    """A running or finished query; sent between nodes. `running_s` is its age, or its execution time once finished."""
 
     query_id: str
     node_id: str
@@ -25,7 +25,7 @@ class QueryInfo(msgspec.Struct, frozen=True):
 
 
 def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
-    """Return what is shown of a query."""
+    """Return the description of a query."""
     running_s = now_s - query.started_s if query.is_active else query.execution_s
     return QueryInfo(
         query.query_id,

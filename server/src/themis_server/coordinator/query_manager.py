@@ -1,4 +1,4 @@
-"""All queries of this node."""
+"""The coordinator's entry point: runs a query inline, from the result cache or on a worker, and tracks it."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ _log = get_logger(__name__)
 
 
 class Cursor(NamedTuple):
-    """Where a cursor leads: the node and the query, and which of its answers."""
+    """A parsed cursor: the node, the query's token, and the batch number."""
 
     node_id: str
     token: str
@@ -53,16 +53,16 @@ class Cursor(NamedTuple):
 
 
 def parse_cursor(text: str) -> Cursor:
-    """Return where a cursor leads; raises cursor_not_found if it is none."""
+    """Parse a cursor; raises cursor_not_found if it is malformed."""
     node_id, _, rest = text.rpartition("-")
     node_id, _, token = node_id.rpartition("-")
     if not node_id or not token or not rest.isdecimal() or not rest.isascii() or len(rest) > _TOKEN_BYTES:
-        raise failures.cursor_not_found("no node of this cluster has made it")
+        raise failures.cursor_not_found("it was not issued by this cluster")
     return Cursor(node_id, token, int(rest))
 
 
 class FirstResponse(msgspec.Struct, frozen=True, gc=False):
-    """The first answer of a query, and what it has seen of the shards, as a session's token."""
+    """The first batch of a query, and the session token of the shard versions that it has read."""
 
     body: bytes
     session: str
@@ -70,7 +70,7 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
 
 
 class QueryManager:
-    """Runs queries. Belongs to the event loop."""
+    """Runs and tracks the queries of this node. Event loop only."""
 
     def __init__(
         self,
@@ -97,119 +97,119 @@ class QueryManager:
         self._inline = InlineExecutor(self.statements, sources, clock)
         self._language: bytes | None = None
         self._ids = RequestIds()
-        """For queries of which nobody asks more."""
+        """Ids for queries that have no cursor, and so need no secret token."""
         self._closing = False
         self._memory_monitor: asyncio.Task[None] | None = None
         self._warm_up_task: asyncio.Task[None] | None = None
         self._index_build: asyncio.Task[None] | None = None
         self._failed_builds = LruCache[str, None](_FAILED_BUILDS_MAX)
-        """The latest texts for which that failed: it would again."""
+        """Recent query texts whose index build failed; they are not retried."""
         self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
         self.runner: FragmentRunner | None = None
-        """What runs parts of queries in other nodes; it knows these queries, so it is made after them."""
-        turns = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
-        self._services = QueryServices(me, workers, turns, limits, clock, self._can_open_cursor, self._on_finished)
+        """Runs fragments on any node. It depends on this object, so it is set after construction."""
+        admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
+        self._services = QueryServices(me, workers, admission, limits, clock, self._can_open_cursor, self._on_finished)
 
     def _schedule_warm_up(self) -> None:
-        self._warm_up_task = asyncio.create_task(self._warm_up(), name="query-nursery")
+        self._warm_up_task = asyncio.create_task(self._warm_up(), name="query-fork-server")
 
     async def _warm_up(self) -> None:
-        """Start what the first query would have to wait for, now that the node has started."""
+        """Start the fork server, so that the first query does not wait for it."""
         try:
             await self._workers.start()
-        except OSError as error:  # no process can be started: queries will say so, too
+        except OSError as error:  # queries will report this too
             _log.warning("query.nursery.failed", why=str(error))
 
-    # What clients ask
+    # Client operations
 
-    def try_inline(self, asked: QueryRequest) -> FirstResponse | None:
-        """Return the answer to a brief question that need not wait for anything; None: it has to be run."""
-        reads = self._reads(asked)
-        rows = None if self._closing else self._inline.try_execute(asked, reads)
+    def try_inline(self, request: QueryRequest) -> FirstResponse | None:
+        """Return the response if the query can run inline without waiting; None: call `run`."""
+        reads = self._reads(request)
+        rows = None if self._closing else self._inline.try_execute(request, reads)
         if rows is None:
             return None
         self._metrics.count_inline()
-        return self._complete_response(asked, self._ids.next(), rows, reads)
+        return self._complete_response(request, self._ids.next(), rows, reads)
 
-    def _reads(self, asked: QueryRequest) -> ReadSession:
-        return self._data.gateway.read_session(asked.consistency)
+    def _reads(self, request: QueryRequest) -> ReadSession:
+        return self._data.gateway.read_session(request.consistency)
 
-    async def run(self, asked: QueryRequest) -> FirstResponse:
-        """Run a query and return its first rows; raises `ThemisServerError`."""
+    async def run(self, request: QueryRequest) -> FirstResponse:
+        """Run a query and return its first batch; raises `ThemisServerError`."""
         if self._closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
-        reads = self._reads(asked)
-        if asked.idempotency_key is not None:  # only a worker asks what the key was used for
-            query = self._start(asked, token, reads)
+        reads = self._reads(request)
+        if request.idempotency_key is not None:  # only a worker checks the key's earlier use
+            query = self._start(request, token, reads)
             return FirstResponse((await query.first()).body, await self._session_of(query), query.is_replay)
-        rows = await self._inline.execute(asked, reads, lambda: self._prove_all(reads))
+        rows = await self._inline.execute(request, reads, lambda: self._read_barrier(reads))
         if rows is not None:
             self._metrics.count_inline()
-            return self._complete_response(asked, token, rows, reads)
-        known = await self._results.look_up(asked, reads.provenance)
-        if known.rows is not None:
+            return self._complete_response(request, token, rows, reads)
+        cached = await self._results.look_up(request, reads.provenance)
+        if cached.rows is not None:
             self._metrics.count_cached()
-            return self._complete_response(asked, token, known.rows, reads)
-        query = self._start(asked, token, reads)
-        answered = await query.first()
-        self._inline.register(asked, query.complete_result)
-        self._results.store(asked, known, query.complete_result, query.execution_s)
-        return FirstResponse(answered.body, session.render(reads.provenance.session))
+            return self._complete_response(request, token, cached.rows, reads)
+        query = self._start(request, token, reads)
+        batch = await query.first()
+        self._inline.register(request, query.complete_result)
+        self._results.store(request, cached, query.complete_result, query.execution_s)
+        return FirstResponse(batch.body, session.render(reads.provenance.session))
 
-    def _start(self, asked: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
-        query = RunningQuery(asked, token, QueryDataService(self._data, asked, reads, self.runner), self._services)
+    def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
+        query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
         self._active[query.token] = query
         if self._memory_monitor is None:
             self._memory_monitor = asyncio.create_task(self._monitor_memory(), name="query-memory")
         return query
 
     async def _session_of(self, query: RunningQuery) -> str:
-        """Return a session that includes the writes of a query, also if an earlier request has made them."""
+        """Return a session token that includes the query's writes, even if an earlier request made them."""
         if query.is_replay:
             await query.data.reads.include_latest()
         return session.render(query.data.reads.provenance.session)
 
-    async def _prove_all(self, reads: ReadSession) -> bool:
-        """Have this node's replicas proven current; return whether there is one of every shard."""
+    async def _read_barrier(self, reads: ReadSession) -> bool:
+        """Run a read barrier on the local replicas; return whether they cover every shard."""
         shards = [place.group for place in self._data.gateway.routing.placements()]
         return await reads.await_local_barriers(self._data.local_state, shards, self._data.timeout_s) == len(shards)
 
-    def _complete_response(self, asked: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:
-        body = encode_response(asked, self._id_of(asked, token), rows, None)
+    def _complete_response(self, request: QueryRequest, token: str, rows: Rows, reads: ReadSession) -> FirstResponse:
+        body = encode_response(request, self._id_of(request, token), rows, None)
         return FirstResponse(body, session.render(reads.provenance.session))
 
-    def _id_of(self, asked: QueryRequest, token: str) -> str:
-        return asked.query_id or f"{self._node_id}-{token}"
+    def _id_of(self, request: QueryRequest, token: str) -> str:
+        return request.query_id or f"{self._node_id}-{token}"
 
     async def next(self, cursor: Cursor, after: int | None, rows_max: int | None) -> ResultBatch:
-        """Return the rows that a cursor of this node leads to; raises `ThemisServerError`."""
+        """Return the batch at a cursor of this node; raises `ThemisServerError`."""
         query = self._active.get(cursor.token) or self._finished.get(cursor.token)
         if query is None:
             raise failures.cursor_not_found()
         return await query.next(cursor.number, after, rows_max)
 
     def renew(self, token: str) -> None:
-        """Restart the idle timeout of a query of this node, unless it has ended."""
+        """Restart the idle timeout of a local query, unless it has ended."""
         if (query := self._active.get(token)) is not None:
             query.renew()
 
     def close_cursor(self, cursor: Cursor) -> tuple[str, bool]:
-        """End the query of a cursor of this node; return its id, and whether it had not ended before."""
+        """Close a cursor of this node; return the query's id, and whether it was still active."""
         query = self._active.get(cursor.token) or self._finished.remove(cursor.token)
         if query is None:
             return f"{self._node_id}-{cursor.token}", False
         return query.query_id, query.stop(failures.cursor_not_found("it was closed"), "ended")
 
     def stop(self, query_id: str) -> bool:
-        """Stop the queries of this node that have an id; False if there are none."""
+        """Stop the local queries with an id; return False if there are none."""
         return any([query.stop(failures.stopped()) for query in self._with_id(query_id)])
 
     def _with_id(self, query_id: str) -> list[RunningQuery]:
         return [query for query in self._active.values() if query.query_id == query_id]
 
     async def language(self) -> bytes:
-        """Return the words of the language: a `QueryLanguage` as JSON."""
+        """Return the description of AQL: a `QueryLanguage` as JSON."""
         if self._language is None:
             if self._closing:
                 raise shutting_down()
@@ -222,7 +222,7 @@ class QueryManager:
             outcome = await worker.describe()
         except WorkerLost:
             self._workers.kill(worker)
-            raise not_ready("the process that knows the language has ended; ask again") from None
+            raise not_ready("the worker process exited while it described the language; retry") from None
         except BaseException:
             self._workers.kill(worker)
             raise
@@ -231,17 +231,17 @@ class QueryManager:
         return outcome.json
 
     def running(self) -> list[QueryInfo]:
-        """Return the queries that have not ended, the oldest first."""
+        """Return the active queries, oldest first."""
         return [self._info(query) for query in self._active.values() if not query.request.fragment_shards]
 
     def slow(self) -> list[QueryInfo]:
-        """Return the latest that took long, the latest first."""
+        """Return the recent slow queries, newest first."""
         return self._slow.latest()
 
     def _info(self, query: RunningQuery) -> QueryInfo:
         return describe(query, self._node_id, self._clock.monotonic_s())
 
-    # Their ends
+    # Cleanup and background work
 
     def _can_open_cursor(self) -> bool:
         return (
@@ -255,56 +255,56 @@ class QueryManager:
             self._slow.record(self._info(query))
             self._metrics.count_finished(query)
         self._finished.add(query)
-        wants_more = query.timed_out_building or (query.state == "ended" and query.data.wants_build)
-        is_tried = query.request.text in self._failed_builds
-        if wants_more and not is_tried and self._index_build is None and not self._closing:
-            self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-preparing")
+        needs_build = query.timed_out_building or (query.state == "ended" and query.data.wants_build)
+        has_failed = query.request.text in self._failed_builds
+        if needs_build and not has_failed and self._index_build is None and not self._closing:
+            self._index_build = asyncio.create_task(self._build_indexes(query.request), name="query-index-build")
 
-    async def _build_indexes(self, asked: QueryRequest) -> None:
-        """Ask once more, with time enough: not for the rows, but for the files that are made for them.
+    async def _build_indexes(self, request: QueryRequest) -> None:
+        """Rerun a query with a long time limit, only to build the derived files that it reads.
 
-        It is asked how it is carried out, which changes no data whatever the text says.
+        It runs as an explain with profiling, which never changes data.
         """
-        asked = msgspec.structs.replace(
-            asked, runtime_s=_INDEX_BUILD_S, query_id="", rows_max=1, explain=True, profile=True, is_index_build=True
+        request = msgspec.structs.replace(
+            request, runtime_s=_INDEX_BUILD_S, query_id="", rows_max=1, explain=True, profile=True, is_index_build=True
         )
         token = secrets.token_hex(_TOKEN_BYTES)
         query = RunningQuery(
-            asked, token, QueryDataService(self._data, asked, self._reads(asked), self.runner), self._services
+            request, token, QueryDataService(self._data, request, self._reads(request), self.runner), self._services
         )
         self._active[token] = query
         try:
             await query.first()
             query.stop(failures.stopped(), "ended")
         except ThemisServerError as error:
-            self._failed_builds.put(asked.text, None)
+            self._failed_builds.put(request.text, None)
             if not self._closing:
                 _log.warning("query.preparing.failed", code=error.code, why=error.detail)
         finally:
             self._index_build = None
 
     async def _monitor_memory(self) -> None:
-        """While there are queries, end the largest when all of them together take too much."""
+        """While queries are active, stop the largest whenever their total memory exceeds the limit."""
         try:
             while self._active:
-                taken = {query: query.memory_bytes() for query in self._active.values()}
-                if sum(taken.values()) > self._limits.memory_total_bytes_max:
-                    largest = max(taken, key=lambda query: taken[query])
+                usage = {query: query.memory_bytes() for query in self._active.values()}
+                if sum(usage.values()) > self._limits.memory_total_bytes_max:
+                    largest = max(usage, key=lambda query: usage[query])
                     largest.stop(failures.node_out_of_memory(self._limits.memory_total_bytes_max), "failed")
                 await asyncio.sleep(_MEMORY_EVERY_S)
         finally:
             self._memory_monitor = None
 
     async def close(self, grace_s: float) -> None:
-        """Take no more queries, end idle ones at once and the others after `grace_s`; then all workers."""
+        """Reject new queries, stop idle ones now and the others after `grace_s`, then stop the workers."""
         self._closing = True
         self._timer.cancel()
-        why = failures.stopped("the node is shutting down")
+        error = failures.stopped("the node is shutting down")
         deadline_s = self._clock.monotonic_s() + grace_s
         while self._active:
-            late = self._clock.monotonic_s() >= deadline_s
+            is_late = self._clock.monotonic_s() >= deadline_s
             for query in list(self._active.values()):
-                if late or query.state == "idle":
-                    query.stop(why)
+                if is_late or query.state == "idle":
+                    query.stop(error)
             await asyncio.sleep(0.01)
         await self._workers.close()

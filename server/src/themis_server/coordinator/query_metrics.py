@@ -1,4 +1,4 @@
-"""Queries in the metrics of the node."""
+"""The query metrics of a node."""
 
 from __future__ import annotations
 
@@ -14,30 +14,30 @@ _FINAL_STATES: Final = ("ended", "failed", "stopped")
 
 
 class QueryMetrics:
-    """Counts queries when they end, and looks at the others when somebody reads the metrics."""
+    """Counts queries when they finish, and samples the active ones at each scrape."""
 
     def __init__(
-        self, instruments: Instruments, living: Callable[[], Iterable[RunningQuery]], workers: Callable[[], int]
+        self, instruments: Instruments, active: Callable[[], Iterable[RunningQuery]], workers: Callable[[], int]
     ) -> None:
-        """Prepare.
+        """Register the metrics.
 
         Args:
             instruments: the metrics of the node.
-            living: returns the queries that have not ended.
-            workers: returns how many processes there are for queries.
+            active: returns the active queries.
+            workers: returns the number of worker processes.
         """
         self._instruments = instruments
-        self._outcomes = {end: instruments.queries.labels(end) for end in _FINAL_STATES}
+        self._outcomes = {state: instruments.queries.labels(state) for state in _FINAL_STATES}
         self.count_cached = instruments.queries.labels("remembered").inc
-        """Takes note of a query that was answered from memory."""
+        """Counts a query served from the result cache."""
         self.count_inline = instruments.queries.labels("brief").inc
-        """Takes note of a query that the node has answered itself."""
-        self._active = living
+        """Counts a query that ran inline."""
+        self._active = active
         self._workers = workers
         instruments.registry.before_scrape(self._update_gauges)
 
     def count_finished(self, query: RunningQuery) -> None:
-        """Take note of a query that has ended."""
+        """Count a finished query."""
         self._outcomes[query.state].inc()
         self._instruments.query_seconds.observe(query.execution_s)
 

@@ -1,4 +1,4 @@
-"""A query as it was asked, and what bounds it."""
+"""A query request with its options, and the node's limits on queries."""
 
 from __future__ import annotations
 
@@ -10,57 +10,57 @@ from themis_server.shard.read_guard import STRONG, Consistency
 
 
 class QueryRequest(msgspec.Struct, frozen=True, kw_only=True):
-    """A query, with what its caller left open filled in."""
+    """A query, with defaults applied to all options."""
 
     text: str
     params: bytes
-    """The values of its parameters, as JSON."""
+    """The bind parameters, as JSON."""
     namespace: str
     rows_max: int
-    """How many rows an answer has at most."""
+    """The most rows in a batch."""
     runtime_s: float
-    """How long it may work."""
+    """The limit on execution time."""
     memory_bytes_max: int
     idle_ttl_s: float
-    """How long its cursor waits for somebody to fetch rows."""
+    """How long the cursor stays open without a fetch."""
     query_id: str = ""
-    """The id that its caller gave it, if any."""
+    """The id that the client chose, if any."""
     explain: bool = False
-    """Whether its plan is wanted, and not its rows."""
+    """Return the plan instead of the rows."""
     materialize: bool = False
-    """Whether all rows are computed before the first are answered."""
+    """Compute all rows before returning the first batch."""
     count: bool = False
-    """Whether its caller wants to know how many rows there are."""
+    """Return the total number of rows."""
     full_count: bool = False
     profile: bool = False
     fail_on_warning: bool = False
     max_warning_count: int = 10
     rules: tuple[str, ...] = ()
     use_cache: bool = False
-    """Whether it may be answered from memory, and its answer be kept there."""
+    """Whether the result cache and column files may be used."""
     is_index_build: bool = False
-    """Whether it is asked for the sake of the files that it makes, and not for its rows."""
+    """Whether it runs only to build the derived files that it reads."""
     is_generated: bool = False
     """Whether the server wrote the text (`generated_queries`)."""
     consistency: Consistency = STRONG
     fragment_shards: tuple[int, ...] = ()
-    """If it is the part of another query that works next to the data: the numbers of the shards that it reads."""
+    """For a fragment of a distributed query, the numbers of the shards that it reads."""
     idempotency_key: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class QueryLimits:
-    """What queries may take of a node."""
+    """The resources that queries may use on a node."""
 
     running_max: int
     waiting_max: int
     cursors_max: int
     wait_s: float
-    """How long a query waits for its turn."""
+    """How long a query waits for admission."""
     batch_bytes_max: int
-    """An answer ends with the row that brings it to so many bytes."""
+    """A batch ends with the row that takes it to this size."""
     row_bytes_max: int
-    """The largest answer that one row may make."""
+    """The largest batch that a single row may cause."""
     memory_total_bytes_max: int
     result_cache_bytes_max: int
     slow_s: float

@@ -1,4 +1,4 @@
-"""Rows as they are answered."""
+"""The encoding of result batches."""
 
 from __future__ import annotations
 
@@ -9,27 +9,27 @@ from themis_server.worker.messages import Rows
 
 
 class ResultBatch(NamedTuple):
-    """Rows that were answered: a `QueryResult` as JSON (or a `QueryPlan`), and where among all rows it stands."""
+    """An encoded `QueryResult` (or `QueryPlan`), and its position in the complete result."""
 
     body: bytes
     number: int
-    """Which answer it is, from 1."""
+    """The batch number, from 1."""
     start: int
     rows: int
 
     @property
     def end(self) -> int:
-        """How many rows whoever has this answer has in all."""
+        """The number of rows up to and including this batch."""
         return self.start + self.rows
 
 
-def encode_response(asked: QueryRequest, query_id: str, rows: Rows, cursor: str | None) -> bytes:
-    """Return a `QueryResult` (or the `QueryPlan`); rows are not looked at, and names need no escapes."""
-    if asked.explain:
+def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: str | None) -> bytes:
+    """Return a `QueryResult` (or the `QueryPlan`) as JSON. Rows are copied unparsed, and ids need no escaping."""
+    if request.explain:
         return rows.json
     head = f'{{"query_id":"{query_id}",'
     if cursor is not None:
         head += f'"cursor":"{cursor}",'
-    if asked.count and rows.count is not None:
+    if request.count and rows.count is not None:
         head += f'"count":{rows.count},'
     return b"".join([head.encode(), b'"results":[', rows.json, b'],"extra":', rows.extra, b"}"])

@@ -1,12 +1,12 @@
-"""Answers in memory: the same question again, while nothing that it read has changed, is not run again.
+"""The query result cache: a repeated query is not run again while the collections that it read are unchanged.
 
-    first time     run; what it read is noted
-    second time    the versions of those collections are looked up, then it is run, and the answer kept with them
-    from then on   if the versions are still the same, the answer is that of then
+    first execution    the query runs, and the collections that it read are recorded
+    second execution   their versions are fetched, the query runs, and the result is cached with those versions
+    later ones         if the versions are unchanged, the cached result is returned
 
-So a question that is asked once costs nothing more, and no answer is ever stale: each shard's leader says which version
-a collection has, as for a strong read. What gives other rows each time (RAND, DATE_NOW), writes, or has more rows than
-one answer is never kept, nor is what is as quickly run again.
+So a one-off query costs nothing extra, and a result is never stale: each shard's leader reports the versions, as for a
+strong read. Never cached: non-deterministic queries (RAND, DATE_NOW), writes, results of several batches, and queries
+that are as fast to run again.
 """
 
 from __future__ import annotations
@@ -24,14 +24,14 @@ from themis_server.shard.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
 _RUNTIME_MIN_S: Final = 0.002
-"""A query that worked shorter is run again sooner than the versions of its collections are asked of all shards."""
+"""A faster query costs less to rerun than to fetch its collections' versions from all shards."""
 _CANDIDATES_MAX: Final = 4096
 _ENTRY_BYTES: Final = 512
-"""What an answer takes beside its rows."""
+"""The memory of an entry beyond its rows."""
 
 Key = tuple[object, ...]
 Versions = tuple[tuple[str, tuple[int, ...]], ...]
-"""Of each shard the versions of some collections."""
+"""For each shard, the versions of some collections."""
 
 
 class _Extra(msgspec.Struct):
@@ -49,12 +49,12 @@ class _Entry(NamedTuple):
 
 
 class CacheLookup(NamedTuple):
-    """What is known of a question before it runs: its answer, or as of which versions a new one would be."""
+    """A cached result; or, on a miss, the versions under which a new result may be cached."""
 
     rows: Rows | None = None
     versions: Versions | None = None
     collections: tuple[int, ...] = ()
-    """Those that the versions are of."""
+    """The collections that `versions` describes."""
 
 
 _extra: Final = msgspec.json.Decoder(_Extra).decode
@@ -62,7 +62,7 @@ _MISS: Final = CacheLookup()
 
 
 class ResultCache:
-    """Keeps answers, up to a number of bytes; those that nobody has asked for longest go first."""
+    """Caches results up to a total size, evicting the least recently used."""
 
     def __init__(self, gateway: Gateway, bytes_max: int) -> None:
         self._catalog = gateway.catalog_sync.catalog
@@ -71,54 +71,54 @@ class ResultCache:
         self._candidates = LruCache[Key, tuple[int, ...]](_CANDIDATES_MAX)
         self._entries = LruCache[Key, _Entry](bytes_max, weigh=_Entry.size)
 
-    async def look_up(self, asked: QueryRequest, sources: Provenance) -> CacheLookup:
-        """Return what is known of a question; `sources` learns what was seen of the shards."""
-        if not self._is_cacheable(asked) or not is_strong(asked.consistency):
+    async def look_up(self, request: QueryRequest, provenance: Provenance) -> CacheLookup:
+        """Look a query up, and add the shard versions that were read to `provenance`."""
+        if not self._is_cacheable(request) or not is_strong(request.consistency):
             return _MISS
-        key = _cache_key(asked)
-        kept = self._entries.get(key)
-        collections = self._candidates.peek(key) if kept is None else kept.collections
+        key = _cache_key(request)
+        entry = self._entries.get(key)
+        collections = self._candidates.peek(key) if entry is None else entry.collections
         if collections is None:
             return _MISS
-        versions = await self._listing.versions(collections, sources)
+        versions = await self._listing.versions(collections, provenance)
         # A drop removes the name first. The shards follow, after a crash only much later.
         if versions is None or not all(collection in self._catalog.by_id for collection in collections):
             self._entries.pop(key)
             return _MISS
-        if kept is None or versions != kept.versions:
+        if entry is None or versions != entry.versions:
             return CacheLookup(versions=versions, collections=collections)
         extra = (
             b'{"warnings":%b,"stats":{"writes_executed":0,"writes_ignored":0,"documents_scanned":0,'
-            b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % kept.warnings
+            b'"documents_looked_up":0,"execution_time_s":0.0,"memory_bytes_max":0,"from_cache":true}}' % entry.warnings
         )
-        return CacheLookup(msgspec.structs.replace(kept.rows, extra=extra))
+        return CacheLookup(msgspec.structs.replace(entry.rows, extra=extra))
 
-    def store(self, asked: QueryRequest, known: CacheLookup, rows: Rows | None, worked_s: float) -> None:
-        """Take note of a question that was run; `rows` are all that it has, None if there were more."""
-        if rows is None or rows.reads is None or worked_s < _RUNTIME_MIN_S or not self._is_cacheable(asked):
+    def store(self, request: QueryRequest, lookup: CacheLookup, rows: Rows | None, execution_s: float) -> None:
+        """Offer the result of a query; `rows` is None unless they fitted one batch."""
+        if rows is None or rows.reads is None or execution_s < _RUNTIME_MIN_S or not self._is_cacheable(request):
             return
-        key = _cache_key(asked)
+        key = _cache_key(request)
         self._candidates.put(key, rows.reads)
-        if known.versions is None or known.collections != rows.reads:
+        if lookup.versions is None or lookup.collections != rows.reads:
             return
-        kept = _Entry(rows.reads, known.versions, rows, bytes(_extra(rows.extra).warnings))
-        if kept.size() <= self._bytes_max // 8:
-            self._entries.put(key, kept)
+        entry = _Entry(rows.reads, lookup.versions, rows, bytes(_extra(rows.extra).warnings))
+        if entry.size() <= self._bytes_max // 8:
+            self._entries.put(key, entry)
 
-    def _is_cacheable(self, asked: QueryRequest) -> bool:
-        return bool(self._bytes_max) and asked.use_cache and not asked.fragment_shards
+    def _is_cacheable(self, request: QueryRequest) -> bool:
+        return bool(self._bytes_max) and request.use_cache and not request.fragment_shards
 
 
-def _cache_key(asked: QueryRequest) -> Key:
-    """Return what tells questions apart that have different answers."""
+def _cache_key(request: QueryRequest) -> Key:
+    """Return everything in a request that can affect its result."""
     return (
-        asked.text,
-        hashlib.sha256(asked.params).digest(),  # keys outlive their requests, and parameters may be megabytes
-        asked.namespace,
-        asked.rows_max,
-        asked.count,
-        asked.full_count,
-        asked.fail_on_warning,
-        asked.max_warning_count,
-        asked.rules,
+        request.text,
+        hashlib.sha256(request.params).digest(),  # keys outlive their requests, and parameters may be megabytes
+        request.namespace,
+        request.rows_max,
+        request.count,
+        request.full_count,
+        request.fail_on_warning,
+        request.max_warning_count,
+        request.rules,
     )

@@ -1,13 +1,13 @@
-"""One query: its worker, its time, its rows.
+"""One query that runs on a worker: its state, time limit and cursor.
 
     waiting ──> running ──> idle ──> running ... ──> ended
                    └──────────┴──────> failed, stopped
 
-Rows are computed by a task of their own, so a caller may leave and come back for them: an answer that got lost is there
-to be had again until the next one is fetched.
+A separate task computes each batch, so a client can disconnect and come back: a batch can be fetched again until the
+next one is.
 
-An answer is the last one if there is no row behind it. Where that takes long to find out, it has a cursor all the same,
-which may lead to no more rows, or to the error that has come instead of them.
+A batch is known to be the last once no further row is found. If that takes long, the batch is returned with a cursor,
+which may then yield no rows, or an error.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ State: TypeAlias = Literal["waiting", "running", "idle", "ended", "failed", "sto
 
 _ACTIVE_STATES: Final = ("waiting", "running", "idle")
 _LOOKAHEAD_S: Final = 0.02
-"""How long an answer is held back to find out whether it is the last."""
+"""How long a batch is held back to learn whether it is the last."""
 
 
 @dataclass(frozen=True)
 class QueryServices:
-    """What queries of a node share."""
+    """What the queries of a node share."""
 
     node_id: str
     workers: WorkerPool
@@ -49,88 +49,88 @@ class QueryServices:
     limits: QueryLimits
     clock: Clock
     can_open_cursor: Callable[[], bool]
-    """Whether another cursor may stay open."""
+    """Whether the cursor limit allows another one."""
     on_finished: Callable[[RunningQuery], None]
-    """Told once of each query that has ended."""
+    """Called once for each query that finishes."""
 
 
 class RunningQuery:
-    """A query of this node. Belongs to the event loop."""
+    """A query on a worker of this node. Event loop only."""
 
-    def __init__(self, asked: QueryRequest, token: str, data: QueryDataService, means: QueryServices) -> None:
-        """Take a query; nothing happens before `first`. `token` is what its cursors are known by."""
-        self.request = asked
+    def __init__(self, request: QueryRequest, token: str, data: QueryDataService, services: QueryServices) -> None:
+        """The query starts with `first`. `token` identifies it in cursors."""
+        self.request = request
         self.token = token
-        self.query_id = asked.query_id or f"{means.node_id}-{token}"
+        self.query_id = request.query_id or f"{services.node_id}-{token}"
         self.data = data
         self.state: State = "waiting"
         self.rows = 0
-        self.started_ms = means.clock.unix_ms()
-        self.started_s = means.clock.monotonic_s()
+        self.started_ms = services.clock.unix_ms()
+        self.started_s = services.clock.monotonic_s()
         self.worker: WorkerConnection | None = None
         self.last: ResultBatch | None = None
         self.complete_result: Rows | None = None
-        """All rows, if the first answer had them."""
+        """The result, if it fitted the first batch."""
         self.is_replay = False
-        """Whether its rows are those of an earlier request with the same idempotency key."""
+        """Whether the result is that of an earlier request with the same idempotency key."""
         self.timed_out_building = False
-        """Whether its time ran out while a file was being made that it needs."""
-        self._services = means
+        """Whether it timed out while a derived file that it needs was being built."""
+        self._services = services
         self._executed_s = 0.0
         self._executing_since_s: float | None = None
         self._task: asyncio.Task[None] | None = None
-        """Lasts until the worker is at rest."""
+        """Runs until the worker is idle."""
         self._pending: asyncio.Future[ResultBatch] | None = None
-        """The rows that are being computed."""
+        """The batch that is being computed."""
         self._waiters = 0
         self._expiry: asyncio.TimerHandle | None = None
         self._error: ThemisServerError | None = None
 
     @property
     def execution_s(self) -> float:
-        """For how long it has worked, up to now: a query that is stopped ends in the middle of that."""
+        """The execution time so far, including a batch in progress."""
         since_s = self._executing_since_s
         return self._executed_s + (0 if since_s is None else self._services.clock.monotonic_s() - since_s)
 
     @property
     def is_active(self) -> bool:
-        """Whether it may still answer rows that it has not answered yet."""
+        """Whether it may still produce new rows."""
         return self.state in _ACTIVE_STATES
 
     @property
     def has_cursor(self) -> bool:
-        """Whether somebody may come for more rows."""
+        """Whether a client holds an open cursor."""
         return self.is_active and self.last is not None
 
     def memory_bytes(self) -> int:
-        """Return what its worker has taken of memory."""
+        """Return the memory that its worker uses."""
         return 0 if self.worker is None else self.worker.memory_bytes()
 
-    # Asking for rows
+    # Fetching batches
 
     async def first(self) -> ResultBatch:
-        """Begin, and return the first rows. Whoever asked this and goes away ends the query: nobody else knows of it.
+        """Start the query and return its first batch. Cancellation stops the query, since no cursor exists yet.
 
         Raises:
-            ThemisServerError: why there are none.
+            ThemisServerError: the query failed or was stopped.
         """
         self._compute(lambda worker: worker.run_query(self._run_command(), self.data.serve))
         try:
             return await self._wait()
         except asyncio.CancelledError:
-            self.stop(failures.stopped("whoever asked the query has gone"))
+            self.stop(failures.stopped("the client disconnected"))
             raise
 
     async def next(self, number: int, after: int | None, rows_max: int | None) -> ResultBatch:
-        """Return an answer: the next one, or the last one again.
+        """Return the next batch, or the last one again.
 
         Args:
-            number: which answer the cursor leads to.
-            after: how many rows the caller has; it says more than `number`.
-            rows_max: how many rows it may have; None: as before.
+            number: the batch number in the cursor.
+            after: how many rows the client has; takes precedence over `number`.
+            rows_max: the batch size; None: that of the request.
 
         Raises:
-            ThemisServerError: why there are none.
+            ThemisServerError: the query failed or was stopped, or the batch is no longer available.
         """
         last = self.last
         if self._error is not None:
@@ -153,22 +153,22 @@ class RunningQuery:
         )
 
     async def _wait(self) -> ResultBatch:
-        """Wait for the rows that are being computed, which go on without whoever waits."""
-        answer = self._pending
-        assert answer is not None
+        """Wait for the pending batch. Its computation continues if the waiter is cancelled."""
+        batch = self._pending
+        assert batch is not None
         self._cancel_expiry()
         self._waiters += 1
         try:
-            await asyncio.wait([answer])
-            if answer.cancelled():
+            await asyncio.wait([batch])
+            if batch.cancelled():
                 raise self._error or failures.stopped()
-            return answer.result()
+            return batch.result()
         finally:
             self._waiters -= 1
             self.renew()
 
     def renew(self) -> None:
-        """Begin anew to wait for somebody who wants rows, unless somebody waits for them."""
+        """Restart the idle timeout, unless a client is waiting for a batch."""
         self._cancel_expiry()
         if not self._waiters and self.is_active:
             self._expiry = asyncio.get_running_loop().call_later(self.request.idle_ttl_s, self._expire)
@@ -179,88 +179,91 @@ class RunningQuery:
             self._expiry = None
 
     def _expire(self) -> None:
-        self.stop(failures.cursor_not_found(f"nobody asked for its rows for {self.request.idle_ttl_s:g} s"), "ended")
+        self.stop(
+            failures.cursor_not_found(f"it expired after {self.request.idle_ttl_s:g} s without a fetch (idle_ttl_s)"),
+            "ended",
+        )
 
-    # Computing them
+    # Producing batches
 
     def _run_command(self) -> RunQuery:
-        asked, limits = self.request, self._services.limits
+        request, limits = self.request, self._services.limits
         return RunQuery(
-            asked.text,
-            asked.params,
-            asked.namespace,
+            request.text,
+            request.params,
+            request.namespace,
             self.data.shards,
-            asked.rows_max,
+            request.rows_max,
             limits.batch_bytes_max,
-            asked.memory_bytes_max,
-            materialize=asked.materialize or asked.count,
-            explain=asked.explain,
-            full_count=asked.full_count,
-            profile=asked.profile,
-            is_index_build=asked.is_index_build,
-            fail_on_warning=asked.fail_on_warning,
-            max_warning_count=asked.max_warning_count,
-            rules=asked.rules,
-            use_cache=asked.use_cache,
-            is_fragment=bool(asked.fragment_shards),
+            request.memory_bytes_max,
+            materialize=request.materialize or request.count,
+            explain=request.explain,
+            full_count=request.full_count,
+            profile=request.profile,
+            is_index_build=request.is_index_build,
+            fail_on_warning=request.fail_on_warning,
+            max_warning_count=request.max_warning_count,
+            rules=request.rules,
+            use_cache=request.use_cache,
+            is_fragment=bool(request.fragment_shards),
             fragment_count=self.data.fragment_count,
             has_all_shards=self.data.has_all_shards,
-            runtime_s=asked.runtime_s,
-            idempotency_key=None if asked.fragment_shards else asked.idempotency_key,
+            runtime_s=request.runtime_s,
+            idempotency_key=None if request.fragment_shards else request.idempotency_key,
         )
 
     async def _produce_batch(
-        self, work: Work, answer: asyncio.Future[ResultBatch], before: asyncio.Task[None] | None
+        self, work: Work, batch: asyncio.Future[ResultBatch], previous: asyncio.Task[None] | None
     ) -> None:
-        """Have the worker compute rows, after what it did `before`; whatever else comes of it ends the query."""
+        """Compute a batch after the `previous` task has finished. Any other outcome ends the query."""
         try:
-            if before is not None:
-                await asyncio.wait([before])
+            if previous is not None:
+                await asyncio.wait([previous])
                 if self._error is not None:
                     raise self._error
-            # A part has the turn of its query, which waits for it.
+            # A fragment runs in the slot of its parent query, which waits for it.
             async with nullcontext() if self.request.fragment_shards else self._services.admission.slot():
                 self.state = "running"
                 rows = self._expect_rows(await self._run_on_worker(work))
                 if rows.more is None:
-                    rows = await self._look_ahead(rows, answer)
-            if not answer.done():
-                self._publish(answer, rows)
+                    rows = await self._look_ahead(rows, batch)
+            if not batch.done():
+                self._publish(batch, rows)
             if rows.more:
                 self.state = "idle"
             else:
                 self._release()
                 self._finish("ended")
         except Exception as error:
-            why = error if isinstance(error, ThemisServerError) else failures.unexpected(error, self.query_id)
-            self._finish("failed", self._with_writes(why))
-            if not answer.done():
-                answer.set_exception(self._error or why)
-                answer.exception()  # whoever wanted it may have gone
+            failure = error if isinstance(error, ThemisServerError) else failures.unexpected(error, self.query_id)
+            self._finish("failed", self._with_writes(failure))
+            if not batch.done():
+                batch.set_exception(self._error or failure)
+                batch.exception()  # marks it as retrieved: the waiter may be gone
         except asyncio.CancelledError:
-            if before is not None:
-                before.cancel()
+            if previous is not None:
+                previous.cancel()
             self._finish("stopped")
             raise
         finally:
-            answer.cancel()  # nobody waits for ever, whatever has happened
+            batch.cancel()  # never leave a waiter hanging
 
-    async def _look_ahead(self, rows: Rows, answer: asyncio.Future[ResultBatch]) -> Rows:
-        """Find out whether there are more rows; give the answer before that if it takes long, or if it fails."""
-        finding = asyncio.ensure_future(self._run_on_worker(lambda worker: worker.lookahead()))
+    async def _look_ahead(self, rows: Rows, batch: asyncio.Future[ResultBatch]) -> Rows:
+        """Find out whether more rows follow. If that is slow or fails, publish the batch first."""
+        task = asyncio.ensure_future(self._run_on_worker(lambda worker: worker.lookahead()))
         try:
-            await asyncio.wait([finding], timeout=_LOOKAHEAD_S)
-            following = finding.result() if finding.done() and not finding.exception() else None
-            if not isinstance(following, Lookahead):
-                self._publish(answer, rows)
-                following = self._expect_lookahead(await finding)
+            await asyncio.wait([task], timeout=_LOOKAHEAD_S)
+            lookahead = task.result() if task.done() and not task.exception() else None
+            if not isinstance(lookahead, Lookahead):
+                self._publish(batch, rows)
+                lookahead = self._expect_lookahead(await task)
         finally:
-            finding.cancel()
-        if following.more or answer.done():
+            task.cancel()
+        if lookahead.more or batch.done():
             return msgspec.structs.replace(rows, more=True)
         assert self.worker is not None
         self.worker.close_query()
-        return msgspec.structs.replace(rows, more=False, extra=following.extra)
+        return msgspec.structs.replace(rows, more=False, extra=lookahead.extra)
 
     async def _run_on_worker(self, work: Work) -> Outcome:
         self._executing_since_s = self._services.clock.monotonic_s()
@@ -271,14 +274,14 @@ class RunningQuery:
                 return await work(self.worker)
         except TimeoutError:
             self.timed_out_building = self.data.is_building
-            raise failures.timed_out(self.request, is_prepared=self.timed_out_building) from None
+            raise failures.timed_out(self.request, is_building=self.timed_out_building) from None
         except WorkerLost as lost:
             raise failures.worker_lost(lost, self.request, self.query_id, wrote=self.data.wrote) from None
         finally:
             self._executed_s, self._executing_since_s = self.execution_s, None
 
     def _expect_rows(self, outcome: Outcome) -> Rows:
-        """Return rows of the worker; raises what came instead."""
+        """Return the outcome if it is rows; otherwise raise its error."""
         if not isinstance(outcome, Rows):
             raise self._failure(outcome)
         assert self.worker is not None
@@ -290,44 +293,44 @@ class RunningQuery:
         return outcome
 
     def _expect_lookahead(self, outcome: Outcome) -> Lookahead:
-        """Return whether there are more rows; raises what came instead."""
+        """Return the outcome if it is a lookahead; otherwise raise its error."""
         if not isinstance(outcome, Lookahead):
             raise self._failure(outcome)
         return outcome
 
     def _failure(self, outcome: Outcome) -> ThemisServerError:
-        """Return the error that a query has ended in; a worker that could say it may be used again."""
+        """Return the error for a failure outcome. After an ordinary error the worker is reused."""
         if isinstance(outcome, QueryFailure | RequestFailure):
             self._release()
         return failures.from_outcome(outcome, self.request, self.query_id)
 
-    def _publish(self, answer: asyncio.Future[ResultBatch], rows: Rows) -> None:
-        """Answer rows; with a cursor unless they are known to be the last."""
+    def _publish(self, batch: asyncio.Future[ResultBatch], rows: Rows) -> None:
+        """Hand a batch to the waiters, with a cursor unless it is known to be the last."""
         has_cursor = rows.more is not False
-        counts = (
+        opens_cursor = (
             has_cursor
             and not self.has_cursor
             and not (self.data.written or self.is_replay or self.request.fragment_shards)
         )
-        if counts and not self._services.can_open_cursor():
-            raise failures.too_many_cursors()
+        if opens_cursor and not self._services.can_open_cursor():
+            raise failures.too_many_cursors(self._services.limits.cursors_max)
         number = 1 if self.last is None else self.last.number + 1
-        begins, self.rows = self.rows, self.rows + rows.rows
+        start, self.rows = self.rows, self.rows + rows.rows
         cursor = f"{self._services.node_id}-{self.token}-{number + 1}" if has_cursor else None
-        self.last = ResultBatch(encode_response(self.request, self.query_id, rows, cursor), number, begins, rows.rows)
+        self.last = ResultBatch(encode_response(self.request, self.query_id, rows, cursor), number, start, rows.rows)
         if number == 1 and not has_cursor:
             self.complete_result = rows
         self._pending = None
-        answer.set_result(self.last)
+        batch.set_result(self.last)
 
-    # Ending
+    # Finishing
 
-    def stop(self, why: ThemisServerError, state: State = "stopped") -> bool:
-        """End it, whatever it is doing; whoever waits, or comes for rows, is told why. False if it had ended."""
+    def stop(self, error: ThemisServerError, state: State = "stopped") -> bool:
+        """Stop the query in any state; waiters and later fetches get `error`. Return False if it had already ended."""
         if not self.is_active:
             return False
         idle = self.state == "idle"
-        self._error = self._with_writes(why)
+        self._error = self._with_writes(error)
         if self._task is not None and not self._task.done():
             self._task.cancel()
         elif idle and self.worker is not None and not self.worker.lost:
@@ -337,24 +340,24 @@ class RunningQuery:
         return True
 
     def _release(self) -> None:
-        """Give back a worker that has nothing to do."""
+        """Return the idle worker to the pool."""
         worker, self.worker = self.worker, None
         if worker is not None:
             self._services.workers.release(worker)
 
-    def _finish(self, state: State, why: ThemisServerError | None = None) -> None:
-        """Note the end, the first one that comes; a worker that is still here is in the midst of something."""
+    def _finish(self, state: State, error: ThemisServerError | None = None) -> None:
+        """Enter a final state, unless already in one. A worker that has not been released is busy, and is killed."""
         if self.worker is not None:
             self._services.workers.kill(self.worker)
             self.worker = None
         self.data.close()
         if self.is_active:
             self._cancel_expiry()
-            self.state, self._error = state, self._error or why
+            self.state, self._error = state, self._error or error
             self._services.on_finished(self)
 
     def _with_writes(self, error: ThemisServerError) -> ThemisServerError:
-        """Say beside an error what was written before it."""
+        """Add the number of writes made so far to an error."""
         if self.data.written:
             error.fields.setdefault("writes_executed", self.data.written)
         return error
@@ -362,9 +365,9 @@ class RunningQuery:
 
 def _batch_unavailable(last: ResultBatch | None, after: int | None) -> ThemisServerError:
     if after is None or last is None:
-        return failures.cursor_not_found("it leads to rows that were followed by others, which were fetched")
+        return failures.cursor_not_found("its batch is no longer available, because a later one was fetched")
     return ThemisServerError(
         ErrorCode.INVALID_BODY,
-        f"rows can be had from row {last.start} or {last.end} on, not after {after}",
+        f"`after` must be {last.start} or {last.end}, not {after}: only the last batch can be fetched again",
         pointer="/after",
     )

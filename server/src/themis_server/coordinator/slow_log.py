@@ -1,4 +1,4 @@
-"""Queries that took long: the latest of them, and a line in the log for each. Values of parameters are in neither."""
+"""The slow query log: the most recent slow queries, and a log line for each. Bind parameter values are in neither."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ _log = get_logger(__name__).limited(burst=20)
 
 
 class SlowQueryLog:
-    """Remembers the latest queries that worked for longer than they should."""
+    """Records queries whose execution time reaches a threshold."""
 
     def __init__(self, slow_s: float) -> None:
-        """Prepare; 0 remembers none."""
+        """A threshold of 0 disables the log."""
         self._slow_s = slow_s
         self._latest: deque[QueryInfo] = deque(maxlen=_ENTRIES_MAX)
 
     def record(self, query: QueryInfo) -> None:
-        """Take note of a query that has ended."""
+        """Record a finished query if it was slow."""
         if not self._slow_s or query.running_s < self._slow_s:
             return
         self._latest.appendleft(query)
@@ -36,5 +36,5 @@ class SlowQueryLog:
         )
 
     def latest(self) -> list[QueryInfo]:
-        """Return them, the latest first."""
+        """Return the recorded queries, newest first."""
         return list(self._latest)

@@ -1,4 +1,4 @@
-"""The filter of a vector search: parsed and validated once, then written as AQL or evaluated as predicates."""
+"""The `filter` of a vector search request: parsed, validated and translated to AQL."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ _NOT: Final = "$not"
 _OPERATORS: Final = frozenset({*_JUNCTIONS, *_COMPARISONS, _NOT})
 _RANGES: Final = frozenset({">", ">=", "<", "<="})
 _TYPES: Final = {bool: "bool", int: "number", float: "number", str: "string", list: "array"}
-"""As AQL's TYPENAME has them."""
-_SHOWN_MAX: Final = 100
+"""The names that AQL's TYPENAME returns."""
+_ABBREVIATED_MAX: Final = 100
 
 
 class Comparison(NamedTuple):
-    """The path of an attribute, an operator of AQL, and its right operand."""
+    """An attribute path, an AQL operator, and its right operand."""
 
     names: Sequence[str]
     operator: str
@@ -31,7 +31,7 @@ class Comparison(NamedTuple):
 
     @property
     def required_type(self) -> str | None:
-        """The type that the attribute must have: else a missing year would be less than 2020, and a text greater."""
+        """The type that a range comparison requires; without it a missing year is below 2020, and a string above."""
         return _TYPES.get(type(self.value)) if self.operator in _RANGES else None
 
 
@@ -54,9 +54,9 @@ def as_aql(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
     """Return conditions on the document `d` as FILTER operations, and their bind parameters."""
     params: dict[str, Any] = {}
 
-    def written(condition: Condition) -> str:
+    def render(condition: Condition) -> str:
         if isinstance(condition, Junction):
-            operands = map(written, condition.operands)
+            operands = map(render, condition.operands)
             if condition.operator == "!":
                 return f"!({' && '.join(operands)})"
             return f"({f' {condition.operator} '.join(operands)})"
@@ -65,7 +65,7 @@ def as_aql(conditions: Sequence[Condition]) -> tuple[str, dict[str, Any]]:
         text, required = f"d.@f{at} {condition.operator} @v{at}", condition.required_type
         return text if required is None else f'({text} && TYPENAME(d.@f{at}) == "{required}")'
 
-    return "".join([f"\n  FILTER {written(condition)}" for condition in conditions]), params
+    return "".join([f"\n  FILTER {render(condition)}" for condition in conditions]), params
 
 
 class _Parser:
@@ -74,22 +74,24 @@ class _Parser:
 
     def filter(self, where: Any, depth: int) -> list[Condition]:
         if not isinstance(where, dict) or not where:
-            raise _invalid(f'a filter is an object with a condition, such as {{"lang": "en"}}, not {_shown(where)}')
+            raise _invalid(
+                f'a filter must be an object with a condition, such as {{"lang": "en"}}, not {_abbreviate(where)}'
+            )
         _check_depth(depth)
         found: list[Condition] = []
         for name, operand in where.items():
             if name in _JUNCTIONS:
                 if not isinstance(operand, list) or not operand:
-                    raise _invalid(f"{name} needs an array of at least one filter, not {_shown(operand)}")
-                filters = [self.filter(one, depth + 1) for one in operand]
+                    raise _invalid(f"{name} needs an array of at least one filter, not {_abbreviate(operand)}")
+                filters = [self.filter(item, depth + 1) for item in operand]
                 if name == "$and":
-                    found += [condition for one in filters for condition in one]
+                    found += [condition for item in filters for condition in item]
                 else:
-                    found.append(Junction("||", [Junction("&&", one) for one in filters]))
+                    found.append(Junction("||", [Junction("&&", item) for item in filters]))
             elif name == _NOT:
                 found.append(Junction("!", self.filter(operand, depth + 1)))
             elif name.startswith("$"):
-                raise _invalid(f"{_shown(name)} cannot join filters: use $and, $or or $not")
+                raise _invalid(f"{_abbreviate(name)} cannot join filters: use $and, $or or $not")
             else:
                 found += self._attribute(_path(name), operand if _has_operators(operand) else {"$eq": operand}, depth)
         return found
@@ -103,7 +105,7 @@ class _Parser:
             elif _has_operators(value):
                 found.append(Junction("!", self._attribute(names, value, depth + 1)))
             else:
-                raise _invalid(f'$not of an attribute needs comparisons such as {{"$gt": 5}}, not {_shown(value)}')
+                raise _invalid(f'$not of an attribute needs comparisons such as {{"$gt": 5}}, not {_abbreviate(value)}')
         return found
 
     def _comparison(self, names: Sequence[str], name: str, value: Any) -> Comparison:
@@ -111,11 +113,11 @@ class _Parser:
         if self._comparisons > COMPARISONS_MAX:
             raise _invalid(f"the filter has more than {COMPARISONS_MAX} comparisons: use $in for many values")
         if name not in _COMPARISONS:
-            raise _invalid(f"{_shown(name)} is no comparison: there are {', '.join(_COMPARISONS)}, {_NOT}")
-        _refuse_operators_in(value)
+            raise _invalid(f"unknown comparison operator {_abbreviate(name)}: use {', '.join(_COMPARISONS)}, {_NOT}")
+        _reject_operators_in(value)
         is_membership = name in ("$in", "$nin")
         if (isinstance(value, dict) and name not in ("$eq", "$ne")) or (value is None and is_membership):
-            raise _invalid(f"{name} cannot compare with {_shown(value)}")
+            raise _invalid(f"{name} cannot compare with {_abbreviate(value)}")
         if is_membership and not isinstance(value, list):
             value = [value]
         return Comparison(names, _COMPARISONS[name], value)
@@ -124,9 +126,9 @@ class _Parser:
 def _path(text: str) -> list[str]:
     names = text.split(".")
     if not all(names):
-        raise _invalid(f"{_shown(text)} is no path of names")
+        raise _invalid(f"{_abbreviate(text)} is not a valid attribute path")
     if not _OPERATORS.isdisjoint(names):
-        raise _invalid(f'{_shown(text)} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
+        raise _invalid(f'{_abbreviate(text)} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
     return names
 
 
@@ -137,16 +139,16 @@ def _has_operators(operand: Any) -> bool:
     return any(name.startswith("$") for name in operand) or all(f"${name}" in _OPERATORS for name in operand)
 
 
-def _refuse_operators_in(value: Any) -> None:
+def _reject_operators_in(value: Any) -> None:
     pending = [value]
     while pending:
-        one = pending.pop()
-        if isinstance(one, dict):
-            if misplaced := _OPERATORS.intersection(one):
+        item = pending.pop()
+        if isinstance(item, dict):
+            if misplaced := _OPERATORS.intersection(item):
                 raise _invalid(f'{min(misplaced)} is inside a value: name members by their path, as in "author.name"')
-            pending += one.values()
-        elif isinstance(one, list):
-            pending += one
+            pending += item.values()
+        elif isinstance(item, list):
+            pending += item
 
 
 def _check_depth(depth: int) -> None:
@@ -154,8 +156,8 @@ def _check_depth(depth: int) -> None:
         raise _invalid(f"the filter nests $and, $or and $not more than {DEPTH_MAX} deep: flatten it")
 
 
-def _shown(value: Any) -> str:
-    return repr(value)[:_SHOWN_MAX]
+def _abbreviate(value: Any) -> str:
+    return repr(value)[:_ABBREVIATED_MAX]
 
 
 def _invalid(detail: str) -> ThemisServerError:

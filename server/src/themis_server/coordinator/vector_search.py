@@ -1,4 +1,4 @@
-"""The nearest entities by their vectors, for callers without AQL. Whatever a caller gives is a parameter."""
+"""The vector and hybrid search endpoint, implemented as generated AQL. All user input is passed as bind parameters."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ _MEASURES: Final = {
     "product": ("APPROX_NEAR_INNER_PRODUCT(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
     "distance": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
 }
-"""What compares two vectors, where the nearest stand, and a score that is greater for what is nearer."""
+"""For each metric: the AQL measure, the sort direction, and a score that is higher for nearer vectors."""
 _VECTOR_QUERY: Final = """\
 FOR d IN @@where{filters}
   LET near = {measure}
   FILTER IS_NUMBER(near)
-  SORT near {way}
+  SORT near {direction}
   LIMIT @k
   RETURN {{urn: URN(d), score: {score}, doc: UNSET(d, @by)}}"""
 _TEXT_QUERY: Final = """\
@@ -46,13 +46,13 @@ FOR d IN @@where
 _HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
 _HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
 _FUSION_CANDIDATES: Final = 50
-"""At least so many of each kind are merged: what is good in both may be among the very best in neither."""
+"""The fewest candidates taken from each ranking: the best combined result may be at the top of neither."""
 _RRF_K: Final = 60
-"""The usual constant of reciprocal rank fusion: it keeps the first of one list from outweighing all else."""
+"""The usual constant of reciprocal rank fusion; it keeps the top of one ranking from dominating."""
 
 
 class TextQuery(NamedTuple):
-    """What is looked for beside a vector."""
+    """The full-text part of a hybrid search."""
 
     text: str
     attribute: str
@@ -60,7 +60,7 @@ class TextQuery(NamedTuple):
 
 
 class VectorSearch:
-    """Looks for what is near."""
+    """Runs vector and hybrid searches."""
 
     def __init__(self, gateway: Gateway, queries: GeneratedQueries) -> None:
         self._queries = queries
@@ -79,42 +79,44 @@ class VectorSearch:
         recall: float,
         words: TextQuery | None = None,
     ) -> list[Any]:
-        """Return the `k` nearest as objects with `urn`, `score` and `doc`, the nearest first.
+        """Return the `k` nearest documents as objects with `urn`, `score` and `doc`, nearest first.
 
         Args:
-            embedding: the vector to compare with.
-            k: how many are wanted.
-            where: what the documents must have: see `vector_filters`.
-            namespace: where collections are looked for.
-            collection: where to look; None: in all collections of model vector.
-            attribute: has the vectors.
-            metric: how two vectors are compared.
-            recall: which part of the nearest has to be found.
-            words: what is looked for as well; the score is then made of the ranks in both searches.
+            embedding: the query vector.
+            k: the number of results.
+            where: a filter on the documents; see `vector_filters`.
+            namespace: the namespace to search.
+            collection: the collection to search; None: all collections of model vector.
+            attribute: the attribute that holds the vectors.
+            metric: the similarity measure.
+            recall: the fraction of the true nearest neighbors that must be found.
+            words: a full-text query for hybrid search; scores then come from reciprocal rank fusion.
 
         Raises:
-            ThemisServerError: the query cannot be carried out, or no document has such a vector or text.
+            ThemisServerError: the query fails, or no document has such a vector or text.
         """
         conditions = parse(where)
         if words is not None and words.analyzer not in ANALYZERS:
-            detail = f"{words.analyzer!r} is no analyzer: there are {', '.join(sorted(ANALYZERS))}"
+            detail = f"unknown analyzer {words.analyzer!r}: use one of {', '.join(sorted(ANALYZERS))}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/analyzer")
         if metric == "cosine" and not any(embedding):
-            detail = "a vector of zeros has no direction, and no cosine with another: use the metric l2 or dot"
+            detail = "cosine similarity is undefined for a zero vector: use the metric l2 or dot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
         near = VectorQuery(
             attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall
         )
         collections = await self._collections(namespace, collection)
-        nearest = _top([await self._search_vectors(one, near, conditions) for one in collections], near.limit)
+        nearest = _top([await self._search_vectors(item, near, conditions) for item in collections], near.limit)
         if not nearest:
             await self._require_vectors(collections, near)
         if words is None:
             return nearest
-        worded = _top([await self._search_text(one, near, conditions, words) for one in collections], near.limit)
-        if not worded and words.text.strip():
+        text_matches = _top(
+            [await self._search_text(item, near, conditions, words) for item in collections], near.limit
+        )
+        if not text_matches and words.text.strip():
             await self._require_texts(collections, words.attribute)
-        return _fuse(nearest, worded)[:k]
+        return _fuse(nearest, text_matches)[:k]
 
     async def _require_vectors(self, collections: Sequence[Collection], near: VectorQuery) -> None:
         """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
@@ -143,10 +145,10 @@ class VectorSearch:
     async def _first(
         self, collections: Sequence[Collection], condition: str, result: str = "true", **params: Any
     ) -> Any:
-        """Return an expression for the first document that meets a condition; None if there is none."""
+        """Evaluate `result` for the first document that satisfies a condition; None if there is none."""
         text = f"FOR d IN @@where FILTER {condition} LIMIT 1 RETURN {result}"
-        for one in collections:
-            if rows := await self._queries.rows(text, {**params, "@where": one.name}, one.namespace):
+        for item in collections:
+            if rows := await self._queries.rows(text, {**params, "@where": item.name}, item.namespace):
                 return rows[0]
         return None
 
@@ -154,14 +156,14 @@ class VectorSearch:
         self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
     ) -> list[Any]:
         filters, params = as_aql(conditions)
-        measure, way, score = _MEASURES[near.metric]
-        text = _VECTOR_QUERY.format(filters=filters, measure=measure, way=way, score=score)
+        measure, direction, score = _MEASURES[near.metric]
+        text = _VECTOR_QUERY.format(filters=filters, measure=measure, direction=direction, score=score)
         try:
             return await self._rows(text, params | {"embedding": near.target, "recall": near.recall}, collection, near)
         except ThemisServerError as error:
             if error.fields.get("error_num") != Number.VECTOR_SEARCH_NOT_APPLIED:
                 raise
-            return []  # another collection may have such vectors: `_require_vectors` judges all together
+            return []  # another collection may have such vectors: `_require_vectors` checks them all
 
     async def _search_text(
         self, collection: Collection, near: VectorQuery, conditions: Sequence[Condition], words: TextQuery
@@ -180,22 +182,22 @@ class VectorSearch:
         handles = await self._gateway.resolver.resolve_all(self._gateway.context(), namespace, Action.READ)
         found = [handle.collection for handle in handles if handle.collection.record.model == _VECTOR_MODEL]
         if not found:
-            detail = f"the namespace {namespace!r} has no collection of model vector: say in which collection to look"
+            detail = f"the namespace {namespace!r} has no collection of model vector: name the collection to search"
             raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
         return found
 
 
 def _names(collections: Sequence[Collection]) -> str:
-    return ", ".join([repr(one.name) for one in collections])
+    return ", ".join([repr(item.name) for item in collections])
 
 
 def _top(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
-    """Return the rows with the greatest scores, of those of several collections."""
+    """Return the highest-scoring rows of several collections."""
     return sorted(chain.from_iterable(found), key=itemgetter("score"), reverse=True)[:count]
 
 
 def _fuse(*rankings: Sequence[Any]) -> list[Any]:
-    """Merge rows by their ranks, for their scores cannot be compared."""
+    """Merge rankings by reciprocal rank fusion, since their scores are not comparable."""
     rows: dict[str, Any] = {}
     for ranking in rankings:
         for rank, row in enumerate(ranking, 1):

@@ -1,7 +1,7 @@
-"""How far a collection has come in a shard, said so that it holds in a later run; and what was written since.
+"""A position in a shard's change feed that stays valid across restarts, and the keys written after it.
 
-Versions alone do not say it: a state may go back in time, and then pass the same version by other writes. So a position
-has an event as its witness, which only the same history has.
+A version alone is not enough: the state can be rolled back and then reach the same version by other writes. So a
+position includes one event as a witness, which only the same history contains.
 """
 
 from __future__ import annotations
@@ -17,89 +17,92 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 
 _PAGE_EVENTS: Final = 256
-"""So many events take the event loop for half a millisecond."""
+"""Decoding this many events blocks the event loop for half a millisecond."""
 _EVENTS_MAX: Final = 2_000_000
-"""To go through more would take longer than most files take to be made."""
+"""Replaying more takes longer than rebuilding most files."""
 _POLL_S: Final = 0.02
 
 
 class StaleFileError(Exception):
-    """What was kept cannot be brought up to date; the message says why."""
+    """A derived file cannot be brought up to date; the message says why."""
 
 
 class FeedPosition(msgspec.Struct, array_like=True, frozen=True):
-    """A collection in a shard, at one moment."""
+    """The state of a collection in one shard at one moment. Stored in manifests."""
 
     shard: int
     version: int
-    """The last one of the shard."""
+    """The shard's last version."""
     horizon: int
-    """From which version on it had events."""
+    """The oldest version for which the shard had events."""
     tally: bytes | None
-    """What it had of the collection, as it is stored."""
+    """The encoded statistics of the collection."""
     witness: tuple[int, bytes] | None
-    """A late event, with its version; None if they were trimmed."""
+    """A recent event with its version; None if the events were trimmed."""
 
 
 def current_position(state: Reader, shard: int, collection: int) -> FeedPosition | None:
-    """Return where a collection is now; None if later writes may leave no events, as by the first rules."""
+    """Return the current position; None under rules version 1, where writes may leave no events."""
     machine = load_state(state, shard)
     if not machine.rules:
         return None
     tally = state.get(keys.count(shard, collection))
     written = collection_stats.decode(tally).version
-    version = max(machine.last_version, written)  # writes go on between the two reads
-    # Points of series take versions, and have no events.
+    version = max(machine.last_version, written)  # writes continue between the two reads
+    # Time series points consume versions but have no events.
     witnesses = [(at, event) for at in (version, written) if (event := state.get(keys.event(shard, at))) is not None]
     return FeedPosition(shard, version, _horizon(state, shard), tally, witnesses[0] if witnesses else None)
 
 
 async def keys_written_since(
-    state: Reader, then: FeedPosition, collection: int, keys_max: int, until_s: float
+    state: Reader, position: FeedPosition, collection: int, keys_max: int, until_s: float
 ) -> set[bytes]:
-    """Return the keys of a collection that were written between a position and now, and perhaps later ones.
+    """Return a superset of the keys of a collection that were written after a position.
 
     Args:
-        state: the state of the node.
-        then: the position.
-        collection: its number.
-        keys_max: more keys than these are of no use.
-        until_s: up to this time of the event loop the log may bring back what a power failure took from the state.
+        state: the node's storage.
+        position: the position.
+        collection: the id of the collection.
+        keys_max: the most keys worth returning.
+        until_s: the event loop time until which to wait for log replay to restore writes lost in a power failure.
 
     Raises:
-        Outdated: they cannot be told.
+        StaleFileError: the keys cannot be determined.
     """
-    shard = then.shard
+    shard = position.shard
     if state.get(keys.dropped(shard, collection)) is not None:
         raise StaleFileError("the collection was dropped")
-    if _is_unchanged(state, then, collection):
+    if _is_unchanged(state, position, collection):
         return set()
-    while load_state(state, shard).last_version < then.version:
+    while load_state(state, shard).last_version < position.version:
         if asyncio.get_running_loop().time() >= until_s:
-            raise StaleFileError("the state has gone back in time")
+            raise StaleFileError("the shard's state was rolled back")
         await asyncio.sleep(_POLL_S)
     written = collection_stats.decode(state.get(keys.count(shard, collection))).version
-    if not load_state(state, shard).rules or _horizon(state, shard) < then.horizon:
-        raise StaleFileError("the state has gone back in time")
-    is_witnessed = then.witness is None or state.get(keys.event(shard, then.witness[0])) == then.witness[1]
-    if not is_witnessed or (written <= then.version and written != collection_stats.decode(then.tally).version):
-        raise StaleFileError("the state has another history, or has forgotten it")
-    found = await _keys_in_events(state, shard, collection, range(then.version + 1, written + 1), keys_max)
-    if _horizon(state, shard) > then.version + 1:  # asked last: they may be trimmed while they are read
-        raise StaleFileError("the events since were trimmed")
+    if not load_state(state, shard).rules or _horizon(state, shard) < position.horizon:
+        raise StaleFileError("the shard's state was rolled back")
+    is_witnessed = position.witness is None or state.get(keys.event(shard, position.witness[0])) == position.witness[1]
+    if not is_witnessed or (written <= position.version and written != collection_stats.decode(position.tally).version):
+        raise StaleFileError("the shard's history differs or was trimmed")
+    found = await _keys_in_events(state, shard, collection, range(position.version + 1, written + 1), keys_max)
+    if _horizon(state, shard) > position.version + 1:  # checked last: events may be trimmed during the read
+        raise StaleFileError("the events since the checkpoint were trimmed")
     return found
 
 
-def _is_unchanged(state: Reader, then: FeedPosition, collection: int) -> bool:
-    """Whether a collection is as it was; that takes no events, but one that is still there must not contradict."""
-    tally = state.get(keys.count(then.shard, collection))
-    if tally != then.tally or (tally is not None and not collection_stats.decode(tally).version):
-        return False  # the first rules left no version
-    return then.witness is None or state.get(keys.event(then.shard, then.witness[0])) in (None, then.witness[1])
+def _is_unchanged(state: Reader, position: FeedPosition, collection: int) -> bool:
+    """Whether the collection is unchanged. This needs no events, but a surviving witness must match."""
+    tally = state.get(keys.count(position.shard, collection))
+    if tally != position.tally or (tally is not None and not collection_stats.decode(tally).version):
+        return False  # rules version 1 stored no version
+    return position.witness is None or state.get(keys.event(position.shard, position.witness[0])) in (
+        None,
+        position.witness[1],
+    )
 
 
 async def _keys_in_events(state: Reader, shard: int, collection: int, versions: range, keys_max: int) -> set[bytes]:
-    """Return the keys of a collection in some events; others get their turn in between."""
+    """Return the collection's keys in a range of events, yielding to the event loop between pages."""
     prefix, found = keys.entity_prefix(shard, collection), set[bytes]()
     start, end = keys.event(shard, versions.start), keys.event(shard, versions.stop)
     for _ in range(_EVENTS_MAX // _PAGE_EVENTS):
@@ -116,7 +119,7 @@ async def _keys_in_events(state: Reader, shard: int, collection: int, versions: 
             return found
         start = page[-1][0] + b"\0"
         await asyncio.sleep(0)
-    raise StaleFileError("too much was written since")
+    raise StaleFileError("too many writes since the checkpoint")
 
 
 def _horizon(state: Reader, shard: int) -> int:

@@ -1,9 +1,9 @@
-"""The note beside a file of columns, vectors or words: what a later run has to know to use the file.
+"""The manifest beside a derived file: what a restarted node needs to reuse the file.
 
-    7-3f9a…         the file, synced before it has a note
-    7-3f9a….note    checksum:4, and a `Manifest` as MessagePack; replaced as a whole
+    7-3f9a…         the file, synced before its manifest is written
+    7-3f9a….note    a 4-byte checksum and a `Manifest` as MessagePack; replaced atomically
 
-All of this waits for the disk.
+All functions here block on disk I/O.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ _READ_BYTES: Final = 4 << 20
 
 
 class Manifest(msgspec.Struct, frozen=True):
-    """What a file is of. With the entities that have `changed` it has everything up to the `positions`."""
+    """Describes a file. The file plus the `changed` keys covers every write up to `positions`."""
 
     form: str
-    """Whoever would make the file differently has another one."""
+    """Identifies the format and the software that built the file."""
     collection: int
     names: tuple[str, ...]
     rows: int
@@ -37,7 +37,7 @@ class Manifest(msgspec.Struct, frozen=True):
 
 
 def read(file: Path) -> Manifest | None:
-    """Return the note of a file; None if it has none that is whole."""
+    """Return the manifest of a file; None if it is missing or corrupt."""
     try:
         stored = _manifest_path(file).read_bytes()
         checksum, encoded = stored[:_CHECKSUM_BYTES], stored[_CHECKSUM_BYTES:]
@@ -48,9 +48,9 @@ def read(file: Path) -> Manifest | None:
         return None
 
 
-def write(file: Path, note: Manifest) -> None:
-    """Give a file a note, or another one, so that a power failure leaves either; raises `OSError`."""
-    encoded, partial = msgspec.msgpack.encode(note), file.with_suffix(".partial")
+def write(file: Path, manifest: Manifest) -> None:
+    """Atomically and durably write the manifest of a file; raises `OSError`."""
+    encoded, partial = msgspec.msgpack.encode(manifest), file.with_suffix(".partial")
     try:
         with partial.open("wb") as stream:
             stream.write(zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) + encoded)
@@ -64,25 +64,25 @@ def write(file: Path, note: Manifest) -> None:
 
 
 def remove(file: Path) -> None:
-    """Remove a file and its note; what stays is found by the next start."""
+    """Remove a file and its manifest; the next start cleans up after a failure."""
     for path in (_manifest_path(file), file):
         with suppress(OSError):
             path.unlink()
 
 
 def scan_directory(folder: Path, form: str) -> dict[Path, Manifest]:
-    """Return the files of a form that have notes, the oldest first, and remove all else."""
-    found, made_ns = dict[Path, Manifest](), dict[Path, int]()
-    there = list(folder.glob("*"))
-    for file in there:
-        note = None if file.suffix else read(file)
+    """Return the files with a valid manifest of format `form`, oldest first, and delete everything else."""
+    found, modified_ns = dict[Path, Manifest](), dict[Path, int]()
+    paths = list(folder.glob("*"))
+    for file in paths:
+        manifest = None if file.suffix else read(file)
         with suppress(OSError):
-            if note is not None and note.form == form and (status := file.stat()).st_size == note.size:
-                found[file], made_ns[file] = note, status.st_mtime_ns
-    for left in set(there) - {*found, *map(_manifest_path, found)}:
-        with suppress(OSError):  # it is only in the way
-            left.unlink()
-    return {file: found[file] for file in sorted(found, key=made_ns.__getitem__)}
+            if manifest is not None and manifest.form == form and (status := file.stat()).st_size == manifest.size:
+                found[file], modified_ns[file] = manifest, status.st_mtime_ns
+    for leftover in set(paths) - {*found, *map(_manifest_path, found)}:
+        with suppress(OSError):  # a leftover only wastes space
+            leftover.unlink()
+    return {file: found[file] for file in sorted(found, key=modified_ns.__getitem__)}
 
 
 def checksum_of(file: Path) -> int:
@@ -95,7 +95,7 @@ def checksum_of(file: Path) -> int:
 
 
 def sync(path: Path) -> None:
-    """Have a file or a folder written to the disk; raises `OSError`."""
+    """Fsync a file or directory; raises `OSError`."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fsync(descriptor)

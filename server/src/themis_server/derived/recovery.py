@@ -1,10 +1,10 @@
-"""Files of columns, vectors or words from one run of the node to the next, however the run ends.
+"""Keeps derived files usable across restarts and crashes.
 
-    a file was made       it is synced and gets a note: how far its shards are, and which keys it lacks up to there
-    each minute, a stop   the note is written anew, so a start needs only the latest events, however old the file is
-    a start               writes are watched; then the file is checked, and events tell what was written after the note
+    after a build         the file is synced and gets a manifest: the shards' feed positions, and the keys it lacks
+    each minute, at stop  the manifest is rewritten, so recovery needs only recent events however old the file is
+    at start              writes are tracked; then the checksum is verified, and the change feed gives the missed keys
 
-What is in doubt is removed, and made anew by the next query that wants it.
+A file in doubt is deleted, and rebuilt by the next query that needs it.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
 FORMAT: Final = 2
-"""To be raised when one of these files is laid out differently. Those of another release are not trusted either."""
+"""Increment when the layout of any derived file changes. Files of another release are discarded too."""
 _CHECKPOINT_S: Final = 60.0
 _REPLAY_S: Final = 5.0
 _POLL_S: Final = 0.001
@@ -34,11 +34,11 @@ _log = get_logger(__name__).limited()
 
 
 class DerivedFileRecovery:
-    """Looks after the notes of one folder. Belongs to the event loop."""
+    """Recovers and checkpoints the files of one registry. Event loop only."""
 
     def __init__(
         self,
-        kept: DerivedFileRegistry,
+        registry: DerivedFileRegistry,
         state: Reader,
         installs: Callable[[], Mapping[int, int]],
         *,
@@ -46,42 +46,48 @@ class DerivedFileRecovery:
         replay_s: float = _REPLAY_S,
         renew_s: float = _CHECKPOINT_S,
     ) -> None:
-        """Take up what an earlier run has left; before any query.
+        """Start recovering the files of an earlier run. Must precede the first query.
 
         Args:
-            kept: who hands out the files.
-            state: the state of the node.
-            installs: returns the shards that are here and whole, with how often their states were replaced.
-            made_by: what else than this program decides what is in a file.
-            replay_s: how long the state may take to come as far as it was.
-            renew_s: how often notes are brought up to date.
+            registry: hands the files to queries.
+            state: the node's storage.
+            installs: returns the intact local shards, with how often the state of each was replaced.
+            made_by: identifies other software that determines the contents of a file.
+            replay_s: how long log replay may take to restore the state.
+            renew_s: the interval between checkpoints.
         """
-        self._registry = kept
+        self._registry = registry
         self._state = state
         self._installs = installs
         self._format = f"{FORMAT} {__version__} {made_by}"
         self._checkpoint_s = renew_s
         self._checkpoints: dict[Path, tuple[int, tuple[FeedPosition, ...]]] = {}
-        """Of each file that has a note, its checksum and the positions in it."""
+        """For each file with a manifest, its checksum and checkpointed positions."""
         self._is_closing = False
-        here, left = installs(), list[tuple[Path, Manifest, WriteWatch]]()
-        for path, note in manifest.scan_directory(kept.folder, self._format).items():
-            shards = tuple([(one.shard, here[one.shard]) for one in note.positions if one.shard in here])
-            if len(shards) < len(note.positions):
-                self._discard(path, "a shard is not here any more")
+        local_shards, pending = installs(), list[tuple[Path, Manifest, WriteWatch]]()
+        for path, saved in manifest.scan_directory(registry.folder, self._format).items():
+            shards = tuple(
+                [
+                    (position.shard, local_shards[position.shard])
+                    for position in saved.positions
+                    if position.shard in local_shards
+                ]
+            )
+            if len(shards) < len(saved.positions):
+                self._discard(path, "one of its shards is no longer on this node")
                 continue
-            file = DerivedFile(path, note.collection, shards, note.names, note.rows, note.size)
-            left.append((path, note, kept.begin_recovery(file)))
-        self._task = asyncio.create_task(self._run(left, replay_s), name="query-notes")
+            file = DerivedFile(path, saved.collection, shards, saved.names, saved.rows, saved.size)
+            pending.append((path, saved, registry.begin_recovery(file)))
+        self._task = asyncio.create_task(self._run(pending, replay_s), name="query-notes")
 
     async def close(self) -> None:
-        """Write the notes a last time."""
+        """Write a final checkpoint."""
         self._is_closing = True
         self._registry.close()
         await self._task
 
-    async def _run(self, left: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
-        await self._recover_all(left, replay_s)
+    async def _run(self, pending: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
+        await self._recover_all(pending, replay_s)
         while True:
             is_last = self._is_closing
             self._registry.updated.clear()
@@ -92,36 +98,38 @@ class DerivedFileRecovery:
                 async with asyncio.timeout(self._checkpoint_s):
                     await self._registry.updated.wait()
 
-    # After a start
+    # Recovery
 
-    async def _recover_all(self, left: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
+    async def _recover_all(self, pending: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
         until_s = asyncio.get_running_loop().time() + replay_s
-        while left and not self._is_closing:
-            path, note, watch = left.pop()  # the latest first
+        while pending and not self._is_closing:
+            path, saved, watch = pending.pop()  # newest first
             if not self._registry.has(path):
                 continue
             try:
-                self._registry.finish_recovery(path, await self._missed_keys(path, note, watch, until_s))
-                self._checkpoints[path] = note.checksum, note.positions
+                self._registry.finish_recovery(path, await self._missed_keys(path, saved, watch, until_s))
+                self._checkpoints[path] = saved.checksum, saved.positions
             except (StaleFileError, OSError, EngineError, UnreadableEvent) as why:
                 self._discard(path, str(why))
             except Exception as error:  # queries wait for the outcome
                 _log.error("query.file.failed", path=str(path), exc=error)
-                self._discard(path, "it could not be checked")
-        for path, _, _ in left:
+                self._discard(path, "verifying it failed")
+        for path, _, _ in pending:
             self._registry.abort_recovery(path)
 
-    async def _missed_keys(self, path: Path, note: Manifest, watch: WriteWatch, until_s: float) -> set[bytes]:
-        """Return the keys that were written after a file was made, and before the watch began."""
-        while watch.mark() is None and self._registry.has(path):  # a write that it does not know has yet to be seen
+    async def _missed_keys(self, path: Path, saved: Manifest, watch: WriteWatch, until_s: float) -> set[bytes]:
+        """Return the keys written after a file was built and before its watch started."""
+        while watch.mark() is None and self._registry.has(
+            path
+        ):  # a write that started before the watch is still in progress
             await asyncio.sleep(_POLL_S)
-        found = set(note.changed)
-        for then in note.positions:
-            found |= await keys_written_since(self._state, then, note.collection, KEYS_MAX - len(found), until_s)
+        found = set(saved.changed)
+        for position in saved.positions:
+            found |= await keys_written_since(self._state, position, saved.collection, KEYS_MAX - len(found), until_s)
         if len(found) > KEYS_MAX:
-            raise StaleFileError("too much was written since")
-        if await asyncio.to_thread(manifest.checksum_of, path) != note.checksum:
-            raise StaleFileError("it is damaged")
+            raise StaleFileError("too many writes since the checkpoint")
+        if await asyncio.to_thread(manifest.checksum_of, path) != saved.checksum:
+            raise StaleFileError("its checksum does not match")
         return found
 
     def _discard(self, path: Path, why: str) -> None:
@@ -129,7 +137,7 @@ class DerivedFileRecovery:
         self._registry.abort_recovery(path)
         manifest.remove(path)
 
-    # While the node runs
+    # Checkpoints
 
     async def _checkpoint_all(self) -> None:
         files = self._registry.files()
@@ -139,29 +147,30 @@ class DerivedFileRecovery:
         for file in files:
             try:
                 await self._checkpoint(file)
-            except (OSError, EngineError) as error:  # the note before, if there is one, still holds
+            except (OSError, EngineError) as error:  # an earlier manifest is still valid
                 if self._registry.has(file.path):
                     _log.warning("query.note.failed", path=str(file.path), why=str(error))
             await asyncio.sleep(0)
 
     async def _checkpoint(self, file: DerivedFile) -> None:
-        checksum, noted = self._checkpoints.get(file.path) or (await asyncio.to_thread(_seal, file.path), ())
-        self._checkpoints[file.path] = checksum, noted
-        # In this order: a key is in the watch before its write can be seen, and a snapshot is told before it is there.
+        checksum, checkpointed = self._checkpoints.get(file.path) or (await asyncio.to_thread(_seal, file.path), ())
+        self._checkpoints[file.path] = checksum, checkpointed
+        # The order matters: the watch gets a key before its write is visible, and installs are counted before they
+        # apply.
         found = [current_position(self._state, shard, file.collection) for shard, _ in file.shards]
-        positions = tuple([one for one in found if one is not None])
-        if len(positions) < len(found) or positions == noted:
+        positions = tuple([position for position in found if position is not None])
+        if len(positions) < len(found) or positions == checkpointed:
             return
         changed = self._registry.changed_keys(file.path)
         if changed is not None and self._installs().items() >= set(file.shards):
-            note = Manifest(
+            saved = Manifest(
                 self._format, file.collection, file.names, file.rows, file.size, checksum, positions, frozenset(changed)
             )
-            await asyncio.to_thread(manifest.write, file.path, note)
+            await asyncio.to_thread(manifest.write, file.path, saved)
             self._checkpoints[file.path] = checksum, positions
 
 
 def _seal(path: Path) -> int:
-    """Have a file written to the disk; return its checksum."""
+    """Fsync a file and return its checksum."""
     manifest.sync(path)
     return manifest.checksum_of(path)

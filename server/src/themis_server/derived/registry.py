@@ -1,10 +1,10 @@
-"""Which columns there are of collections that are scanned again and again, and what was written since they were made.
+"""Tracks a node's derived files of one kind, and the keys written since each was built.
 
-    a long scan of some attributes    it is noted, and writes to the collection are watched from then on
-    the next one of the same          the worker makes a file of columns, and answers from it
-    from then on                      a worker reads the file, and anew what was written since
+    a long scan of some attributes    is recorded, and writes to the collection are tracked from then on
+    the next such scan                the worker builds a file and reads from it
+    later scans                       a worker reads the file, and the changed keys from storage
 
-Files of an earlier run are handed in by `lasting`.
+`recovery` adds the files of an earlier run.
 """
 
 from __future__ import annotations
@@ -26,33 +26,34 @@ from themis_server.worker.messages import NOT_WRITTEN, DerivedFileInfo
 _NAMES_MAX: Final = 32
 _COLLECTIONS_MAX: Final = 64
 _CHANGED_SHARE: Final = 100
-"""When one of so many rows has changed, a file is made anew."""
+"""A file is rebuilt when more than one in this many rows has changed."""
 _CHANGED_MIN: Final = 1000
 _log = get_logger(__name__).limited()
 
 ShardInstalls = tuple[tuple[int, int], ...]
-"""Numbers of shards, with how often their states were replaced."""
+"""Shard numbers, each with how often its state was replaced."""
 FileKey = tuple[int, tuple[int, ...], tuple[str, ...]]
-"""A collection, the shards that a query reads of it (in a cluster those are all, or what one node leads), and what the
-file is for, if each has one of its own."""
+"""The collection, the shards that a query reads (all, or those that one node leads), and the attribute if each has a
+file of its own.
+"""
 WatchMarks = Mapping[FileKey, tuple[WriteWatch, int]]
-"""To their watches, and marks of those."""
+"""The watch of each file, and its position when a query took its snapshot."""
 
 
 class WatchableEngine(Protocol):
-    """A store that tells of writes (see `storage.rocks.RocksEngine`)."""
+    """A storage engine that reports writes (`storage.rocks.RocksEngine`)."""
 
     def watch(self, watch: WriteWatch) -> None:
-        """Tell a watch of every write from now on."""
+        """Report every later write to a watch."""
         ...
 
     def unwatch(self, watch: WriteWatch) -> None:
-        """Tell it no more."""
+        """Stop reporting to a watch."""
         ...
 
 
 class DerivedFile(NamedTuple):
-    """A file that is whole, and what it is of."""
+    """A completely built file."""
 
     path: Path
     collection: int
@@ -64,227 +65,235 @@ class DerivedFile(NamedTuple):
 
 @dataclass
 class _Entry:
-    """What is known of a collection."""
+    """The state of one `FileKey`."""
 
     shards: ShardInstalls
     watch: WriteWatch
     requested: LruCache[str, None] = field(default_factory=lambda: LruCache(_NAMES_MAX))
-    """The attributes that were asked for, the latest last."""
+    """The attributes that queries have requested, most recent last."""
     path: Path | None = None
-    """The file, which has the columns `has`, and everything that was written before `mark` but `earlier`."""
+    """The file. It has `attributes`, and every write before `mark` except `recovered_keys`."""
     attributes: frozenset[str] = frozenset()
     mark: int = 0
     recovered_keys: Set[bytes] = frozenset()
-    """Keys that were written after the file was made, and before the watch began."""
+    """Keys written after the file was built and before the watch started."""
     recovery: asyncio.Event | None = None
-    """Is there as long as a file of an earlier run must not be used."""
+    """Present while a file of an earlier run is being verified and must not be used."""
     rows: int = 0
     size: int = 0
     building: Path | None = None
-    """The file that a worker is making."""
+    """The file that a worker is building."""
     is_unsuitable: bool = False
-    """Whether columns would be no gain."""
+    """Whether a build found that a file would not help."""
 
     def changed_keys(self) -> set[bytes]:
-        """Return the keys that were written since the file was made."""
+        """Return the keys written since the file was built."""
         found = self.watch.since(self.mark)
         found.update(self.recovered_keys)
         return found
 
 
 class DerivedFileRegistry:
-    """The columns of this node. Belongs to the event loop."""
+    """Decides which file a query reads or builds, and evicts the least recently used. Event loop only."""
 
-    def __init__(self, state: WatchableEngine, folder: Path, bytes_max: int, *, are_apart: bool = False) -> None:
-        """Begin without any; `bytes_max` is for all files together. `are_apart`: no file has several attributes."""
-        self._file_per_attribute = are_apart
+    def __init__(
+        self, state: WatchableEngine, folder: Path, bytes_max: int, *, file_per_attribute: bool = False
+    ) -> None:
+        """`bytes_max` limits the total size of the files. With `file_per_attribute`, attributes never share a file."""
+        self._file_per_attribute = file_per_attribute
         self._state = state
         self.folder = folder
         self._bytes_max = bytes_max
         self._entries = LruCache[FileKey, _Entry](_COLLECTIONS_MAX, on_evict=lambda _, entry: self._release(entry))
         self._is_closing = False
         self.updated = asyncio.Event()
-        """Set when a file was made, and when the node stops."""
+        """Set when a file has been built, and at shutdown."""
 
     def marks(self) -> WatchMarks:
-        """Return where the watches are: for a query that is about to look at the data."""
-        watches = {place: known.watch for place, known in self._entries.items()}
-        return {place: (watch, mark) for place, watch in watches.items() if (mark := watch.mark()) is not None}
+        """Return the current position of every watch. A query calls this before it takes its snapshot."""
+        watches = {key: entry.watch for key, entry in self._entries.items()}
+        return {key: (watch, mark) for key, watch in watches.items() if (mark := watch.mark()) is not None}
 
     def record_scan(self, collection: int, names: Iterable[str], shards: ShardInstalls) -> None:
-        """Take note of a long scan of some attributes."""
+        """Record a long scan of some attributes."""
         if not self._bytes_max:
             return
-        place = self._key(collection, names, shards)
-        self._request(self._get_valid(place, shards) or self._add(place, shards), names)
+        key = self._key(collection, names, shards)
+        self._request(self._get_valid(key, shards) or self._add(key, shards), names)
 
     async def wait_for_recovery(self, collection: int, names: Iterable[str], shards: ShardInstalls) -> None:
-        """Wait until it is known whether a file of an earlier run can be used: that is sooner than to make one."""
-        known = self._entries.peek(self._key(collection, names, shards))
-        if known is not None and known.recovery is not None:
-            await known.recovery.wait()
+        """Wait until a file of an earlier run is verified or discarded, which is faster than a rebuild."""
+        entry = self._entries.peek(self._key(collection, names, shards))
+        if entry is not None and entry.recovery is not None:
+            await entry.recovery.wait()
 
     def find(
         self, collection: int, names: Iterable[str], shards: ShardInstalls, marks: WatchMarks
     ) -> DerivedFileInfo | None:
-        """Return a file with some columns, and what was written since; or one to be made; None: scan the collection.
+        """Return a file with the keys written since, or a file to build; None: scan the collection.
 
         Args:
-            collection: its number.
+            collection: the id of the collection.
             names: the attributes.
-            shards: what the query reads.
-            marks: those from before it looked at the data.
+            shards: the shards that the query reads.
+            marks: the result of `marks` before the query's snapshot.
         """
-        place = self._key(collection, names, shards)
-        known = self._get_valid(place, shards)
-        watch, mark = marks.get(place, (None, 0))
-        if known is None or known.is_unsuitable or known.recovery is not None or watch is not known.watch:
+        key = self._key(collection, names, shards)
+        entry = self._get_valid(key, shards)
+        watch, mark = marks.get(key, (None, 0))
+        if entry is None or entry.is_unsuitable or entry.recovery is not None or watch is not entry.watch:
             return None
-        was_wanted = all([name in known.requested for name in names])
-        self._request(known, names)
-        self._entries.get(place)  # marks it as recently used
-        changed = known.changed_keys()
-        is_old = len(changed) > max(known.rows // _CHANGED_SHARE, _CHANGED_MIN)
-        if known.path is not None and known.attributes.issuperset(names) and (not is_old or known.building is not None):
-            return DerivedFileInfo(str(known.path), changed=list(changed))
-        if known.building is not None or not was_wanted or mark < known.mark:  # what is before that mark is forgotten
+        was_requested = all([name in entry.requested for name in names])
+        self._request(entry, names)
+        self._entries.get(key)  # marks it as recently used
+        changed = entry.changed_keys()
+        is_stale = len(changed) > max(entry.rows // _CHANGED_SHARE, _CHANGED_MIN)
+        if (
+            entry.path is not None
+            and entry.attributes.issuperset(names)
+            and (not is_stale or entry.building is not None)
+        ):
+            return DerivedFileInfo(str(entry.path), changed=list(changed))
+        if (
+            entry.building is not None or not was_requested or mark < entry.mark
+        ):  # the watch has dropped the keys before its mark
             return None
         try:
             self.folder.mkdir(parents=True, exist_ok=True)
         except OSError as error:  # as on a full disk: the collection is scanned
             _log.warning("query.files.unavailable", why=str(error))
             return None
-        known.building = self.folder / f"{collection}-{secrets.token_hex(8)}"
-        makes = tuple(known.requested)
-        if known.path is None or not known.attributes.issuperset(makes):
-            return DerivedFileInfo(str(known.building), build_attributes=makes)
-        return DerivedFileInfo(str(known.building), list(changed), makes, str(known.path))
+        entry.building = self.folder / f"{collection}-{secrets.token_hex(8)}"
+        attributes = tuple(entry.requested)
+        if entry.path is None or not entry.attributes.issuperset(attributes):
+            return DerivedFileInfo(str(entry.building), build_attributes=attributes)
+        return DerivedFileInfo(str(entry.building), list(changed), attributes, str(entry.path))
 
     def finish_build(self, path: str, names: Iterable[str], marks: WatchMarks, rows: int, size: int) -> None:
-        """Take a file that was made from what a query looked at; with no size there is none, as it would be no gain."""
-        place, known = self._find_build(path)
-        if known is None:
+        """Register a file built from a query's snapshot; size 0 means that a file would not help."""
+        key, entry = self._find_build(path)
+        if entry is None:
             Path(path).unlink(missing_ok=True)
             return
         if size == NOT_WRITTEN:  # frees the space of the partial file; a later query tries again
-            self._remove(place)
+            self._remove(key)
             return
         if not size:
-            self._state.unwatch(known.watch)
-            known.is_unsuitable, known.building = True, None
+            self._state.unwatch(entry.watch)
+            entry.is_unsuitable, entry.building = True, None
             return
-        if known.path is not None:
-            manifest.remove(known.path)
-        known.path, known.building, known.recovered_keys = known.building, None, frozenset()
-        known.attributes, known.mark, known.rows, known.size = frozenset(names), marks[place][1], rows, size
-        known.watch.trim(known.mark)
+        if entry.path is not None:
+            manifest.remove(entry.path)
+        entry.path, entry.building, entry.recovered_keys = entry.building, None, frozenset()
+        entry.attributes, entry.mark, entry.rows, entry.size = frozenset(names), marks[key][1], rows, size
+        entry.watch.trim(entry.mark)
         self._enforce_size_limit()
         self.updated.set()
 
     def postpone_build(self, path: str) -> None:
-        """Take note that a file is not made now."""
-        _, known = self._find_build(path)
-        if known is not None:
-            known.building = None
+        """Cancel a build that has not started; a later query may do it."""
+        _, entry = self._find_build(path)
+        if entry is not None:
+            entry.building = None
 
     def abort_build(self, path: str) -> None:
-        """Take note that whoever was to make a file has ended."""
-        place, known = self._find_build(path)
-        if known is not None and not self._is_closing:  # then the old file is for the next run
-            self._remove(place)
+        """Clean up after a query that ended during a build."""
+        key, entry = self._find_build(path)
+        if entry is not None and not self._is_closing:  # at shutdown the old file stays for the next run
+            self._remove(key)
 
-    # From one run to the next
+    # Recovery
 
     def begin_recovery(self, file: DerivedFile) -> WriteWatch:
-        """Watch writes for a file of an earlier run; it is not handed out before it has `caught_up`."""
-        place = self._key(file.collection, file.names, file.shards)
-        if place in self._entries:
-            self._remove(place)
-        known = self._add(place, file.shards)
-        known.path, known.attributes, known.rows, known.size = file.path, frozenset(file.names), file.rows, file.size
-        known.recovery = asyncio.Event()
-        self._request(known, file.names)
+        """Track writes for a file of an earlier run. Queries do not get it before `finish_recovery`."""
+        key = self._key(file.collection, file.names, file.shards)
+        if key in self._entries:
+            self._remove(key)
+        entry = self._add(key, file.shards)
+        entry.path, entry.attributes, entry.rows, entry.size = file.path, frozenset(file.names), file.rows, file.size
+        entry.recovery = asyncio.Event()
+        self._request(entry, file.names)
         self._enforce_size_limit()
-        return known.watch
+        return entry.watch
 
-    def finish_recovery(self, path: Path, earlier: Set[bytes]) -> None:
-        """Hand out such a file from now on: it lacks these keys, and those that were watched."""
-        for known in self._entries.values():
-            if known.path == path and known.recovery is not None:
-                known.recovery.set()
-                known.recovered_keys, known.recovery = earlier, None
+    def finish_recovery(self, path: Path, missed_keys: Set[bytes]) -> None:
+        """Make a recovered file available; `missed_keys` were written before its watch started."""
+        for entry in self._entries.values():
+            if entry.path == path and entry.recovery is not None:
+                entry.recovery.set()
+                entry.recovered_keys, entry.recovery = missed_keys, None
 
     def abort_recovery(self, path: Path) -> None:
-        """Do without such a file. The watch stays, so a query that has waited can make another."""
+        """Drop a file that could not be recovered. The watch stays, so that a waiting query can build a new one."""
         self.finish_recovery(path, frozenset())
-        for known in self._entries.values():
-            if known.path == path:
-                known.path, known.attributes, known.rows, known.size = None, frozenset(), 0, 0
+        for entry in self._entries.values():
+            if entry.path == path:
+                entry.path, entry.attributes, entry.rows, entry.size = None, frozenset(), 0, 0
 
     def has(self, path: Path) -> bool:
-        """Whether a file is still kept."""
-        return any(known.path == path for known in self._entries.values())
+        """Whether a file is still registered."""
+        return any(entry.path == path for entry in self._entries.values())
 
     def files(self) -> list[DerivedFile]:
-        """Return the files that are in use, and remove those that never will be again, as of dropped collections."""
-        for place, known in list(self._entries.items()):
-            self._get_valid(place, known.shards)
+        """Return the files in use, after deleting obsolete ones such as those of dropped collections."""
+        for key, entry in list(self._entries.items()):
+            self._get_valid(key, entry.shards)
         return [
-            DerivedFile(known.path, place[0], known.shards, tuple(sorted(known.attributes)), known.rows, known.size)
-            for place, known in self._entries.items()
-            if known.path is not None
+            DerivedFile(entry.path, key[0], entry.shards, tuple(sorted(entry.attributes)), entry.rows, entry.size)
+            for key, entry in self._entries.items()
+            if entry.path is not None
         ]
 
     def changed_keys(self, path: Path) -> set[bytes] | None:
-        """Return the keys that were written since a file was made; None if they are not known."""
-        for known in self._entries.values():
-            if known.path == path and known.recovery is None and not known.is_unsuitable:
-                found = known.changed_keys()
-                return None if known.watch.is_lost else found
+        """Return the keys written since a file was built; None if they are unknown."""
+        for entry in self._entries.values():
+            if entry.path == path and entry.recovery is None and not entry.is_unsuitable:
+                found = entry.changed_keys()
+                return None if entry.watch.is_lost else found
         return None
 
     def close(self) -> None:
-        """Take note that the node stops."""
+        """Signal that the node is shutting down."""
         self._is_closing = True
         self.updated.set()
 
-    def _add(self, place: FileKey, shards: ShardInstalls) -> _Entry:
-        known = _Entry(shards, WriteWatch([keys.entity_prefix(shard, place[0]) for shard, _ in shards]))
-        self._state.watch(known.watch)
-        self._entries.put(place, known)
-        return known
+    def _add(self, key: FileKey, shards: ShardInstalls) -> _Entry:
+        entry = _Entry(shards, WriteWatch([keys.entity_prefix(shard, key[0]) for shard, _ in shards]))
+        self._state.watch(entry.watch)
+        self._entries.put(key, entry)
+        return entry
 
     def _enforce_size_limit(self) -> None:
-        while self._entries and sum([one.size for one in self._entries.values()]) > self._bytes_max:
+        while self._entries and sum([entry.size for entry in self._entries.values()]) > self._bytes_max:
             self._remove(next(iter(self._entries)))
 
     def _find_build(self, path: str) -> tuple[FileKey, _Entry | None]:
-        for place, known in self._entries.items():
-            if known.building == Path(path):
-                return place, known
+        for key, entry in self._entries.items():
+            if entry.building == Path(path):
+                return key, entry
         return (0, (), ()), None
 
-    def _get_valid(self, place: FileKey, shards: ShardInstalls) -> _Entry | None:
-        known = self._entries.peek(place)
-        if known is not None and (known.watch.is_lost or known.shards != shards):
-            self._remove(place)
+    def _get_valid(self, key: FileKey, shards: ShardInstalls) -> _Entry | None:
+        entry = self._entries.peek(key)
+        if entry is not None and (entry.watch.is_lost or entry.shards != shards):
+            self._remove(key)
             return None
-        return known
+        return entry
 
-    def _request(self, known: _Entry, names: Iterable[str]) -> None:
+    def _request(self, entry: _Entry, names: Iterable[str]) -> None:
         for name in names:
-            known.requested.put(name, None)
+            entry.requested.put(name, None)
 
-    def _remove(self, place: FileKey) -> None:
-        known = self._entries.pop(place)
-        if known is not None:
-            self._release(known)
+    def _remove(self, key: FileKey) -> None:
+        entry = self._entries.pop(key)
+        if entry is not None:
+            self._release(entry)
 
-    def _release(self, known: _Entry) -> None:
-        self._state.unwatch(known.watch)
-        if known.recovery is not None:
-            known.recovery.set()
-        for path in (known.path, known.building):
+    def _release(self, entry: _Entry) -> None:
+        self._state.unwatch(entry.watch)
+        if entry.recovery is not None:
+            entry.recovery.set()
+        for path in (entry.path, entry.building):
             if path is not None:
                 manifest.remove(path)
 

@@ -273,7 +273,9 @@ def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, askin
         parts.cache,
         DerivedFileRegistry(parts.state, kept / "columns", query.columns_bytes_max),
         {
-            "vectors": DerivedFileRegistry(parts.state, kept / "vectors", query.vectors_bytes_max, are_apart=True),
+            "vectors": DerivedFileRegistry(
+                parts.state, kept / "vectors", query.vectors_bytes_max, file_per_attribute=True
+            ),
             "words": DerivedFileRegistry(parts.state, kept / "words", query.words_bytes_max),
         },
         asking,

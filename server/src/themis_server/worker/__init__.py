@@ -1,19 +1,23 @@
-"""Where queries run: processes of their own, kept for the next query when one has ended.
+"""Query workers: separate processes that run one query at a time and are reused for the next.
 
-Its one job: carry out a query where nobody else is disturbed by it, and end it whatever it does. Invariants: a worker
-runs one query at a time and dies with its nursery, which dies with its node; nothing is left of a query in a worker
-that is used again. Must not know: HTTP, shards, who may ask what.
+A query in a worker cannot block the node's event loop, and can always be stopped by killing the process. Invariants: a
+worker dies with its fork server, which dies with its node; a reused worker holds no state of an earlier query. Must
+not know: HTTP, replication, authorization.
 
-    node ──(control: fork, end)──> nursery ──fork──> worker, worker, ...
-      └──────────(a socket for each worker: questions, rows, what the query asks of the data)──────┘
+    node ──(control socket: fork, kill)──> fork server ──fork──> worker, worker, ...
+      └──────────(one socket per worker: commands, rows, data requests)──────┘
 
-    pool, connection    the node's side: workers at hand, each a connection (asyncio)
-    nursery             forks workers in half a millisecond: it has one thread, and everything imported
-    process             a worker: one question after the other, plain blocking code
-    files               shards of the node, read from RocksDB's files beside it
-    batches             rows become JSON, in answers of bounded size
-    saying, language    what is said beside rows, and of the language
-    store               what a query reads and writes: from files, or asked of the node, a page ahead
-    memory              what a query may take of it, and takes
-    messages, channel   what passes between them, and how
+    pool, connection      the node's side (asyncio): idle workers, and the connection to each
+    fork_server           forks a worker in half a millisecond: single-threaded, with everything imported
+    process               the worker's main loop, in blocking code
+    messages, channel     the protocol, and the worker's end of the socket
+    store                 reads and writes of a query: from a snapshot, or through the node with prefetching
+    snapshot              the node's shards, read directly from its RocksDB files
+    secondary_indexes     index scans in a snapshot; `index_verification` checks an index against the documents
+    columns, fulltext     column and full-text files, merged with the writes since they were built
+    vectors               the same for vector files; `neighbor_search` is the k-nearest-neighbor search
+    open_files            keeps those files mapped between queries
+    batches, api_models   rows as JSON batches of bounded size; statistics, warnings and plans as API models
+    language              the AQL reference for editors
+    memory, backoff       memory limits and accounting; delays after write conflicts
 """

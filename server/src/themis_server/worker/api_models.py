@@ -1,4 +1,4 @@
-"""What is said beside the rows of a query, in the words of the API: figures, warnings, plans."""
+"""Converts the statistics, warnings and plan of a query to the models of the HTTP API."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from themis_server.query.explain import ExplainedStep
 _DECIMALS: Final = 6
 
 
-def query_extra(answer: QueryExecution, worked_s: float, memory_bytes_max: int) -> models.QueryExtra:
-    """Return what is to be said of a query so far."""
-    stats = answer.stats
+def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max: int) -> models.QueryExtra:
+    """Return the `extra` member of a response, for the execution so far."""
+    stats = execution.stats
     return models.QueryExtra(
-        warnings=_warnings(answer.run.warnings),
+        warnings=_warnings(execution.run.warnings),
         stats=models.QueryStats(
             writes_executed=stats.writes_executed,
             writes_ignored=stats.writes_ignored,
             documents_scanned=stats.documents_scanned,
             documents_looked_up=stats.documents_looked_up,
             full_count=stats.full_count,
-            execution_time_s=round(worked_s, _DECIMALS),
+            execution_time_s=round(execution_s, _DECIMALS),
             memory_bytes_max=memory_bytes_max,
         ),
-        plan=None if answer.explain is None else query_plan(answer.explain()),
+        plan=None if execution.explain is None else query_plan(execution.explain()),
     )
 
 
 def query_plan(explanation: Explanation) -> models.QueryPlan:
-    """Return how a query is carried out."""
+    """Return the API model of an explained plan."""
     used = {name: "write" for name in explanation.written} | {
         name: "read" for name in explanation.read if name not in explanation.written
     }

@@ -1,4 +1,4 @@
-"""Rows become JSON, in answers that have neither too many of them nor too many bytes."""
+"""Encodes result rows as JSON, in batches limited by row count and size."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ encode_row: Final = msgspec.json.Encoder(decimal_format="number").encode
 
 
 class Batch(NamedTuple):
-    """Rows as JSON, separated by commas, and whether there are more; None if that is still to be found out."""
+    """Comma-separated JSON rows. `more` is None while it is unknown whether more rows follow."""
 
     json: bytes
     rows: int
@@ -20,33 +20,33 @@ class Batch(NamedTuple):
 
 
 class Batcher:
-    """Takes rows of a query as they are wanted."""
+    """Pulls rows from a query on demand."""
 
     def __init__(self, rows: Iterator[Any], bytes_max: int) -> None:
-        """Prepare; an answer ends with the row that brings it to `bytes_max`."""
+        """A batch ends with the row that takes it to `bytes_max`."""
         self._rows = rows
         self._bytes_max = bytes_max
         self._ready: deque[bytes] = deque()
 
     def materialize(self) -> int:
-        """Compute all rows now, to be answered later; return how many there are."""
+        """Compute and buffer all rows; return their number."""
         self._ready.extend(map(encode_row, self._rows))
         return len(self._ready)
 
     def next(self, rows_max: int) -> Batch:
-        """Return the next rows."""
-        taken: list[bytes] = []
+        """Return the next batch."""
+        rows: list[bytes] = []
         size = 0
-        while len(taken) < rows_max and size < self._bytes_max:
+        while len(rows) < rows_max and size < self._bytes_max:
             row = self._row()
             if row is None:
-                return Batch(b",".join(taken), len(taken), False)
-            taken.append(row)
+                return Batch(b",".join(rows), len(rows), False)
+            rows.append(row)
             size += len(row)
-        return Batch(b",".join(taken), len(taken), True if self._ready else None)
+        return Batch(b",".join(rows), len(rows), True if self._ready else None)
 
     def has_more(self) -> bool:
-        """Compute another row, to tell whether there is one."""
+        """Compute one row ahead, and return whether there was one."""
         row = self._row()
         if row is not None:
             self._ready.appendleft(row)

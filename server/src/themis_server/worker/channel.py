@@ -1,4 +1,4 @@
-"""Messages over a blocking socket: the worker's end of what connects it with its node."""
+"""The worker's end of the socket to its node: length-prefixed messages, with blocking I/O."""
 
 from __future__ import annotations
 
@@ -24,17 +24,17 @@ _RECV_BYTES: Final = 256 << 10
 
 
 class RequestError(Exception):
-    """The node has refused what the query asked for; ends the query."""
+    """The node rejected a data request; this ends the query."""
 
-    def __init__(self, refused: ErrorReply) -> None:
-        super().__init__(refused.code)
-        self.code = refused.code
-        self.detail = refused.detail
-        self.fields = refused.fields
+    def __init__(self, reply: ErrorReply) -> None:
+        super().__init__(reply.code)
+        self.code = reply.code
+        self.detail = reply.detail
+        self.fields = reply.fields
 
 
 class Channel:
-    """Sends and receives. When the node is gone, the process ends here, whatever it was doing."""
+    """Sends and receives messages. Exits the process when the node is gone."""
 
     def __init__(self, sock: socket.socket) -> None:
         self._socket = sock
@@ -52,7 +52,7 @@ class Channel:
             _exit()
 
     def next_command(self) -> Command:
-        """Wait for what the node wants next."""
+        """Wait for the node's next command."""
         while not self._commands:
             self._receive()
         return self._commands.popleft()
@@ -60,31 +60,31 @@ class Channel:
     # Requests
 
     def next_number(self) -> int:
-        """Return a number for a request."""
+        """Return a new request number."""
         return next(self._numbers)
 
     def request(self, request: Request) -> int:
-        """Send a request; `answer` waits for what comes of it, and `forget` does not."""
+        """Send a request and return its number, for `wait_reply` or `discard_reply`."""
         self._awaited.add(request.number)
         self.send(request)
         return request.number
 
     def notify(self, request: Request) -> None:
-        """Send a request of which nothing has to come."""
+        """Send a request and ignore its reply."""
         self.discard_reply(self.request(request))
 
     def wait_reply(self, number: int) -> Any:
-        """Wait for the answer to a request, and return it encoded; raises `RequestError`."""
+        """Wait for the reply to a request and return it still encoded; raises `RequestError`."""
         while number not in self._replies:
             self._receive()
         self._awaited.discard(number)
-        answer = self._replies.pop(number)
-        if isinstance(answer, ErrorReply):
-            raise RequestError(answer)
-        return answer.value
+        reply = self._replies.pop(number)
+        if isinstance(reply, ErrorReply):
+            raise RequestError(reply)
+        return reply.value
 
     def discard_reply(self, number: int) -> None:
-        """Drop the answer to a request, here or to come."""
+        """Drop the reply to a request, whether or not it has arrived."""
         self._awaited.discard(number)
         self._replies.pop(number, None)
 
@@ -104,17 +104,17 @@ class Channel:
         del self._received[:end]
         return body
 
-    def _fill(self, wanted: int) -> None:
+    def _fill(self, size: int) -> None:
         received = self._received
-        while len(received) < wanted:
+        while len(received) < size:
             try:
-                piece = self._socket.recv(max(_RECV_BYTES, wanted - len(received)))
+                chunk = self._socket.recv(max(_RECV_BYTES, size - len(received)))
             except OSError:
                 _exit()
-            if not piece:
+            if not chunk:
                 _exit()
-            received += piece
+            received += chunk
 
 
 def _exit() -> NoReturn:
-    os._exit(0)  # nobody is left who could be told, and nothing here has to be closed
+    os._exit(0)  # there is no node to report to, and nothing needs closing

@@ -1,6 +1,7 @@
-"""Columns in memory as a query reads them: rows that were written since are read anew, in their places.
+"""Columnar scans: a column file, merged in scan order with the rows written since it was built.
 
-which columns are there? ---> none; a file, with the keys that were written since; or a file to be made
+The node's `derived.registry` replies to `FindColumns` with no file, a file and the keys changed since, or a file to
+build.
 """
 
 from __future__ import annotations
@@ -42,11 +43,11 @@ from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import Snapshot
 
 _BATCH_ROWS: Final = 65_536
-"""So many rows are looked at together."""
+"""Rows per vectorized batch."""
 _LONG_SCAN_ROWS: Final = 10_000
 _VALUES_MAX: Final = 1_000_000
 _TESTED_VALUES_MAX: Final = 10_000
-"""A condition is not tried on more values than these, only to leave out some entities."""
+"""A pre-filter is not evaluated on an attribute with more distinct values than this."""
 
 T = TypeVar("T")
 
@@ -54,23 +55,23 @@ _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class PreFilterSpec(NamedTuple):
-    """Which vectors of a file are of entities that may pass tests of their attributes: see `Sieve`."""
+    """The arguments of a `PreFilter`: which vectors of a file belong to entities that may satisfy the predicates."""
 
     tests: Sequence[tuple[npt.NDArray[np.uint16], bytes]] = ()
     untested: Sequence[int] = ()
 
 
 class ColumnProvider:
-    """Finds columns for one query, as of what it looks at."""
+    """Finds or builds the column files of one query, as of its snapshot."""
 
     def __init__(self, files: OpenFiles[ColumnFile], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
         self._channel = channel
         self._limit = limit
 
-    def find(self, collection: int, names: Sequence[str], view: Snapshot) -> MergedColumns | None:
-        """Return columns with some attributes, made now if it is time; None if there are none."""
-        if collection not in view.columns:
+    def find(self, collection: int, names: Sequence[str], snapshot: Snapshot) -> MergedColumns | None:
+        """Return columns for some attributes, building the file if the node asks for that; None if there is no file."""
+        if collection not in snapshot.columns:
             return None
         channel, wanted = self._channel, tuple(names)
         found = _file_info.decode(
@@ -79,39 +80,39 @@ class ColumnProvider:
         if found is None:
             return None
         try:
-            with self._limit.lifted():  # they stay for later queries
-                if found.build_attributes and not self._build(found, collection, view):
+            with self._limit.lifted():  # the file outlives this query
+                if found.build_attributes and not self._build(found, collection, snapshot):
                     return None
                 columns = self._files.open(found.path)
         except OSError as error:
             if found.build_attributes:
-                channel.send(LogWarning(f"columns cannot be kept: {error}"))
-            return None  # or another file has taken its place since
+                channel.send(LogWarning(f"cannot write the column file: {error}"))
+            return None  # or a newer file has replaced it
         changed = () if found.build_attributes else found.changed
-        return MergedColumns(columns, wanted, changed, collection, view, self._limit)
+        return MergedColumns(columns, wanted, changed, collection, snapshot, self._limit)
 
     def prefilter(
-        self, collection: int, tests: Sequence[tuple[str, Predicate]], view: Snapshot, entities: VectorFile
+        self, collection: int, predicates: Sequence[tuple[str, Predicate]], snapshot: Snapshot, entities: VectorFile
     ) -> PreFilterSpec | None:
-        """Return what knows which entities of a collection may pass tests of attributes; None if nobody does yet."""
-        names = tuple(dict.fromkeys([name for name, _ in tests]))
-        columns = self.find(collection, names, view)
+        """Return a pre-filter for a vector search; None if there is no column file yet."""
+        names = tuple(dict.fromkeys([name for name, _ in predicates]))
+        columns = self.find(collection, names, snapshot)
         if columns is None:
             self.report_scan(collection, names, len(entities.uuids))
-        return None if columns is None else columns.prefilter(tests, entities)
+        return None if columns is None else columns.prefilter(predicates, entities)
 
-    def _build(self, wanted: DerivedFileInfo, collection: int, view: Snapshot) -> bool:
+    def _build(self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot) -> bool:
         channel = self._channel
         old = self._files.open(wanted.base_path) if wanted.base_path else None
         builder, size = ColumnFileBuilder(wanted.build_attributes, _VALUES_MAX, old), 0
         try:
             if old is None:
-                for shard in sorted(view.shards):
-                    builder.add_shard(shard, view.scan(collection, shard))
+                for shard in sorted(snapshot.shards):
+                    builder.add_shard(shard, snapshot.scan(collection, shard))
             else:
-                MergedColumns(old, wanted.build_attributes, wanted.changed, collection, view, self._limit).merge_into(
-                    builder
-                )
+                MergedColumns(
+                    old, wanted.build_attributes, wanted.changed, collection, snapshot, self._limit
+                ).merge_into(builder)
             size = builder.write(Path(wanted.path))
         except CardinalityExceeded:
             pass
@@ -125,25 +126,25 @@ class ColumnProvider:
         return size > 0
 
     def report_scan(self, collection: int, names: Sequence[str], rows: int) -> None:
-        """Take note of a scan: if it was long, there may be columns for the next one."""
+        """Report a long scan to the node, so that the next one builds a column file."""
         if rows >= _LONG_SCAN_ROWS:
             self._channel.notify(ReportScan(self._channel.next_number(), collection, tuple(names)))
 
 
 class _Delta(NamedTuple):
-    """What was written to a shard since its columns were made."""
+    """The writes to one shard since the column file was built."""
 
     replaced: IntArray
-    """Rows that do not hold any more."""
+    """Rows of the file that were updated or deleted."""
     orders: IntArray
-    """Where the entities stand that are there now: 2 * row + 1 in the place of a row, 2 * row before it."""
+    """The sort position of each current entity: 2 * row + 1 if it replaces a row, 2 * row if it precedes it."""
     uuids: BytesArray
     read: list[tuple[Any, ...]]
-    """Their attributes."""
+    """The attribute values of those entities."""
 
 
 class MergedColumns:
-    """A `query.store.Columns`: what a file has, and what was written since."""
+    """A `query.store.Columns`: a column file plus the writes since it was built."""
 
     def __init__(
         self,
@@ -151,10 +152,10 @@ class MergedColumns:
         names: Sequence[str],
         changed: Sequence[bytes],
         collection: int,
-        view: KeyReader,
+        snapshot: KeyReader,
         limit: MemoryLimit | None = None,
     ) -> None:
-        """Prepare; `changed` are keys, and `limit` is not for what stays for later queries."""
+        """`changed` holds storage keys. `limit` is lifted for allocations that outlive the query."""
         self._limit = limit
         self._names = names
         self._columns = columns
@@ -162,51 +163,51 @@ class MergedColumns:
         for key in sorted(changed):
             self._changed.setdefault(key[:-UUID_BYTES], []).append(key)
         self._collection = collection
-        self._view = view
+        self._view = snapshot
 
-    def batches(self, read: ReadStored, tests: Sequence[tuple[int, Predicate]]) -> Iterator[ColumnBatch]:
-        """Yield the attributes of all entities, many at a time and in the order of a scan."""
+    def batches(self, read: ReadStored, predicates: Sequence[tuple[int, Predicate]]) -> Iterator[ColumnBatch]:
+        """Yield the attributes of all entities in batches, in scan order."""
         columns = self._columns
         numbers = [columns.codes(name) for name in self._names]
         values = [self._values(name) for name in self._names]
         passing = [
-            (numbers[at], np.fromiter([bool(test(value)) for value in values[at]], np.bool_, len(values[at])))
-            for at, test in tests
+            (numbers[at], np.fromiter([bool(predicate(value)) for value in values[at]], np.bool_, len(values[at])))
+            for at, predicate in predicates
         ]
         for shard, (first, end) in columns.shards.items():
-            fresh = self._delta(shard, first, end, read)
+            delta = self._delta(shard, first, end, read)
             for start in range(first, max(end, first + 1), _BATCH_ROWS):
                 stop = min(start + _BATCH_ROWS, end)
                 keep = np.ones(stop - start, np.bool_)
                 for of, passes in passing:
                     keep &= passes[of[start:stop]]
-                replaced = _within(fresh.replaced, start, stop)
-                keep[fresh.replaced[replaced] - start] = False
+                replaced = _within(delta.replaced, start, stop)
+                keep[delta.replaced[replaced] - start] = False
                 rows = np.flatnonzero(keep) + start
                 found = [of[row[rows]].tolist() for of, row in zip(values, numbers, strict=True)]
-                # What stands behind the last row belongs to the last piece.
-                now = _within(fresh.orders, 2 * start, 2 * stop + (stop == end))
+                # Entities after the last row go into the last batch.
+                now = _within(delta.orders, 2 * start, 2 * stop + (stop == end))
                 if now.start < now.stop:
-                    order = np.argsort(np.concatenate([2 * rows + 1, fresh.orders[now]]), kind="stable").tolist()
-                    anew = zip(*fresh.read[now], strict=True)
-                    both = [old + list(new) for old, new in zip(found, anew, strict=True)]
+                    order = np.argsort(np.concatenate([2 * rows + 1, delta.orders[now]]), kind="stable").tolist()
+                    updated = zip(*delta.read[now], strict=True)
+                    both = [old + list(new) for old, new in zip(found, updated, strict=True)]
                     found = [[column[at] for at in order] for column in both]
                 yield ColumnBatch(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
 
-    def prefilter(self, tests: Sequence[tuple[str, Predicate]], entities: VectorFile) -> PreFilterSpec:
-        """Return what knows which of some entities may pass tests of attributes."""
+    def prefilter(self, predicates: Sequence[tuple[str, Predicate]], entities: VectorFile) -> PreFilterSpec:
+        """Return a pre-filter that evaluates the predicates once per distinct value."""
         passed = []
-        for name, test in tests:
+        for name, predicate in predicates:
             values = self._values(name)
             if len(values) <= _TESTED_VALUES_MAX:
                 numbers = self.derived(("numbers", name, entities.path), partial(self._numbers_of, name, entities))
-                passed.append((numbers, bytes([bool(test(value)) for value in values])))
+                passed.append((numbers, bytes([bool(predicate(value)) for value in values])))
         return PreFilterSpec(passed, entities.positions_of(self._collection, list(chain(*self._changed.values()))))
 
     def _numbers_of(self, name: str, entities: VectorFile) -> npt.NDArray[np.uint16]:
-        """Return the numbers of the values of entities, in the order of their vectors, as a search reads them."""
+        """Return the dictionary code of each entity's value, in the order in which a search reads the vectors."""
         rows = self._rows_of(entities)[entities.lists.order]
-        found = np.full(len(rows), _TESTED_VALUES_MAX, np.uint16)  # that of no value
+        found = np.full(len(rows), _TESTED_VALUES_MAX, np.uint16)  # a code that no value has
         found[rows >= 0] = self._columns.codes(name)[rows[rows >= 0]]
         return found
 
@@ -223,20 +224,20 @@ class MergedColumns:
         return found
 
     def derived(self, key: Hashable, make: Callable[[], T]) -> T:
-        """Return what is made of the file alone, once while it is open."""
-        kept = self._columns.derived
-        if key not in kept:
+        """Return a value computed from the file alone, cached while the file is open."""
+        cache = self._columns.derived
+        if key not in cache:
             with nullcontext() if self._limit is None else self._limit.lifted():
-                kept[key] = make()
-        found: T = kept[key]
+                cache[key] = make()
+        found: T = cache[key]
         return found
 
     def dictionary_column(self, name: str) -> DictionaryColumn:
-        """Return an attribute as it is in the file."""
+        """Return an attribute as stored in the file."""
         return DictionaryColumn(self._columns.codes(name), self._values(name))
 
     def endpoint_column(self, name: str) -> EndpointColumn:
-        """Return `_from` or `_to` as it is in the file."""
+        """Return `_from` or `_to` as stored in the file."""
         return EndpointColumn(self._columns.codes(name), self._columns.references(name))
 
     def _values(self, name: str) -> npt.NDArray[np.object_]:
@@ -247,43 +248,43 @@ class MergedColumns:
         return [bytes(uuid).ljust(UUID_BYTES, b"\0") for uuid in self._columns.uuids[list(numbers)]]
 
     def delta(self, read: ReadStored) -> ColumnDelta:
-        """Return what was written since the file was made."""
+        """Return the writes since the file was built."""
         found = [self._delta(shard, first, end, read) for shard, (first, end) in self._columns.shards.items()]
         nothing = np.empty(0, np.int64)
         return ColumnDelta(
-            np.concatenate([nothing, *[one.replaced for one in found]]),
-            np.concatenate([nothing, *[one.orders for one in found]]),
-            [bytes(uuid).ljust(UUID_BYTES, b"\0") for one in found for uuid in one.uuids],
-            [row for one in found for row in one.read],
+            np.concatenate([nothing, *[item.replaced for item in found]]),
+            np.concatenate([nothing, *[item.orders for item in found]]),
+            [bytes(uuid).ljust(UUID_BYTES, b"\0") for item in found for uuid in item.uuids],
+            [row for item in found for row in item.read],
         )
 
     def merge_into(self, builder: ColumnFileBuilder) -> None:
-        """Have new columns made of all that there is now."""
+        """Feed the current contents into the builder of a new file."""
         for shard, (first, end) in self._columns.shards.items():
-            fresh = self._delta(shard, first, end, builder.encode)
-            rows = np.delete(np.arange(first, end), fresh.replaced - first)
-            places = np.searchsorted(2 * rows + 1, fresh.orders) + np.arange(len(fresh.orders))
-            builder.merge(shard, rows, fresh.uuids, fresh.read, places)
+            delta = self._delta(shard, first, end, builder.encode)
+            rows = np.delete(np.arange(first, end), delta.replaced - first)
+            places = np.searchsorted(2 * rows + 1, delta.orders) + np.arange(len(delta.orders))
+            builder.merge(shard, rows, delta.uuids, delta.read, places)
 
     def _delta(self, shard: int, first: int, end: int, read: ReadStored) -> _Delta:
         changed = self._changed.get(keys.entity_prefix(shard, self._collection), [])
         uuids = np.array([key[-UUID_BYTES:] for key in changed], f"S{UUID_BYTES}")
         old = self._columns.uuids[first:end]
         rows = np.searchsorted(old, uuids)
-        was_there = np.zeros(len(uuids), np.bool_)
+        existed = np.zeros(len(uuids), np.bool_)
         known = rows < len(old)
-        was_there[known] = old[rows[known]] == uuids[known]
-        orders = 2 * (rows + first) + was_there
-        is_there = np.zeros(len(uuids), np.bool_)
+        existed[known] = old[rows[known]] == uuids[known]
+        orders = 2 * (rows + first) + existed
+        exists = np.zeros(len(uuids), np.bool_)
         found: list[tuple[Any, ...]] = []
         for at in range(0, len(changed), STEP):
             stored = self._view.multi_get(changed[at : at + STEP])
-            is_there[at : at + STEP] = [one is not None for one in stored]
-            found += read([one for one in stored if one is not None])
-        return _Delta(rows[was_there] + first, orders[is_there], uuids[is_there], found)
+            exists[at : at + STEP] = [item is not None for item in stored]
+            found += read([item for item in stored if item is not None])
+        return _Delta(rows[existed] + first, orders[exists], uuids[exists], found)
 
 
 def _within(found: IntArray, low: int, high: int) -> slice:
-    """Return where numbers in ascending order are between two bounds."""
+    """Return the slice of a sorted array with values in [low, high)."""
     begin, end = np.searchsorted(found, (low, high)).tolist()
     return slice(begin, end)

@@ -1,4 +1,4 @@
-"""A worker as its node sees it: given orders, and answered what its query asks of the data."""
+"""The node's connection to one worker: sends commands and serves the worker's data requests."""
 
 from __future__ import annotations
 
@@ -28,37 +28,37 @@ from themis_server.worker.messages import (
 )
 
 RequestHandler: TypeAlias = Callable[[Request], Awaitable[Reply | ErrorReply]]
-"""Carries out what a query asks of the data; never raises."""
+"""Serves one data request; never raises."""
 
 _log = get_logger(__name__).limited()
 _STATUS_WAIT_S: Final = 1.0
-"""How long the nursery may take to say how a worker ended."""
+"""How long to wait for the fork server to report a worker's exit status."""
 
 
 class WorkerLost(Exception):
-    """The worker has ended before it answered.
+    """The worker exited before it responded.
 
-    `status` is how: an exit code, or the number of a signal below zero; None if nobody can say.
+    `status` is the exit code, or the negated signal number; None if unknown.
     """
 
     def __init__(self, status: int | None) -> None:
-        super().__init__(f"the worker has ended: {status}")
+        super().__init__(f"the worker exited with status {status}")
         self.status = status
 
 
 class WorkerConnection(asyncio.Protocol):
-    """The node's end of the socket to one worker. Belongs to the event loop."""
+    """The node's end of the socket to one worker. Event loop only."""
 
     def __init__(self, number: int) -> None:
         self.number = number
         self.pid = 0
-        """Its process; 0 until that is born."""
+        """0 until the process has started."""
         self._initial_bytes = 0
         self.private_bytes = 0
-        """What it held of memory when it answered last, beyond what it was born with."""
+        """The worker's memory growth since it started, as of its last response."""
         self.lost = False
         self.status: asyncio.Future[int | None] = asyncio.get_running_loop().create_future()
-        """How the process ended."""
+        """The exit status of the process."""
         self._transport: asyncio.Transport | None = None
         self._received = bytearray()
         self._serve: RequestHandler | None = None
@@ -66,52 +66,52 @@ class WorkerConnection(asyncio.Protocol):
         self._serving: asyncio.Task[None] | None = None
         self._outcomes: deque[Outcome] = deque()
         self._outcome: asyncio.Future[None] | None = None
-        """Somebody waits for the next outcome."""
+        """Set while a caller waits for the next outcome."""
 
     def on_started(self, pid: int) -> None:
-        """Take note of its process, which has just begun."""
+        """Record the id and the initial memory of the process."""
         self.pid, self._initial_bytes = pid, memory.usage_of(pid).anonymous
 
     def memory_bytes(self) -> int:
-        """Return what it has of memory now, beyond what it was born with."""
+        """Return the worker's memory growth since it started."""
         if self._outcome is None:
             return self.private_bytes
         return max(memory.usage_of(self.pid).anonymous - self._initial_bytes, 0) if self.pid else 0
 
-    # Orders
+    # Commands
 
-    async def run_query(self, order: RunQuery, serve: RequestHandler) -> Outcome:
-        """Have a query begun; return its first rows, or why there are none. Raises `WorkerLost`."""
+    async def run_query(self, command: RunQuery, serve: RequestHandler) -> Outcome:
+        """Start a query; return its first batch or its failure. Raises `WorkerLost`."""
         self._serve = serve
-        return await self._execute(order)
+        return await self._execute(command)
 
     async def next_batch(self, rows_max: int) -> Outcome:
-        """Have the query go on; return as `begin`."""
+        """Continue the query; returns like `run_query`."""
         return await self._execute(NextBatch(rows_max))
 
     async def lookahead(self) -> Outcome:
-        """Return whether there are more rows, after an answer that has left it open; return as `begin`."""
+        """Wait for the `Lookahead` that follows a batch whose `more` is None, or for a failure."""
         return await self._next_outcome()
 
     async def describe(self) -> Outcome:
-        """Ask which words the language has; raises `WorkerLost`."""
+        """Request the description of the query language; raises `WorkerLost`."""
         return await self._execute(DescribeLanguage())
 
-    async def verify(self, order: VerifyIndex, serve: RequestHandler) -> Outcome:
-        """Have an index compared with its documents; raises `WorkerLost`."""
+    async def verify(self, command: VerifyIndex, serve: RequestHandler) -> Outcome:
+        """Verify an index against its documents; raises `WorkerLost`."""
         self._serve = serve
-        return await self._execute(order)
+        return await self._execute(command)
 
     def close_query(self) -> None:
-        """Tell it that nobody wants more of its rows. It must not be computing any."""
+        """Discard the rest of the result. The worker must not be computing rows."""
         self._send(CloseQuery())
 
-    async def _execute(self, order: RunQuery | NextBatch | DescribeLanguage | VerifyIndex) -> Outcome:
-        self._send(order)
+    async def _execute(self, command: RunQuery | NextBatch | DescribeLanguage | VerifyIndex) -> Outcome:
+        self._send(command)
         return await self._next_outcome()
 
     async def _next_outcome(self) -> Outcome:
-        assert self._outcome is None, "a worker does one thing at a time"
+        assert self._outcome is None, "a worker runs one command at a time"
         while not self._outcomes:
             if self.lost:
                 raise WorkerLost(await self._exit_status())
@@ -130,20 +130,20 @@ class WorkerConnection(asyncio.Protocol):
         if self._transport is not None:
             self._transport.write(encode_frame(message))
 
-    # What the transport tells
+    # asyncio.Protocol
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        """Take the transport."""
-        self._transport = cast(asyncio.Transport, transport)  # uvloop's do not inherit from asyncio's
+        """Store the transport."""
+        self._transport = cast(asyncio.Transport, transport)  # uvloop's transports do not inherit from asyncio's
 
     def connection_lost(self, exc: Exception | None) -> None:
-        """Tell whoever waits that nothing comes any more."""
+        """Mark the worker as lost and wake the waiting caller."""
         self._transport, self.lost = None, True
         self._requests.clear()
         self._wake()
 
     def data_received(self, data: bytes) -> None:
-        """Take messages as they are complete."""
+        """Dispatch every complete message."""
         received = self._received
         received += data
         at = 0
@@ -165,7 +165,7 @@ class WorkerConnection(asyncio.Protocol):
             self._outcomes.append(message)
             self._wake()
             return
-        assert self._serve is not None, "a worker asks only while it has a query"
+        assert self._serve is not None, "a worker sends requests only during a query"
         self._requests.append((self._serve, message))
         if self._serving is None:
             self._serving = asyncio.create_task(self._serve_all(), name=f"query-data-{self.number}")
@@ -175,7 +175,7 @@ class WorkerConnection(asyncio.Protocol):
             self._outcome.set_result(None)
 
     async def _serve_all(self) -> None:
-        """Answer requests one after the other; others get their turn in between."""
+        """Serve requests in order, yielding to the event loop after each."""
         try:
             while self._requests:
                 serve, request = self._requests.popleft()
@@ -185,6 +185,6 @@ class WorkerConnection(asyncio.Protocol):
             self._serving = None
 
     def close(self) -> None:
-        """Hang up: a worker that waits for orders ends by it."""
+        """Close the socket; an idle worker then exits."""
         if self._transport is not None:
             self._transport.abort()

@@ -1,13 +1,13 @@
-"""The process that workers are forked from: it has one thread and everything imported, so a fork takes half a
-millisecond. A node cannot fork: its threads would leave locks behind that nobody opens.
+"""The process that workers are forked from.
 
-It is told what to do through a socket, in records of a kind and two numbers:
+It is single-threaded and has everything imported, so a fork takes half a millisecond. The node itself cannot fork:
+locks held by its other threads would stay locked in the child. The control socket carries fixed-size records:
 
-    node -> nursery    fork (with a socket for the new worker)   end
-    nursery -> node    born (process id)                         ended (exit status)
+    node -> fork server    FORK (with the new worker's socket)   KILL
+    fork server -> node    STARTED (process id)                  EXITED (exit status)
 
-Whose end it is: when the node is gone, the socket is closed and the nursery ends; when the nursery is gone, however
-that came, the kernel kills its workers.
+When the node exits, the socket closes and the fork server exits. When the fork server exits for any reason, the kernel
+kills its workers.
 """
 
 from __future__ import annotations
@@ -33,24 +33,24 @@ STARTED: Final = b"B"
 EXITED: Final = b"X"
 
 _NICENESS: Final = 5
-"""How much nicer workers are than their node: whoever reads or writes a document does not wait for a scan."""
+"""Added to the node's niceness, so that point reads and writes do not wait for scans."""
 _TIME_SLICE_NS: Final = 100_000_000
-"""How long workers want to keep a core (Linux 6.12): who wants one for less comes first, even while a worker has it."""
+"""The requested time slice (Linux 6.12). Tasks with a shorter slice, such as the node, preempt a running worker."""
 _SCHED_ATTR: Final = struct.Struct("=IIQiIQQQ")
-"""`struct sched_attr`: its size, policy, flags, niceness, priority, and three times of which the first is the turn."""
+"""`struct sched_attr`: size, policy, flags, niceness, priority, and three times, the first being the time slice."""
 _KEEP_POLICY: Final = 0x08
-"""Whoever runs the node as a batch, say, means its workers, too."""
+"""Workers inherit the node's scheduling policy, such as SCHED_BATCH."""
 _SCHED_SETATTR: Final = {"x86_64": 314, "aarch64": 274}
-"""The number of Linux's system call, which the C library has no function for."""
+"""The system call number; the C library has no wrapper for it."""
 _OOM_SCORE_ADJ: Final = 500
-"""By how much sooner the kernel ends a worker than others of its size when memory runs out (-1000 to 1000)."""
+"""Makes the kernel's OOM killer prefer workers (range -1000 to 1000)."""
 _PR_SET_PDEATHSIG: Final = 1
 _IGNORED_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-"""Signals that a terminal or a service manager sends to the whole group of the node: the node decides."""
+"""A terminal or service manager sends these to the whole process group; the node decides when workers stop."""
 
 
 class Record(NamedTuple):
-    """What is said: about which worker, and a process id or an exit status."""
+    """A control message: its kind, the worker's number, and a process id or exit status."""
 
     kind: bytes
     worker: int
@@ -58,18 +58,18 @@ class Record(NamedTuple):
 
 
 class ForkServer:
-    """Forks workers and ends them."""
+    """Forks, kills and reaps workers."""
 
     def __init__(self, control: socket.socket, work: Callable[[socket.socket], NoReturn]) -> None:
-        """Prepare; `work` is what a worker does with its socket."""
+        """`work` is the main function of a worker, and receives its socket."""
         self._control = control
         self._work = work
         self._woken, self._wake = socket.socketpair()
         self._workers: dict[int, int] = {}
-        """From the number of a worker to its process id, until it was reaped: so no signal can meet a stranger."""
+        """Worker number -> process id, until the process is reaped; so a signal never hits a reused id."""
 
     def run(self) -> None:
-        """Do what the node says until it is gone."""
+        """Serve the control socket until the node is gone."""
         lower_priority()
         for number in _IGNORED_SIGNALS:
             signal.signal(number, signal.SIG_IGN)
@@ -77,20 +77,20 @@ class ForkServer:
         signal.signal(signal.SIGCHLD, lambda *_: None)
         signal.set_wakeup_fd(self._wake.fileno(), warn_on_full_buffer=False)
         gc.collect()
-        gc.freeze()  # what is here already is shared with the workers as long as nobody writes to it
-        there = True
-        while there:
+        gc.freeze()  # keeps the collector from touching, and so copying, the pages shared with workers
+        is_connected = True
+        while is_connected:
             ready, _, _ = select.select([self._control, self._woken], [], [])
             if self._woken in ready:
                 self._woken.recv(4096)
                 self._reap()
             if self._control in ready:
-                there = self._handle_record()
+                is_connected = self._handle_record()
         for pid in self._workers.values():
             os.kill(pid, signal.SIGKILL)
 
     def _handle_record(self) -> bool:
-        """Carry out one record; False if the node is gone."""
+        """Handle one record; return False if the node is gone."""
         try:
             data, sockets, _, _ = socket.recv_fds(self._control, RECORD.size, 1)
         except ConnectionError:
@@ -105,16 +105,16 @@ class ForkServer:
         return True
 
     def _fork(self, worker: int, sock: socket.socket) -> None:
-        nursery = os.getpid()
+        parent = os.getpid()
         pid = os.fork()
         if pid == 0:
             try:
-                die_with(nursery)
+                die_with(parent)
                 raise_oom_score()
                 signal.set_wakeup_fd(-1)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-                for others in (self._control, self._woken, self._wake):
-                    others.close()
+                for inherited in (self._control, self._woken, self._wake):
+                    inherited.close()
                 self._work(sock)
             except BaseException:
                 traceback.print_exc()
@@ -139,24 +139,24 @@ class ForkServer:
 
 
 def lower_priority() -> None:
-    """Let this process, and all that it forks, have what the node leaves of the cores."""
+    """Give this process and its children a lower CPU priority than the node."""
     os.nice(_NICENESS)
     call = _SCHED_SETATTR.get(os.uname().machine)
     if sys.platform == "linux" and call is not None:
         nice = os.getpriority(os.PRIO_PROCESS, 0)
         attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TIME_SLICE_NS, 0, 0)
-        ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # an older kernel refuses it, or takes the niceness alone
+        ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # older kernels reject it, or apply only the niceness
 
 
 def die_with(parent: int) -> None:
-    """Have the kernel kill this process when its parent ends."""
+    """Have the kernel kill this process when its parent exits."""
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
-    if os.getppid() != parent:  # it ended before that
+    if os.getppid() != parent:  # the parent has already exited
         os._exit(0)
 
 
 def raise_oom_score() -> None:
-    """Have the kernel end this process before its node, should the machine run out of memory."""
+    """Have the kernel kill this process before the node if the machine runs out of memory."""
     with suppress(OSError):
         Path("/proc/self/oom_score_adj").write_text(f"{_OOM_SCORE_ADJ}")

@@ -1,6 +1,7 @@
-"""Searches in texts for one query: by a file of their words, and by those that were written since.
+"""Full-text search for one query: an inverted index file, merged with the documents written since it was built.
 
-which words are there? ---> none; a file, with the keys that were written since; or a file to be made
+The node's `derived.registry` replies to `FindDerivedFile` with no file, a file and the keys changed since, or a file to
+build.
 """
 
 from __future__ import annotations
@@ -40,63 +41,63 @@ from themis_server.worker.open_files import OpenFiles
 from themis_server.worker.snapshot import Snapshot
 
 _MATCHED_FRACTION_MAX: Final = 0.1
-"""A larger part of a collection is read sooner as a whole."""
+"""If a larger fraction of the collection matches, a full scan is faster."""
 _FIRST_BATCH: Final = 64
-"""So many of the best come first, then more and more."""
+"""The size of the first batch of best matches; later batches grow."""
 _SCORE_TOLERANCE: Final = 1e-9
-"""What the order of additions may change of a score, as a part of the greatest."""
+"""The rounding error that summation order can cause, relative to the highest score."""
 Pairs = list[tuple[bytes, bytes]]
 _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class MergedTextIndex:
-    """The words of a collection as a query looks at it."""
+    """The inverted index of a collection as of a query's snapshot."""
 
-    def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, view: KeyReader) -> None:
-        """Prepare; `changed` are the keys that were written since the file was made."""
+    def __init__(self, file: Segment, changed: Sequence[bytes], collection: int, snapshot: KeyReader) -> None:
+        """`changed` holds the keys written since the file was built."""
         self._collection = collection
-        self._view = view
-        holds = np.ones(len(file.uuids), np.bool_)
-        self.parts: list[tuple[Segment, RowMask]] = [(file, holds)]
-        """Segments, with the rows of them that still hold."""
+        self._view = snapshot
+        live = np.ones(len(file.uuids), np.bool_)
+        self.parts: list[tuple[Segment, RowMask]] = [(file, live)]
+        """The segments, each with a mask of its live rows."""
         if not changed:
             return
-        fresh = []
+        delta = []
         for shard, (first, end) in file.shards.items():
             prefix = keys.entity_prefix(shard, collection)
-            mine = sorted([key for key in changed if key.startswith(prefix)])
-            uuids = np.array([key[-UUID_BYTES:] for key in mine], f"S{UUID_BYTES}")
+            shard_keys = sorted([key for key in changed if key.startswith(prefix)])
+            uuids = np.array([key[-UUID_BYTES:] for key in shard_keys], f"S{UUID_BYTES}")
             rows = np.searchsorted(file.uuids[first:end], uuids)
             known = rows < end - first
             same = rows[known][file.uuids[first:end][rows[known]] == uuids[known]]
-            holds[same + first] = False
-            fresh.append((shard, self._read(mine)))
-        self.parts.append((build_segment(list(file.fields), fresh), np.ones(0, np.bool_)))
+            live[same + first] = False
+            delta.append((shard, self._read(shard_keys)))
+        self.parts.append((build_segment(list(file.fields), delta), np.ones(0, np.bool_)))
         self.parts[1] = (self.parts[1][0], np.ones(len(self.parts[1][0].uuids), np.bool_))
 
-    def _read(self, some: Sequence[bytes]) -> Iterator[Pairs]:
-        return paged(entities_at(self._view, list(some)))
+    def _read(self, values: Sequence[bytes]) -> Iterator[Pairs]:
+        return paged(entities_at(self._view, list(values)))
 
     def counts(self, field: Field) -> FieldStatistics:
-        """Return how many words a field has."""
+        """Return the term statistics of a field."""
         return FieldStatistics(self.parts, field)
 
     def pages(
-        self, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
+        self, wanted: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
-        """Yield entities as `query.store.Store.worded` does."""
-        found = [np.flatnonzero(_matching_rows(segment, wanted) & holds) for segment, holds in self.parts]
+        """Implement `query.store.Store.fulltext_search`."""
+        found = [np.flatnonzero(_matching_rows(segment, wanted) & live) for segment, live in self.parts]
         if formula is None:
-            if sum(map(len, found)) > _MATCHED_FRACTION_MAX * sum([int(holds.sum()) for _, holds in self.parts]):
+            if sum(map(len, found)) > _MATCHED_FRACTION_MAX * sum([int(live.sum()) for _, live in self.parts]):
                 return None
             return self._read(sorted([key for at, rows in enumerate(found) for key in self._keys(at, rows)]))
-        return self._ranked(found, formula, worths)
+        return self._ranked(found, formula, weights)
 
     def _ranked(
-        self, found: Sequence[Any], formula: RelevanceFormula, worths: Sequence[TermWeight]
+        self, found: Sequence[Any], formula: RelevanceFormula, weights: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]]:
         scores = [np.zeros(len(segment.uuids)) for segment, _ in self.parts]
-        for attribute, analyzer, word, boost in worths:
+        for attribute, analyzer, word, boost in weights:
             field = Field(attribute, analyzer)
             counts = self.counts(field)
             if not counts.document_count:
@@ -107,17 +108,17 @@ class MergedTextIndex:
             )
             for (segment, _), added in zip(self.parts, scores, strict=True):
                 words = segment.fields[field]
-                having = words.find(word)
-                lengths = words.lengths[having.rows].astype(np.float64)
-                added[having.rows] += formula.score(weight, having.counts.astype(np.float64), lengths, average)
+                postings = words.find(word)
+                lengths = words.lengths[postings.rows].astype(np.float64)
+                added[postings.rows] += formula.score(weight, postings.counts.astype(np.float64), lengths, average)
         of_found = np.concatenate([added[rows] for added, rows in zip(scores, found, strict=True)])
         part = np.repeat(np.arange(len(found)), [len(rows) for rows in found])
         rows = np.concatenate(found)
         ranking = Ranking(_FIRST_BATCH)
         ranking.add(of_found, _SCORE_TOLERANCE * float(np.abs(of_found).max(initial=0)))
         for places in pages(ranking):
-            some = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
-            yield entities_at(self._view, sorted(some))
+            values = [key for at in range(len(found)) for key in self._keys(at, rows[places[part[places] == at]])]
+            yield entities_at(self._view, sorted(values))
 
     def _keys(self, part: int, rows: Any) -> list[bytes]:
         """Return the keys of rows of a segment."""
@@ -134,23 +135,23 @@ class FieldStatistics:
     """A `query.store.TermStatistics`."""
 
     def __init__(self, parts: Sequence[tuple[Segment, RowMask]], field: Field) -> None:
-        self._parts = [(segment.fields[field], holds) for segment, holds in parts]
-        lengths = [words.lengths[holds] for words, holds in self._parts]
-        self.document_count = sum([int(np.count_nonzero(some)) for some in lengths])
-        self.token_count = sum([int(some.sum(dtype=np.int64)) for some in lengths])
+        self._parts = [(segment.fields[field], live) for segment, live in parts]
+        lengths = [words.lengths[live] for words, live in self._parts]
+        self.document_count = sum([int(np.count_nonzero(values)) for values in lengths])
+        self.token_count = sum([int(values.sum(dtype=np.int64)) for values in lengths])
 
     def document_frequency(self, word: str) -> int:
-        """Return how many documents have a word."""
-        return sum([int(np.count_nonzero(holds[words.find(word).rows])) for words, holds in self._parts])
+        """Return the number of documents that contain a term."""
+        return sum([int(np.count_nonzero(live[words.find(word).rows])) for words, live in self._parts])
 
 
 def _matching_rows(segment: Segment, wanted: TextQuery) -> RowMask:
-    """Return which rows may meet a condition."""
+    """Return a mask of the rows that may match a text query."""
     match wanted:
-        case TermMatch(attribute, analyzer, some, least):
+        case TermMatch(attribute, analyzer, values, least):
             words = segment.fields[Field(attribute, analyzer)]
             found = np.zeros(len(segment.uuids), np.uint32)
-            for word in some:
+            for word in values:
                 found[words.find(word).rows] += 1
             return found >= least
         case AllOf(parts) | AnyOf(parts):
@@ -160,7 +161,7 @@ def _matching_rows(segment: Segment, wanted: TextQuery) -> RowMask:
 
 
 def fields_of(wanted: TextQuery) -> Iterator[Field]:
-    """Yield the fields that a condition is about."""
+    """Yield the fields that a text query searches."""
     if isinstance(wanted, TermMatch):
         yield Field(wanted.attribute, wanted.analyzer)
     else:
@@ -169,7 +170,7 @@ def fields_of(wanted: TextQuery) -> Iterator[Field]:
 
 
 class FullTextProvider:
-    """Finds the words of collections for one query."""
+    """Finds or builds the inverted indexes of one query."""
 
     def __init__(self, files: OpenFiles[Segment], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
@@ -178,44 +179,44 @@ class FullTextProvider:
         self._indexes: dict[int, tuple[frozenset[Field], MergedTextIndex | None]] = {}
 
     def watch(self, collection: int, fields: Sequence[Field]) -> None:
-        """Have writes to a collection watched, before the query looks at the data: then a file can be made of it."""
+        """Have the node track writes to a collection. An index can be built only if this precedes the snapshot."""
         self._channel.notify(WatchDerivedFile(self._channel.next_number(), collection, "words", _names(fields)))
 
-    def find(self, collection: int, fields: Sequence[Field], view: Snapshot) -> MergedTextIndex | None:
-        """Return the words of some fields; None if there are none."""
+    def find(self, collection: int, fields: Sequence[Field], snapshot: Snapshot) -> MergedTextIndex | None:
+        """Return the inverted index of some fields; None if there is none."""
         known = self._indexes.get(collection)
         if known is None or not known[0].issuperset(fields):
-            known = self._indexes[collection] = (frozenset(fields), self._find(collection, fields, view))
+            known = self._indexes[collection] = (frozenset(fields), self._find(collection, fields, snapshot))
         return known[1]
 
-    def _find(self, collection: int, fields: Sequence[Field], view: Snapshot) -> MergedTextIndex | None:
+    def _find(self, collection: int, fields: Sequence[Field], snapshot: Snapshot) -> MergedTextIndex | None:
         channel = self._channel
         wanted = FindDerivedFile(channel.next_number(), collection, "words", _names(fields))
         found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
         if found is None:
             return None
         try:
-            with self._limit.lifted():  # it stays for later queries
+            with self._limit.lifted():  # the file outlives this query
                 if found.build_attributes:
-                    self._build(found, collection, view)
+                    self._build(found, collection, snapshot)
                 return MergedTextIndex(
-                    self._files.open(found.path), [] if found.build_attributes else found.changed, collection, view
+                    self._files.open(found.path), [] if found.build_attributes else found.changed, collection, snapshot
                 )
         except OSError as error:
             if found.build_attributes:
-                channel.send(LogWarning(f"words cannot be kept: {error}"))
+                channel.send(LogWarning(f"cannot write the full-text index: {error}"))
             return None
 
-    def _build(self, wanted: DerivedFileInfo, collection: int, view: Snapshot) -> None:
+    def _build(self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot) -> None:
         rows = size = 0
         try:
             if wanted.base_path:
-                old = MergedTextIndex(self._files.open(wanted.base_path), wanted.changed, collection, view)
+                old = MergedTextIndex(self._files.open(wanted.base_path), wanted.changed, collection, snapshot)
                 segment = merge_segments(old.parts)
             else:
                 segment = build_segment(
                     [_field(name) for name in wanted.build_attributes],
-                    [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)],
+                    [(shard, snapshot.scan(collection, shard)) for shard in sorted(snapshot.shards)],
                 )
             rows, size = len(segment.uuids), write(Path(wanted.path), segment)
         except OSError:

@@ -1,4 +1,4 @@
-"""Whether an index has what the documents say: both are read, and compared by hashes of their entries."""
+"""Verifies a secondary index by comparing hashes of its entries with those that the documents should produce."""
 
 from __future__ import annotations
 
@@ -17,29 +17,29 @@ from themis_server.worker.messages import IndexReport
 from themis_server.worker.snapshot import Snapshot
 
 _SAMPLES_MAX: Final = 10
-"""So many documents are named whose entries are wrong."""
+"""At most this many documents with wrong entries are named in a report."""
 _UUID_BYTES: Final = 16
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 Hashes = npt.NDArray[np.int64]
 
 
-def verify_index(view: Snapshot, collection: int, index: int) -> IndexReport:
-    """Compare an index with the documents of all shards that can be read here, as far as it is built."""
-    documents = entries = lacking = surplus = 0
-    named: list[bytes] = []
-    for shard in sorted(view.shards):
-        compared = _ShardEntries(view, collection, index, shard)
-        wanted, there = _hashes(compared.expected()), _hashes(compared.actual())
-        documents, entries = documents + compared.documents, entries + len(there)
-        absent, astray = np.setdiff1d(wanted, there), np.setdiff1d(there, wanted)
-        lacking, surplus = lacking + len(absent), surplus + len(astray)
-        for wrong, read in ((absent, compared.expected), (astray, compared.actual)):
-            if len(wrong) and len(named) < _SAMPLES_MAX:
+def verify_index(snapshot: Snapshot, collection: int, index: int) -> IndexReport:
+    """Verify the built part of an index in every shard of a snapshot."""
+    documents = entries = missing = surplus = 0
+    samples: list[bytes] = []
+    for shard in sorted(snapshot.shards):
+        shard_entries = _ShardEntries(snapshot, collection, index, shard)
+        expected, actual = _hashes(shard_entries.expected()), _hashes(shard_entries.actual())
+        documents, entries = documents + shard_entries.documents, entries + len(actual)
+        absent, extra = np.setdiff1d(expected, actual), np.setdiff1d(actual, expected)
+        missing, surplus = missing + len(absent), surplus + len(extra)
+        for wrong, read in ((absent, shard_entries.expected), (extra, shard_entries.actual)):
+            if len(wrong) and len(samples) < _SAMPLES_MAX:
                 searched = set(wrong.tolist())
-                named += [entry[-_UUID_BYTES:] for entry in read() if hash(entry) in searched][:_SAMPLES_MAX]
-    uuids = list(dict.fromkeys(named))[:_SAMPLES_MAX]
-    return IndexReport(len(view.shards), documents, entries, lacking, surplus, uuids)
+                samples += [entry[-_UUID_BYTES:] for entry in read() if hash(entry) in searched][:_SAMPLES_MAX]
+    uuids = list(dict.fromkeys(samples))[:_SAMPLES_MAX]
+    return IndexReport(len(snapshot.shards), documents, entries, missing, surplus, uuids)
 
 
 def _hashes(entries: Iterator[bytes]) -> Hashes:
@@ -47,20 +47,20 @@ def _hashes(entries: Iterator[bytes]) -> Hashes:
 
 
 class _ShardEntries:
-    """Entries of an index in one shard, each with its value before and the uuid behind it."""
+    """The entries of an index in one shard, each as stored value + entry + uuid."""
 
-    def __init__(self, view: Snapshot, collection: int, index: int, shard: int) -> None:
-        self._view = view
+    def __init__(self, snapshot: Snapshot, collection: int, index: int, shard: int) -> None:
+        self._view = snapshot
         self._collection = collection
         self._index = index
         self._shard = shard
-        self._layout = view.indexes.layout(shard, collection)
+        self._layout = snapshot.indexes.layout(shard, collection)
         self.documents = 0
 
     def expected(self) -> Iterator[bytes]:
-        """Yield those that the documents should have."""
+        """Yield the entries that the documents should have."""
         self.documents = 0
-        built = next((one for one in self._layout.built if one.index.number == self._index), None)
+        built = next((item for item in self._layout.built if item.index.number == self._index), None)
         if built is None:
             return
         reader = EntryExtractor(built.index, self._layout.namespace, legacy_geo=self._layout.legacy_geo)
@@ -73,5 +73,5 @@ class _ShardEntries:
                 yield excerpt + entry + uuid
 
     def actual(self) -> Iterator[bytes]:
-        """Yield those that are there."""
+        """Yield the stored entries."""
         return self._view.indexes.entries(self._shard, self._collection, self._index)

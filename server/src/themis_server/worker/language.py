@@ -1,4 +1,4 @@
-"""The words of the language, for editors: from the parser, from its manual, and from the functions themselves."""
+"""Describes AQL for editors: keywords from the parser, operations from the reference, and the registered functions."""
 
 from __future__ import annotations
 

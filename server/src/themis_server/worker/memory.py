@@ -1,7 +1,7 @@
-"""What a query may take of memory, and what it has taken.
+"""Memory accounting and limits of a worker process.
 
-The limit is the kernel's on the private data of the process: Python is then refused memory and raises MemoryError, and
-so does what is written in C. (A library that ends the process instead ends one worker.)
+The limit is the kernel's RLIMIT_DATA. When an allocation fails, Python and most C extensions raise MemoryError. (A
+library that aborts instead kills only that worker.)
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ class MemoryUsage(NamedTuple):
 
     resident: int
     anonymous: int
-    """What of it comes from no file."""
+    """The resident memory that no file backs."""
     data: int
-    """Private data that it has asked for: what the kernel's limit is about."""
+    """The private data segment, which is what RLIMIT_DATA limits."""
 
 
 def _parse_statm(statm: bytes) -> MemoryUsage:
@@ -35,7 +35,7 @@ def _parse_statm(statm: bytes) -> MemoryUsage:
 
 
 def usage_of(pid: int) -> MemoryUsage:
-    """Return what another process takes; nothing if there is no such process any more."""
+    """Return the memory of another process; zeros if it has exited."""
     try:
         return _parse_statm(Path(f"/proc/{pid}/statm").read_bytes())
     except (OSError, ValueError):
@@ -43,10 +43,10 @@ def usage_of(pid: int) -> MemoryUsage:
 
 
 class ProcessMemory:
-    """The memory of this process, since it was made: a worker makes one when it is born."""
+    """Measures this process, relative to the moment of construction: a worker creates one when it starts."""
 
     def __init__(self) -> None:
-        # Kept open: to read them takes a microsecond, to open them thirty.
+        # Kept open: a read takes 1 us, an open 30 us.
         self._statm = os.open("/proc/self/statm", os.O_RDONLY | os.O_CLOEXEC)
         self._status = os.open("/proc/self/status", os.O_RDONLY | os.O_CLOEXEC)
         self._clear = os.open("/proc/self/clear_refs", os.O_WRONLY | os.O_CLOEXEC)
@@ -54,30 +54,30 @@ class ProcessMemory:
         self._before = 0
 
     def usage(self) -> MemoryUsage:
-        """Return what it takes now."""
+        """Return the current usage."""
         return _parse_statm(os.pread(self._statm, _PROC_READ_BYTES, 0))
 
     def private_bytes(self) -> int:
-        """Return what it holds beyond what it was born with: what others would have if it ended."""
+        """Return the growth of anonymous memory: what ending the worker would free."""
         return max(self.usage().anonymous - self._initial, 0)
 
     def reset_peak(self) -> None:
-        """Measure the most that it takes from now on."""
+        """Start a new peak measurement."""
         with suppress(OSError):
             os.write(self._clear, _RESET_PEAK)
         self._before = self.usage().resident
 
     def peak_bytes(self) -> int:
-        """Return the most that it has taken since `begin_peak`, beyond what it had then."""
+        """Return the peak growth of resident memory since `reset_peak`."""
         _, found, rest = os.pread(self._status, _PROC_READ_BYTES, 0).partition(b"VmHWM:")
         return max(int(rest.split(maxsplit=1)[0]) * _KIB - self._before, 0) if found else 0
 
 
 class MemoryLimit:
-    """Raises MemoryError inside once the process has taken so many bytes more than when it was entered."""
+    """A context in which MemoryError is raised once the process has grown by `bytes_max`."""
 
-    def __init__(self, own: ProcessMemory, bytes_max: int) -> None:
-        self._process = own
+    def __init__(self, process: ProcessMemory, bytes_max: int) -> None:
+        self._process = process
         self._bytes_max = bytes_max
         _, self._hard = resource.getrlimit(resource.RLIMIT_DATA)
 
@@ -90,7 +90,7 @@ class MemoryLimit:
 
     @contextmanager
     def lifted(self) -> Iterator[None]:
-        """Take memory inside that is not the query's own: it comes on top."""
+        """Suspend the limit; memory allocated inside is not charged to the query."""
         soft, _ = resource.getrlimit(resource.RLIMIT_DATA)
         before = self._process.usage().data
         self._set(self._hard)

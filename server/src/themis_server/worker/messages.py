@@ -1,4 +1,7 @@
-"""What a node and its workers say to each other: MessagePack behind a length. Both are always of one release."""
+"""The protocol between a node and its workers: length-prefixed MessagePack.
+
+Both ends always run the same release. Only `VerifyIndex` and `IndexReport` also travel between nodes.
+"""
 
 from __future__ import annotations
 
@@ -14,14 +17,14 @@ from themis_server.query.store import Collection, Mutation, SeriesQuery
 LENGTH_BYTES: Final = 4
 MESSAGE_BYTES_MAX: Final = 1 << 30
 
-# To the worker.
+# Node -> worker: commands and replies.
 
 
 class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
-    """Run a query and answer its first rows.
+    """Start a query and send its first batch.
 
-    `params` is JSON. `shards` are the numbers of all shards. With `materialize` all rows are computed before the first
-    answered, and counted.
+    `params` is JSON. `shards` are the numbers of the shards to read. With `materialize`, all rows are computed and
+    counted before the first batch is sent.
     """
 
     text: str
@@ -33,41 +36,41 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     memory_bytes_max: int
     materialize: bool = False
     explain: bool = False
-    """Whether not its rows are wanted, but how it is carried out: one row, a `QueryPlan`."""
+    """Return one row with the `QueryPlan` instead of the result."""
     full_count: bool = False
     profile: bool = False
     fail_on_warning: bool = False
     max_warning_count: int = WARNINGS_MAX
     rules: tuple[str, ...] = ()
     use_cache: bool = False
-    """Whether columns in memory may be used, and made."""
+    """Whether column files may be used and built."""
     is_fragment: bool = False
     fragment_count: int = 1
     has_all_shards: bool = False
     """Whether this node has a replica of every shard."""
     is_index_build: bool = False
-    """Whether a profile is asked only for the files that reading makes: it is carried out, and not measured."""
+    """Run without profiling, only to build the derived files that the query reads."""
     runtime_s: float = math.inf
-    """When the node ends the query."""
+    """The time after which the node kills the query."""
     idempotency_key: str | None = None
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
-    """Answer the next rows."""
+    """Send the next batch."""
 
     rows_max: int
 
 
 class CloseQuery(msgspec.Struct, array_like=True, frozen=True, tag=3):
-    """Forget the query: nobody wants more of its rows."""
+    """Discard the query and its remaining rows."""
 
 
 class DescribeLanguage(msgspec.Struct, array_like=True, frozen=True, tag=6):
-    """Say which words the language has."""
+    """Send the description of the query language."""
 
 
 class VerifyIndex(msgspec.Struct, array_like=True, frozen=True, tag=8):
-    """Compare an index with the documents of its collection."""
+    """Verify an index against the documents of its collection."""
 
     collection: int
     index: int
@@ -75,14 +78,14 @@ class VerifyIndex(msgspec.Struct, array_like=True, frozen=True, tag=8):
 
 
 class Reply(msgspec.Struct, array_like=True, frozen=True, tag=4):
-    """The answer to request `number`, encoded by itself."""
+    """The separately encoded result of request `number`."""
 
     number: int
     value: msgspec.Raw
 
 
 class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
-    """What request `number` ended in: an error of spec/errors.yaml."""
+    """Request `number` failed with an error of spec/errors.yaml."""
 
     number: int
     code: str
@@ -93,14 +96,14 @@ class ErrorReply(msgspec.Struct, array_like=True, frozen=True, tag=5):
 Command = RunQuery | NextBatch | CloseQuery | DescribeLanguage | VerifyIndex
 ToWorker = Command | Reply | ErrorReply
 
-# From the worker: rows, or why there are none.
+# Worker -> node: the outcomes of commands.
 
 
 class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
-    """Rows of the query as JSON, separated by commas; `extra` is what the answer says beside them, as JSON.
+    """A batch of comma-separated JSON rows; `extra` is the JSON of the response's `QueryExtra`.
 
-    `more` tells whether there are others; if it is None, `Lookahead` does when that is known. `private_bytes` is what
-    the worker holds beyond what it was born with.
+    `more` says whether more rows follow; if it is None, a `Lookahead` follows. `private_bytes` is the worker's memory
+    growth since it started.
     """
 
     json: bytes
@@ -110,25 +113,22 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     count: int | None = None
     private_bytes: int = 0
     reads: tuple[int, ...] | None = None
-    """The collections that these rows follow from, and nothing else; None if they may differ next time."""
+    """The collections that fully determine the result; None if the query is not deterministic."""
     can_run_inline: bool = False
-    """Whether the node may run the same text itself."""
+    """Whether the node may run this text inline."""
     is_replay: bool = False
-    """Whether they are the rows of an earlier request with the same idempotency key."""
+    """Whether this is the result of an earlier request with the same idempotency key."""
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
-    """Whether there are rows after those that were answered; `extra` is what the answer says if there are none."""
+    """Whether rows follow the last batch. If not, `extra` is the final `QueryExtra`."""
 
     more: bool
     extra: bytes
 
 
 class QueryFailure(msgspec.Struct, array_like=True, frozen=True, tag=2):
-    """The query has ended in an error of the language.
-
-    `at_runtime` tells whether it was being carried out, or was refused before.
-    """
+    """The query failed with an AQL error; `at_runtime` is False if it was rejected before execution."""
 
     number: int
     detail: str
@@ -137,11 +137,11 @@ class QueryFailure(msgspec.Struct, array_like=True, frozen=True, tag=2):
     at_runtime: bool = False
     unsupported: bool = False
     written: int = 0
-    """How many writes an earlier request with the same idempotency key had made before this error."""
+    """The writes that an earlier request with the same idempotency key made before this error."""
 
 
 class RequestFailure(msgspec.Struct, array_like=True, frozen=True, tag=3):
-    """The query has ended in an error that the node has told it."""
+    """The query failed because the node rejected one of its data requests."""
 
     code: str
     detail: str
@@ -149,37 +149,37 @@ class RequestFailure(msgspec.Struct, array_like=True, frozen=True, tag=3):
 
 
 class OutOfMemory(msgspec.Struct, array_like=True, frozen=True, tag=4):
-    """The query has taken as much memory as it may."""
+    """The query exceeded its memory limit."""
 
 
 class InternalFailure(msgspec.Struct, array_like=True, frozen=True, tag=5):
-    """The worker itself has failed; `trace` is for the log and holds no values."""
+    """An unexpected exception in the worker; `trace` is for the log and contains no user data."""
 
     trace: str
 
 
 class LanguageDescription(msgspec.Struct, array_like=True, frozen=True, tag=6):
-    """The words of the language: a `QueryLanguage` as JSON."""
+    """A `QueryLanguage` as JSON."""
 
     json: bytes
 
 
 class IndexReport(msgspec.Struct, array_like=True, frozen=True, tag=8):
-    """What came of comparing an index with the documents."""
+    """The result of verifying an index."""
 
     replicas: int
-    """Of how many shards."""
+    """The number of shard replicas checked."""
     documents: int
     entries: int
     missing: int
-    """How many entries there should be, and are not."""
+    """Entries that should exist and do not."""
     surplus: int
-    """How many there are, and should not be."""
+    """Entries that exist and should not."""
     uuids: list[bytes] = []
-    """Of some documents whose entries are wrong."""
+    """A sample of the documents with wrong entries."""
 
 
-# From the worker: what the query asks of the data. Each is answered by `Reply` or `ErrorReply` with its number.
+# Worker -> node: data requests. Each gets a `Reply` (its type ends the docstring) or an `ErrorReply`.
 
 
 class FindCollection(msgspec.Struct, array_like=True, frozen=True, tag=10):
@@ -206,7 +206,7 @@ class FindGraph(msgspec.Struct, array_like=True, frozen=True, tag=40):
 
 
 class ReadPage(msgspec.Struct, array_like=True, frozen=True, tag=12):
-    """Read what follows `after` of a collection in one shard: `Page`."""
+    """Read the entities after uuid `after` in one shard of a collection: `Page`."""
 
     number: int
     collection: int
@@ -222,9 +222,9 @@ class Page(msgspec.Struct, array_like=True, frozen=True):
 
 
 class EndScan(msgspec.Struct, array_like=True, frozen=True, tag=13):
-    """Say that a collection was read to its end: `Collection | None`, another one if it has to be read instead.
+    """Check that a finished scan did not read a dropped collection: `Collection | None`, the one to scan instead.
 
-    `found` tells whether there was anything in it.
+    `found` says whether the scan produced any entity.
     """
 
     number: int
@@ -233,39 +233,39 @@ class EndScan(msgspec.Struct, array_like=True, frozen=True, tag=13):
 
 
 class OpenSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=17):
-    """Ask which shards may be read from the files of the node: `SnapshotInfo`."""
+    """Find the shards that may be read from the node's files: `SnapshotInfo`."""
 
     number: int
 
 
 class ValidateSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=18):
-    """Ask whether shards are whole that were just read: `SnapshotInfo`, of the same shards."""
+    """Check that the state of those shards was not replaced meanwhile: `SnapshotInfo`."""
 
     number: int
 
 
 class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
-    """Shards that may be read from files, by their numbers, with how often their state was replaced by another.
+    """The readable shards. `installs` maps each shard's number to how often its state was replaced.
 
-    What is read has to include the write with the number `sequence_number`.
+    The snapshot must include the RocksDB write `sequence_number`.
     """
 
     sequence_number: int
     installs: dict[int, int]
     columns: tuple[int, ...] = ()
-    """Collections that may have columns."""
+    """Collections that may have column files."""
     ring_epoch: int = 0
-    """The epoch since which keys are in the shards that they are in."""
+    """The topology epoch of the current key placement."""
 
 
 class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):
-    """Ask which shards have which keys: `Ring`."""
+    """Get the placement of keys: `Ring`."""
 
     number: int
 
 
 class Ring(msgspec.Struct, array_like=True, frozen=True):
-    """The tokens with the ids of their shards, as they are since an epoch, and the numbers of the shards."""
+    """The token ring as of an epoch (token, shard id), and the number of each shard."""
 
     epoch: int
     tokens: list[tuple[int, str]]
@@ -273,7 +273,7 @@ class Ring(msgspec.Struct, array_like=True, frozen=True):
 
 
 class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
-    """Say that some attributes of a large collection were read from all its documents: nothing."""
+    """Report a full scan of some attributes of a large collection: no value."""
 
     number: int
     collection: int
@@ -281,7 +281,7 @@ class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
 
 
 class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
-    """Ask for columns with some attributes of a collection: `ColumnsFound | None`."""
+    """Find a column file with some attributes of a collection: `DerivedFileInfo | None`."""
 
     number: int
     collection: int
@@ -289,9 +289,9 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
 
 
 class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):
-    """A derived file and the keys written since; or, with `build_attributes`, a file to build.
+    """A derived file and the keys written since it was built; or, with `build_attributes`, a file to build.
 
-    What is to be made may be made of an `base_path` one, and `changed` is what was written since that.
+    A build may start from the file `base_path`; `changed` then holds the keys written since that one.
     """
 
     path: str
@@ -301,11 +301,11 @@ class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):
 
 
 NOT_WRITTEN: Final = -1
-"""The size of a file that could not be written now, as on a full disk."""
+"""The reported size of a file that could not be written, as on a full disk."""
 
 
 class ReportColumnsBuilt(msgspec.Struct, array_like=True, frozen=True, tag=22):
-    """Say that a file of columns was made, or with no size that it was not: nothing."""
+    """Report a built column file; size 0 if the data is unsuitable for one: no value."""
 
     number: int
     path: str
@@ -315,11 +315,11 @@ class ReportColumnsBuilt(msgspec.Struct, array_like=True, frozen=True, tag=22):
 
 
 DerivedKind = Literal["vectors", "words"]
-"""What is kept of collections beside columns; `names` say which vectors or words."""
+"""The kinds of derived files other than columns; a request's `names` say which vectors or text fields."""
 
 
 class WatchDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=31):
-    """Say that something will be asked for that is kept of a collection: nothing. Sent before `OpenSnapshot`."""
+    """Start tracking writes for a derived file: no value. Sent before `OpenSnapshot`."""
 
     number: int
     collection: int
@@ -328,7 +328,7 @@ class WatchDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=31):
 
 
 class FindDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=32):
-    """Ask for it: `ColumnsFound | None`."""
+    """Find a vector or full-text file: `DerivedFileInfo | None`."""
 
     number: int
     collection: int
@@ -337,7 +337,7 @@ class FindDerivedFile(msgspec.Struct, array_like=True, frozen=True, tag=32):
 
 
 class ReportDerivedFileBuilt(msgspec.Struct, array_like=True, frozen=True, tag=33):
-    """Say that a file of it was made, or with no size that it was not: nothing."""
+    """Report a built vector or full-text file; size 0 if none was written: no value."""
 
     number: int
     kind: DerivedKind
@@ -348,9 +348,9 @@ class ReportDerivedFileBuilt(msgspec.Struct, array_like=True, frozen=True, tag=3
 
 
 class FindEntries(msgspec.Struct, array_like=True, frozen=True, tag=34):
-    """Look up entities by an index, in shards that are not here: `bytes | None`, their uuids.
+    """Look up an index in remote shards: `bytes | None`, the concatenated uuids.
 
-    None: the index is not complete, or they are many.
+    None: the index is incomplete, or there are too many matches.
     """
 
     number: int
@@ -384,7 +384,7 @@ class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
 
 
 class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
-    """Make changes: `list[query.store.WriteOutcome]`."""
+    """Apply writes: `list[query.store.WriteOutcome]`."""
 
     number: int
     collection: Collection
@@ -394,7 +394,7 @@ class WriteChanges(msgspec.Struct, array_like=True, frozen=True, tag=16):
 
 
 class Refresh(msgspec.Struct, array_like=True, frozen=True, tag=50):
-    """Have later reads include all that is acknowledged by now: nothing."""
+    """Make later reads include every write acknowledged so far: no value."""
 
     number: int
 
@@ -410,7 +410,7 @@ class SwapRecord(msgspec.Struct, array_like=True, frozen=True, tag=51):
 
 
 class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
-    """Wait for the exclusive locks of collections: nothing."""
+    """Acquire the exclusive locks of collections: no value."""
 
     number: int
     namespace: str
@@ -418,19 +418,19 @@ class Lock(msgspec.Struct, array_like=True, frozen=True, tag=52):
 
 
 class Unlock(msgspec.Struct, array_like=True, frozen=True, tag=53):
-    """Release them: nothing."""
+    """Release the query's exclusive locks: no value."""
 
     number: int
 
 
 class LogWarning(msgspec.Struct, array_like=True, frozen=True, tag=19):
-    """Something is not as it should be, and the query goes on without it. Nobody answers."""
+    """A problem for the node's log, after which the query continues. Has no reply."""
 
     detail: str
 
 
 class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
-    """Return rows of the parts that run next to the data: `Gathering | None`."""
+    """Get the next rows from the query's fragments: `FragmentRows | None`."""
 
     number: int
 
@@ -473,11 +473,11 @@ decode_from_worker: Final = msgspec.msgpack.Decoder(FromWorker).decode
 
 
 def encode_frame(message: ToWorker | FromWorker) -> bytes:
-    """Return a message as it is sent."""
+    """Return a message with its length prefix."""
     body = _encode(message)
     return len(body).to_bytes(LENGTH_BYTES) + body
 
 
 def make_reply(number: int, value: Any) -> Reply:
-    """Return the answer to a request."""
+    """Return the reply to a request."""
     return Reply(number, msgspec.Raw(_encode(value)))

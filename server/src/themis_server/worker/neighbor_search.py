@@ -1,4 +1,4 @@
-"""The nearest vectors: by a matrix of them, and by what was written since it was made."""
+"""k-nearest-neighbor search in a vector file (IVF or exhaustive) and in the vectors written since it was built."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from themis_server.storage.pages import KeyReader, Pair, entities_at, values_at
 from themis_server.worker.columns import PreFilterSpec
 
 _PROBED_FRACTION_MAX: Final = 0.25
-"""Who would have to look into more of the groups, or into more than a filter leaves of the vectors, misses nothing."""
+"""Search exhaustively if more than this fraction of the IVF lists, or the filter's selectivity, must be probed."""
 _SELECTIVITY_SAMPLE: Final = 512
-"""So many entities tell how many a filter leaves."""
+"""The sample size for estimating the selectivity of a filter."""
 Spans = list[tuple[int, int]]
 
 
 class BudgetExceeded(Exception):
-    """To compare the vectors would take longer than whoever asks may spend."""
+    """The search needs more multiplications than the caller allows."""
 
 
 class NeighborSearch:
-    """A search for one query."""
+    """One search."""
 
     def __init__(
         self,
@@ -39,16 +39,16 @@ class NeighborSearch:
         passing: PreFilterSpec | None = None,
         numbers_max: int = sys.maxsize,
     ) -> None:
-        """Prepare.
+        """Prepare the search.
 
         Args:
-            vectors: the matrix.
-            changed: the keys that were written since it was made.
-            collection: what they are keys of.
+            vectors: the vector file.
+            changed: the keys written since it was built.
+            collection: the id of the collection.
             view: reads entities.
-            reader: reads their vectors.
-            passing: says which entities of the matrix may be wanted; None: all of them.
-            numbers_max: how many numbers may be multiplied at most, until `BudgetExceeded` is raised.
+            reader: extracts their vectors.
+            passing: which entities of the file can match; None: all.
+            numbers_max: the budget of multiplications, beyond which `BudgetExceeded` is raised.
         """
         self._vectors = vectors
         self._view = view
@@ -58,19 +58,18 @@ class NeighborSearch:
             len(vectors.uuids), *(passing or PreFilterSpec()), vectors.positions_of(collection, changed)
         )
         written = sorted(changed)
-        there = [(key, stored) for key, stored in zip(written, values_at(view, written), strict=True) if stored]
-        self._delta_keys = [key for key, _ in there]
-        self._delta = Matrix(*vectors.delta.read(there, reader)) if there else None
+        existing = [(key, stored) for key, stored in zip(written, values_at(view, written), strict=True) if stored]
+        self._delta_keys = [key for key, _ in existing]
+        self._delta = Matrix(*vectors.delta.read(existing, reader)) if existing else None
 
     def pages(self, near: VectorQuery) -> Iterator[Iterator[Pair]]:
-        """Yield entities in the order of `ranked`, read as they are taken."""
+        """Yield entities in the order of `ranked`, read lazily."""
         return map(self._entities, self.ranked(near))
 
     def ranked(self, near: VectorQuery) -> Iterator[Page]:
-        """Yield places in the matrix, the nearest first: those in groups that are near, and then all others.
+        """Yield pages of row numbers, nearest first: those in the probed IVF lists, then all others.
 
-        Fresh vectors have places behind the last.
-        Those that cannot be compared come last.
+        Vectors written since the build are numbered after the file's last row. Incomparable vectors come last.
         """
         measure, ranking, count = Measure(near.metric, list(near.target)), Ranking(near.limit), len(self._vectors.uuids)
         if self._delta is not None:
@@ -84,19 +83,23 @@ class NeighborSearch:
         yield from nulls(ranking)
 
     def _lists_to_probe(self, near: VectorQuery, measure: Measure) -> Spans:
-        """Return where the groups are that are likely to have what is wanted; none if all are to be looked at."""
+        """Return the row ranges of the IVF lists to probe; empty for an exhaustive search."""
         groups, starts = self._vectors.lists, self._vectors.starts
         if near.recall == 1 or not len(groups.centroids):
             return []
-        part = self._prefilter.part(_SELECTIVITY_SAMPLE)
-        looks = lists_to_probe(groups.probe_counts[near.metric], near.limit / part, near.recall) if part else None
-        if looks is None or looks > len(groups.centroids) * min(part, _PROBED_FRACTION_MAX):
+        selectivity = self._prefilter.part(_SELECTIVITY_SAMPLE)
+        probes = (
+            lists_to_probe(groups.probe_counts[near.metric], near.limit / selectivity, near.recall)
+            if selectivity
+            else None
+        )
+        if probes is None or probes > len(groups.centroids) * min(selectivity, _PROBED_FRACTION_MAX):
             return []
-        nearest, found = Ranking(looks), list[int]()
+        nearest, found = Ranking(probes), list[int]()
         self._vectors.centroids.rank(nearest, measure)
         for page in pages(nearest):
             found += page.tolist()
-            if len(found) >= looks:
+            if len(found) >= probes:
                 break
         return [(starts[group], starts[group + 1]) for group in sorted(found)]
 
@@ -111,11 +114,11 @@ class NeighborSearch:
         count = len(self._vectors.uuids)
         wanted = self._vectors.keys_at(self._collection, page[page < count] if self._delta_keys else page)
         if len(wanted) < len(page):
-            wanted += [self._delta_keys[place - count] for place in page[page >= count].tolist()]
+            wanted += [self._delta_keys[row - count] for row in page[page >= count].tolist()]
         return entities_at(self._view, sorted(wanted))
 
 
 def _complement(spans: Spans, count: int) -> Spans:
-    """Return all that is not in some spans, which are in order."""
+    """Return the ranges of [0, count) outside the sorted `spans`."""
     bounds = [0, *chain.from_iterable(spans), count]
     return list(zip(bounds[::2], bounds[1::2], strict=True))

@@ -1,4 +1,4 @@
-"""The workers of a node: forked when they are needed, kept while they may be needed again, ended for certain."""
+"""The node's pool of query workers: forked on demand, reused while idle, and killed when necessary."""
 
 from __future__ import annotations
 
@@ -16,24 +16,24 @@ from themis_server.worker.connection import WorkerConnection
 from themis_server.worker.fork_server import FORK, KILL, RECORD, STARTED, Record
 
 FORK_SERVER: Final = "themis_server.worker"
-"""The module that is run as the nursery."""
+"""The module that runs as the fork server."""
 
 IDLE_TIMEOUT_S: Final = 30.0
 _END_WAIT_S: Final = 5.0
 _SETTINGS_PREFIX: Final = "THEMIS_"
-"""What the environment says to a node, secrets among it, is none of a query's business."""
+"""The node's settings may contain secrets, so workers do not inherit them."""
 _ONE_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_NUM_THREADS": "1"}
-"""Matrices would be multiplied by all cores at once: twice the work, and nothing left for others."""
+"""Multi-threaded BLAS would use twice the CPU time and leave no core for other requests."""
 _log = get_logger(__name__)
 
 
 def child_environment() -> dict[str, str]:
-    """Return the environment of a process that works for the node."""
+    """Return the environment for a child process of the node."""
     return _ONE_THREAD | {name: value for name, value in os.environ.items() if not name.startswith(_SETTINGS_PREFIX)}
 
 
 class WorkerPool:
-    """Belongs to the event loop."""
+    """Starts, lends and kills workers. Event loop only."""
 
     def __init__(
         self,
@@ -44,13 +44,13 @@ class WorkerPool:
         idle_timeout_s: float = IDLE_TIMEOUT_S,
         fork_server: str = FORK_SERVER,
     ) -> None:
-        """Prepare; nothing is started.
+        """Create the pool without starting a process.
 
         Args:
             data: the data directory of the node.
-            idle_max: so many are kept that have nothing to do.
-            keep_bytes_max: one that holds more memory than this after its query is not kept.
-            idle_timeout_s: a worker without a query ends after so many seconds.
+            idle_max: the largest number of idle workers.
+            keep_bytes_max: a worker that holds more memory than this after its query is not reused.
+            idle_timeout_s: an idle worker is killed after this time.
             fork_server: the module that forks workers.
         """
         self._idle_max = idle_max
@@ -64,12 +64,12 @@ class WorkerPool:
         self._closed = False
         self._last = 0
         self._idle: dict[WorkerConnection, asyncio.TimerHandle] = {}
-        """Those without a query, and when they end: the one that has worked last is taken first."""
+        """Idle workers with their timeouts; the most recently used one is reused first."""
         self.all: dict[int, WorkerConnection] = {}
-        """Every worker whose end was not seen, by its number."""
+        """Every worker that has not been seen to exit, by number."""
 
     async def start(self) -> None:
-        """Start the nursery unless it runs, so that the first query need not wait for it."""
+        """Start the fork server if it is not running."""
         async with self._starting:
             if self._control is not None or self._closed:
                 return
@@ -86,7 +86,7 @@ class WorkerPool:
             asyncio.get_running_loop().add_reader(ours, self._on_readable, ours)
 
     async def _reap(self) -> None:
-        """Wait for the end of a nursery that is not spoken to any more."""
+        """Wait for a disconnected fork server to exit, and kill it if it does not."""
         process, self._process = self._process, None
         if process is None:
             return
@@ -105,10 +105,10 @@ class WorkerPool:
             env=child_environment(),
         )
 
-    # Taking and giving back
+    # Acquiring and releasing
 
     async def acquire(self) -> WorkerConnection:
-        """Return a worker that has nothing to do; it is the caller's until `give_back` or `end`."""
+        """Return an idle or new worker, which the caller owns until `release` or `kill`."""
         while self._idle:
             worker, timer = self._idle.popitem()
             timer.cancel()
@@ -127,39 +127,39 @@ class WorkerPool:
             with theirs:
                 socket.send_fds(self._control, [RECORD.pack(FORK, worker.number, 0)], [theirs.fileno()])
             await asyncio.get_running_loop().create_unix_connection(lambda: worker, sock=ours)
-        except OSError:  # the nursery is gone, and this node learns of it now
+        except OSError:  # the fork server has exited
             ours.close()
             self._on_fork_server_lost(self._control)
-            raise not_ready("the process that starts workers has ended; ask again") from None
+            raise not_ready("the process that starts query workers has exited; retry the query") from None
         except BaseException:
-            ours.close()  # by which the worker ends
+            ours.close()  # which makes the worker exit
             raise
         return worker
 
     def release(self, worker: WorkerConnection) -> None:
-        """Keep a worker for the next query, unless there are enough, or it has grown."""
+        """Return a worker to the pool; kill it if the pool is full or the worker holds too much memory."""
         if worker.lost or len(self._idle) >= self._idle_max or worker.private_bytes > self._keep_bytes_max:
             self.kill(worker)
         else:
             self._idle[worker] = asyncio.get_running_loop().call_later(self._idle_timeout_s, self._retire, worker)
 
     def _retire(self, worker: WorkerConnection) -> None:
-        """End a worker that nobody has needed: it keeps files open that the node may have removed long ago."""
+        """Kill an idle worker: it may hold files open that the node has deleted."""
         del self._idle[worker]
         self.kill(worker)
 
     def kill(self, worker: WorkerConnection) -> None:
-        """End a worker, whatever it is doing."""
+        """Kill a worker, whatever it is doing."""
         if worker.number in self.all and self._control is not None:
             self._send(self._control, Record(KILL, worker.number))
         worker.close()
 
-    # The nursery
+    # The fork server
 
     def _send(self, control: socket.socket, record: Record) -> None:
         try:
             control.send(RECORD.pack(*record))
-        except OSError:  # it is gone, and its workers with it
+        except OSError:  # it has exited, and its workers with it
             self._on_fork_server_lost(control)
 
     def _on_readable(self, control: socket.socket) -> None:
@@ -186,7 +186,7 @@ class WorkerPool:
             worker.status.set_result(status)
 
     def _on_fork_server_lost(self, control: socket.socket) -> None:
-        """Forget a nursery that is gone; the next query starts another."""
+        """Forget a fork server that has exited; the next query starts a new one."""
         if control is not self._control:
             return
         self._control = None
@@ -195,10 +195,10 @@ class WorkerPool:
         for worker in list(self.all.values()):
             self._on_exit(worker, None)
         if not self._closed:
-            _log.warning("query.nursery.lost", why="its process has ended; the next query starts another")
+            _log.warning("query.nursery.lost", why="the fork server has exited; the next query starts a new one")
 
     async def close(self) -> None:
-        """End all workers, and wait until nothing is left of them."""
+        """Stop all workers and the fork server, and wait for them to exit."""
         self._closed = True
         async with self._starting:
             for timer in self._idle.values():

@@ -1,4 +1,4 @@
-"""A worker: one question after the other, until the node is gone."""
+"""The main loop of a worker process: runs one command after another until the node is gone."""
 
 from __future__ import annotations
 
@@ -52,90 +52,92 @@ _encode = msgspec.json.Encoder().encode
 
 
 class Engine(Protocol):
-    """What knows the language (see `query.engine`)."""
+    """The query engine (`query.engine`); tests substitute their own."""
 
     def answer(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
-        """Plan a query and begin it; raises `QueryError`."""
+        """Plan and start a query; raises `QueryError`."""
         ...
 
     def explain(self, question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
-        """Plan a query, and say how it is carried out; raises `QueryError`."""
+        """Plan a query and describe the plan; raises `QueryError`."""
         ...
 
 
 def run_worker(sock: socket.socket, engine: Engine, data: Path) -> NoReturn:
-    """Answer the questions that come through a socket; the process ends when the node closes it.
+    """Run the node's commands; exits the process when the node closes the socket.
 
     Args:
-        sock: leads to the node.
-        engine: carries out questions.
+        sock: the connection to the node.
+        engine: executes queries.
         data: the data directory of the node.
     """
-    channel, files = Channel(sock), SnapshotSource(data)
-    columns, vectors, words = OpenFiles(ColumnFile), OpenFiles(VectorFile), OpenFiles(open_segment)
-    own = memory.ProcessMemory()
+    channel, snapshots = Channel(sock), SnapshotSource(data)
+    columns, vectors, fulltext = OpenFiles(ColumnFile), OpenFiles(VectorFile), OpenFiles(open_segment)
+    process_memory = memory.ProcessMemory()
     while True:
-        order = channel.next_command()
-        if isinstance(order, RunQuery):
-            _Execution(channel, files, columns, vectors, words, order, own).run(engine)
-        elif isinstance(order, DescribeLanguage):
+        command = channel.next_command()
+        if isinstance(command, RunQuery):
+            _Execution(channel, snapshots, columns, vectors, fulltext, command, process_memory).run(engine)
+        elif isinstance(command, DescribeLanguage):
             channel.send(LanguageDescription(describe_language()))
-        elif isinstance(order, VerifyIndex):
-            channel.send(_verify(order, channel, files, own))
+        elif isinstance(command, VerifyIndex):
+            channel.send(_verify(command, channel, snapshots, process_memory))
 
 
-def _verify(order: VerifyIndex, channel: Channel, files: SnapshotSource, own: memory.ProcessMemory) -> FromWorker:
-    """Compare an index with the documents; return what came of it."""
+def _verify(
+    command: VerifyIndex, channel: Channel, snapshots: SnapshotSource, process_memory: memory.ProcessMemory
+) -> FromWorker:
+    """Verify an index; return the report or the failure."""
     try:
-        with memory.MemoryLimit(own, order.memory_bytes_max) as limit:
-            view = files.snapshot(channel, limit)
-            if view is None:
+        with memory.MemoryLimit(process_memory, command.memory_bytes_max) as limit:
+            snapshot = snapshots.snapshot(channel, limit)
+            if snapshot is None:
                 return RequestFailure(
-                    ErrorCode.NOT_READY, "no shard of this node can be read from its files now; ask again"
+                    ErrorCode.NOT_READY, "no shard of this node can be read from its files at the moment; retry later"
                 )
-            return verify_index(view, order.collection, order.index)
+            return verify_index(snapshot, command.collection, command.index)
     except Exception as error:
         return _failure_of(error)
 
 
 def _failure_of(error: Exception) -> FromWorker:
-    """Return what is said of an error that is none of the language."""
+    """Return the outcome for an exception that is not an AQL error."""
     if isinstance(error, MemoryError):
         return OutOfMemory()
     if isinstance(error, RequestError):
         return RequestFailure(error.code, error.detail, error.fields)
-    # Without its message, which may hold values of parameters or documents.
+    # The message is omitted: it may contain bind parameters or document values.
     return InternalFailure("".join([*traceback.format_tb(error.__traceback__), type(error).__name__]))
 
 
 class _Execution:
-    """One query, from its question to its last rows or until nobody wants more."""
+    """One query, from its command to its last batch or until it is closed."""
 
     def __init__(
         self,
         channel: Channel,
-        files: SnapshotSource,
+        snapshots: SnapshotSource,
         columns: OpenFiles[ColumnFile],
         vectors: OpenFiles[VectorFile],
-        words: OpenFiles[Segment],
-        begin: RunQuery,
-        own: memory.ProcessMemory,
+        fulltext: OpenFiles[Segment],
+        command: RunQuery,
+        process_memory: memory.ProcessMemory,
     ) -> None:
         self._channel = channel
-        self._files = files
+        self._snapshots = snapshots
         self._columns = columns
         self._vectors = vectors
-        self._words = words
-        self._command = begin
-        self._memory = own
+        self._fulltext = fulltext
+        self._command = command
+        self._memory = process_memory
         self._executed_s = 0.0
-        """Until the pause that ended at `_since_s`."""
+        """The execution time up to `_since_s`, without the pauses between batches."""
         self._since_s = time.perf_counter()
         self._is_planned = False
-        """Whether it was planned: what is wrong from now on shows only while it is carried out."""
+        """Errors after planning are runtime errors."""
 
     def run(self, engine: Engine) -> None:
-        """Answer rows as they are wanted, and at the end why there are no more."""
+        """Send batches on demand, or the failure."""
         try:
             with memory.MemoryLimit(self._memory, self._command.memory_bytes_max) as limit:
                 self._execute(engine, limit)
@@ -143,87 +145,87 @@ class _Execution:
             self._channel.send(self._outcome_of(error))
 
     def _execute(self, engine: Engine, limit: memory.MemoryLimit) -> None:
-        begin, channel = self._command, self._channel
+        request, channel = self._command, self._channel
         self._memory.reset_peak()
         store = NodeStore(
             channel,
-            begin.namespace,
-            begin.shards,
-            lambda: self._files.snapshot(channel, limit),
-            ColumnProvider(self._columns, channel, limit) if begin.use_cache else None,
+            request.namespace,
+            request.shards,
+            lambda: self._snapshots.snapshot(channel, limit),
+            ColumnProvider(self._columns, channel, limit) if request.use_cache else None,
             VectorProvider(self._vectors, channel, limit),
-            FullTextProvider(self._words, channel, limit),
-            places=begin.fragment_count,
-            has_all=begin.has_all_shards,
-            runtime_s=begin.runtime_s,
+            FullTextProvider(self._fulltext, channel, limit),
+            fragment_count=request.fragment_count,
+            has_all_data=request.has_all_shards,
+            runtime_s=request.runtime_s,
         )
-        question, now_ms = _question(begin), time.time_ns() // _NS_PER_MS
-        if begin.explain:
+        question, now_ms = _statement(request), time.time_ns() // _NS_PER_MS
+        if request.explain:
             explanation = _encode(query_plan(engine.explain(question, store, now_ms=now_ms, random=Random())))
             channel.send(Rows(explanation, 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
-        answer = engine.answer(question, store, now_ms=now_ms, random=Random())
+        execution = engine.answer(question, store, now_ms=now_ms, random=Random())
         self._is_planned = True
-        batches = Batcher(answer.rows, begin.bytes_max)
-        count = batches.materialize() if begin.materialize else None
-        rows_max = begin.rows_max
+        batches = Batcher(execution.rows, request.bytes_max)
+        count = batches.materialize() if request.materialize else None
+        rows_max = request.rows_max
         while True:
             batch = batches.next(rows_max)
-            said = self._encode_extra(answer)
+            extra = self._encode_extra(execution)
             private_bytes = self._memory.private_bytes()
             channel.send(
                 Rows(
                     batch.json,
                     batch.rows,
                     batch.more,
-                    said,
+                    extra,
                     count,
                     private_bytes,
-                    answer.reads,
-                    answer.can_inline,
-                    answer.run.is_replay,
+                    execution.reads,
+                    execution.can_inline,
+                    execution.run.is_replay,
                 )
             )
             if batch.more is False:
                 return
             if batch.more is None:
                 more = batches.has_more()
-                channel.send(Lookahead(more, b"" if more else self._encode_extra(answer)))
+                channel.send(Lookahead(more, b"" if more else self._encode_extra(execution)))
             self._executed_s += time.perf_counter() - self._since_s
-            order = channel.next_command()
+            next_command = channel.next_command()
             self._since_s = time.perf_counter()
-            if not isinstance(order, NextBatch):
+            if not isinstance(next_command, NextBatch):
                 return
-            rows_max = order.rows_max
+            rows_max = next_command.rows_max
 
-    def _encode_extra(self, answer: QueryExecution) -> bytes:
-        """Return what is to be said of the query so far."""
-        worked_s = self._executed_s + time.perf_counter() - self._since_s
-        return _encode(query_extra(answer, worked_s, self._memory.peak_bytes()))
+    def _encode_extra(self, execution: QueryExecution) -> bytes:
+        """Return the JSON of the `QueryExtra` so far."""
+        execution_s = self._executed_s + time.perf_counter() - self._since_s
+        return _encode(query_extra(execution, execution_s, self._memory.peak_bytes()))
 
     def _outcome_of(self, error: Exception) -> FromWorker:
         if isinstance(error, QueryError):
-            place = (0, 0) if error.at is None else text_position(self._command.text, error.at)
+            position = (0, 0) if error.at is None else text_position(self._command.text, error.at)
             written = error.written if isinstance(error, ReplayedError) else 0
-            began = self._is_planned or isinstance(error, ReplayedError)
+            at_runtime = self._is_planned or isinstance(error, ReplayedError)
             return QueryFailure(
-                int(error.number), error.detail, *place, began, isinstance(error, UnsupportedError), written
+                int(error.number), error.detail, *position, at_runtime, isinstance(error, UnsupportedError), written
             )
         if isinstance(error, RecursionError):
             return QueryFailure(int(Number.TOO_MUCH_NESTING), "the query nests too deeply", at_runtime=self._is_planned)
         return _failure_of(error)
 
 
-def _question(begin: RunQuery) -> Statement:
+def _statement(command: RunQuery) -> Statement:
     return Statement(
-        begin.text,
-        _params.decode(begin.params),
-        full_count=begin.full_count,
-        profile=begin.profile,
-        fail_on_warning=begin.fail_on_warning,
-        max_warning_count=begin.max_warning_count,
-        rules=begin.rules,
-        is_fragment=begin.is_fragment,
-        warm_up=begin.is_index_build,
-        idempotency_key=begin.idempotency_key,
+        command.text,
+        _params.decode(command.params),
+        full_count=command.full_count,
+        profile=command.profile,
+        fail_on_warning=command.fail_on_warning,
+        max_warning_count=command.max_warning_count,
+        rules=command.rules,
+        is_fragment=command.is_fragment,
+        warm_up=command.is_index_build,
+        idempotency_key=command.idempotency_key,
     )

@@ -1,11 +1,11 @@
-"""The state of the node, read from its files: what a worker need not ask the node for.
+"""Snapshots of the node's shards, read directly from its RocksDB files, so that scans do not go through the node.
 
-    worker                                        node
-    which shards? ------------------------------> those whose replicas here may answer, and the last write
-    reads the files up to that write
-    anything newer in them? are they whole? ----> how often their states were replaced since
+    worker                                           node
+    OpenSnapshot ----------------------------------> the shards that may be read here, and a sequence number
+    catches up with the files to that number
+    ValidateSnapshot, if it has read past it ------> how often each shard's state has been replaced
 
-All scans of a query see the same state, until it writes.
+All scans of a query see the same snapshot, until it writes.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _ring = msgspec.msgpack.Decoder(Ring)
 
 
 class Placement:
-    """Which shard has a key."""
+    """Maps uuids to shards."""
 
     def __init__(self, ring: Ring) -> None:
         self.epoch = ring.epoch
@@ -41,12 +41,12 @@ class Placement:
         self._shards = ring.shards
 
     def shards_of(self, uuids: Sequence[bytes]) -> list[int]:
-        """Return the number of the shard of each."""
+        """Return the shard number of each uuid."""
         return list(map(self._shards.__getitem__, map(self._owner_of, map(uuid_from_bytes, uuids))))
 
 
 class Snapshot:
-    """Shards as they were at one moment."""
+    """Local shards at one point in time."""
 
     def __init__(
         self,
@@ -60,27 +60,27 @@ class Snapshot:
         self._dropped: dict[int, bool] = {}
         self.indexes = IndexReader(state, sorted(shards))
         self.shards = shards
-        """The numbers of those that can be read here: one at least."""
+        """The numbers of the readable shards; never empty."""
         self.columns = columns
-        """The collections that may have columns."""
+        """The collections that may have column files."""
 
     def scan(self, collection: int, shard: int) -> Iterator[list[tuple[bytes, bytes]]]:
-        """Read what a shard has of a collection: pairs of uuid and stored form."""
+        """Read one shard of a collection as batches of (uuid, stored form)."""
         start, end = keys.entity_range(shard, collection)
         size = len(start)
         for page in self._state.scan(start, end):
             yield [(key[size:], stored) for key, stored in page]
 
     def scan_values(self, collection: int, shard: int) -> Iterator[list[bytes]]:
-        """Read the stored forms alone."""
+        """Like `scan`, without the uuids."""
         return self._state.scan_values(*keys.entity_range(shard, collection))
 
     def multi_get(self, wanted: list[bytes]) -> list[bytes | None]:
-        """Return the stored forms of entities by their whole keys; None where there is none."""
+        """Return the stored forms at some storage keys; None where there is none."""
         return self._state.multi_get(wanted)
 
     def fetch(self, collection: int, uuids: Sequence[bytes]) -> list[bytes | None] | None:
-        """Return the stored forms of entities by their uuids; None if that cannot be said of all of them."""
+        """Return the stored forms of entities by uuid; None unless the snapshot can answer for all of them."""
         placement = self._placement()
         if placement is None:
             return None
@@ -100,31 +100,31 @@ class Snapshot:
 
 
 class SnapshotSource:
-    """The files of the node; they stay open from one query to the next."""
+    """Opens snapshots. The RocksDB secondary instance stays open between queries."""
 
     def __init__(self, data: Path) -> None:
-        """Prepare; `data` is the directory of the node."""
+        """`data` is the data directory of the node."""
         self._data = data
         self._state: ReadOnlyInstance | None = None
         self._placement: Placement | None = None
 
     def snapshot(self, channel: Channel, limit: MemoryLimit) -> Snapshot | None:
-        """Return the state of the shards that may be read here; None if the files cannot be read."""
+        """Return a snapshot of the shards that may be read locally; None if there is none."""
         for _ in range(_ATTEMPTS_MAX):
-            sight = _snapshot_info.decode(channel.wait_reply(channel.request(OpenSnapshot(channel.next_number()))))
-            if not sight.installs:
+            info = _snapshot_info.decode(channel.wait_reply(channel.request(OpenSnapshot(channel.next_number()))))
+            if not info.installs:
                 return None
             try:
                 with limit.lifted():
                     state = self._open()
-                    is_there = state.catch_up(sight.sequence_number)
+                    has_caught_up = state.catch_up(info.sequence_number)
             except EngineError as error:
                 self._state = None
                 channel.send(LogWarning(str(error)))
                 return None
-            if is_there:
-                return self._validate(state, sight, channel)
-        channel.send(LogWarning("the state of the node did not stand still long enough to be read from its files"))
+            if has_caught_up:
+                return self._validate(state, info, channel)
+        channel.send(LogWarning(f"the data files changed too fast to open a snapshot in {_ATTEMPTS_MAX} attempts"))
         return None
 
     def _open(self) -> ReadOnlyInstance:
@@ -133,22 +133,28 @@ class SnapshotSource:
         return self._state
 
     def _placement_at(self, epoch: int, channel: Channel) -> Placement | None:
-        """Return where keys were when the node spoke of an epoch; None if they have moved since."""
+        """Return the key placement as of an epoch; None if it has changed since."""
         if self._placement is None or self._placement.epoch < epoch:
             self._placement = Placement(
                 _ring.decode(channel.wait_reply(channel.request(FindRing(channel.next_number()))))
             )
         return self._placement if self._placement.epoch == epoch else None
 
-    def _validate(self, state: ReadOnlyInstance, sight: SnapshotInfo, channel: Channel) -> Snapshot | None:
-        """Return what can be read of a state. If there is more in it than what was looked at, a shard may be half
-        there: a snapshot takes the place of what it had."""
-        shards = frozenset(sight.installs)
-        if state.sequence > sight.sequence_number:
-            again = _snapshot_info.decode(channel.wait_reply(channel.request(ValidateSnapshot(channel.next_number()))))
-            shards = frozenset(shard for shard, installs in again.installs.items() if installs == sight.installs[shard])
+    def _validate(self, state: ReadOnlyInstance, info: SnapshotInfo, channel: Channel) -> Snapshot | None:
+        """Return a snapshot of the intact shards.
+
+        Past the requested sequence number, a shard may be in the middle of installing a Raft snapshot.
+        """
+        shards = frozenset(info.installs)
+        if state.sequence > info.sequence_number:
+            current = _snapshot_info.decode(
+                channel.wait_reply(channel.request(ValidateSnapshot(channel.next_number())))
+            )
+            shards = frozenset(
+                shard for shard, installs in current.installs.items() if installs == info.installs[shard]
+            )
         return (
-            Snapshot(state, shards, sight.columns, partial(self._placement_at, sight.ring_epoch, channel))
+            Snapshot(state, shards, info.columns, partial(self._placement_at, info.ring_epoch, channel))
             if shards
             else None
         )

@@ -1,7 +1,9 @@
-"""The data as a query in a worker sees it: everything is asked of the node, and pages before they are needed.
+"""The `Store` of a query in a worker: local shards are read from a snapshot, all else is requested from the node.
 
-worker   ask 1, 2 | read 1 ... ask 3 | read 2 ... ask 4 |
-node     1, 2 .............. 3 .............. 4
+Remote scans prefetch:
+
+    worker   request 1, 2 | read 1 ... request 3 | read 2 ... request 4 |
+    node     1, 2 .................... 3 .................... 4
 """
 
 from __future__ import annotations
@@ -62,11 +64,11 @@ from themis_server.worker.vectors import VectorProvider
 T = TypeVar("T")
 
 _PREFETCH_SHARDS: Final = 2
-"""So many shards of a collection are read at a time, each a page ahead."""
+"""This many shards are read concurrently, each one page ahead."""
 _FETCH_BATCH: Final = 250
-"""So many entities are asked for at once; what is more goes in several requests, all on their way together."""
+"""Entities per request; larger fetches are split into pipelined requests."""
 _SPANS_MAX: Final = 50
-"""In so many spans another node looks at once: that takes its event loop for two milliseconds at most."""
+"""Index spans per remote request, which then blocks that node's event loop for at most 2 ms."""
 _UUID_BYTES: Final = 16
 
 _collection = msgspec.msgpack.Decoder(Collection | None)
@@ -89,7 +91,7 @@ _points = msgspec.json.Decoder(_Points)
 
 
 class RemoteScan:
-    """Pages of a collection, asked of the node: the first of them are on their way at once."""
+    """A scan through the node. The first pages are requested on construction."""
 
     def __init__(self, channel: Channel, collection: int, shards: Sequence[int]) -> None:
         self._channel = channel
@@ -104,77 +106,77 @@ class RemoteScan:
         self._in_flight.append((shard, number))
 
     def __iter__(self) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Yield pairs of uuid and stored form, many at a time."""
+        """Yield batches of (uuid, stored form)."""
         while self._in_flight:
             shard, number = self._in_flight.popleft()
             page = _page.decode(self._channel.wait_reply(number))
             if page.more:
                 self._request(shard, page.pairs[-1][0])
-            elif (following := next(self._shards, None)) is not None:
-                self._request(following, None)
+            elif (next_shard := next(self._shards, None)) is not None:
+                self._request(next_shard, None)
             if page.pairs:
                 yield page.pairs
 
     def close(self) -> None:
-        """Forget what is on its way: nobody wants it."""
+        """Discard the outstanding replies."""
         for _, number in self._in_flight:
             self._channel.discard_reply(number)
 
 
 class NodeStore:
-    """A `query.store.WritingStore` over the data of a node; what the node refuses ends the query (`Denial`)."""
+    """A `query.store.WritingStore` over a node's data. A rejected request raises `RequestError` and ends the query."""
 
     def __init__(
         self,
         channel: Channel,
         namespace: str,
         shards: Sequence[int],
-        look: Callable[[], Snapshot | None],
+        open_snapshot: Callable[[], Snapshot | None],
         columns: ColumnProvider | None = None,
         vectors: VectorProvider | None = None,
-        words: FullTextProvider | None = None,
+        fulltext: FullTextProvider | None = None,
         *,
-        places: int = 1,
-        has_all: bool = False,
+        fragment_count: int = 1,
+        has_all_data: bool = False,
         runtime_s: float = math.inf,
     ) -> None:
-        """Prepare.
+        """Create the store of one query.
 
         Args:
-            channel: leads to the node.
-            namespace: where collections are looked for.
+            channel: the connection to the node.
+            namespace: the default namespace of collections.
             shards: the numbers of the shards to read.
-            look: returns what can be read from files as it is now, None if nothing can.
-            columns: finds columns of a collection as of what was looked at; None: none may be used.
-            vectors: finds entities by their vectors; None: that may not be done.
-            words: finds the words of texts; None: they may not be used.
-            places: in how many nodes the part of the query that works next to the data would run.
-            has_all: whether this node has a replica of every shard.
-            runtime_s: how long the query may take from now on.
+            open_snapshot: returns a snapshot of the local shards, or None if none is readable.
+            columns: provides column files; None disables them.
+            vectors: provides vector indexes; None disables them.
+            fulltext: provides inverted indexes; None disables them.
+            fragment_count: the number of nodes on which the query's fragments would run.
+            has_all_data: whether this node has a replica of every shard.
+            runtime_s: the remaining time limit of the query.
         """
         self._backoff = Backoff(runtime_s)
         self.namespace = namespace
-        self.fragment_count = places
-        self.has_all_data = has_all
+        self.fragment_count = fragment_count
+        self.has_all_data = has_all_data
         self._channel = channel
         self._shards = shards
-        self._open_snapshot = look
+        self._open_snapshot = open_snapshot
         self._columns = columns
         self._vectors = vectors
-        self._fulltext = words
+        self._fulltext = fulltext
         self._scanned_attributes: dict[int, Sequence[str]] = {}
-        """The attributes for which a collection is scanned."""
+        """Collection id -> the attributes that its scan reads."""
         self._snapshot: Snapshot | None = None
         self._has_snapshot = False
         self._collections: dict[tuple[str, str], Collection | None] = {}
 
     def gather(self) -> Iterator[FragmentRows]:
-        """Yield the rows of the parts that run next to the data, as they come."""
+        """Yield the rows of the query's fragments as they arrive."""
         while (found := _gathering.decode(self._call(Gather(self._channel.next_number())))) is not None:
             yield found
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
-        """Find a collection by its name: one query is told the same each time."""
+        """Find a collection by name; the result is cached for the query."""
         key = (namespace or self.namespace, name)
         if key not in self._collections:
             number = self._channel.next_number()
@@ -191,20 +193,20 @@ class NodeStore:
         return found
 
     def scan(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Read a collection piece by piece."""
+        """Read a collection in batches."""
         return self._report_scan(collection, self._scan(collection, Snapshot.scan, lambda pairs: pairs))
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
-        """Read the stored forms alone."""
+        """Like `scan`, without the uuids."""
         found = self._scan(collection, Snapshot.scan_values, lambda pairs: [stored for _, stored in pairs])
         return self._report_scan(collection, found)
 
-    def _report_scan(self, collection: Collection, pieces: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
-        """Pass on what is read, and tell at the end for which attributes it was, if columns could have had them."""
+    def _report_scan(self, collection: Collection, batches: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
+        """Pass batches through, then report the scan if a column file could have served it."""
         rows = 0
-        for piece in pieces:
-            rows += len(piece)
-            yield piece
+        for batch in batches:
+            rows += len(batch)
+            yield batch
         names = self._scanned_attributes.pop(collection.id, None)
         if names is not None and self._columns is not None:
             self._columns.report_scan(collection.id, names, rows)
@@ -215,47 +217,51 @@ class NodeStore:
         return self._snapshot
 
     def _complete_snapshot(self, collection: Collection) -> Snapshot | None:
-        """Return the files if they have all of a collection, as every fast path needs; None: it has to be scanned.
+        """Return the snapshot if it has every shard of a collection, as index reads require; None: scan instead.
 
-        A dropped collection looks empty in them. Only a scan finds out what has its name now.
+        A dropped collection looks empty in the snapshot, and only a scan finds its successor.
         """
-        view = self._get_snapshot()
-        if view is None or not view.shards.issuperset(self._shards) or view.is_dropped(collection.id):
+        snapshot = self._get_snapshot()
+        if snapshot is None or not snapshot.shards.issuperset(self._shards) or snapshot.is_dropped(collection.id):
             return None
-        return view
+        return snapshot
 
     def _scan(
         self,
         collection: Collection,
-        here: Callable[[Snapshot, int, int], Iterator[Sequence[T]]],
-        there: Callable[[Sequence[tuple[bytes, bytes]]], Sequence[T]],
+        local: Callable[[Snapshot, int, int], Iterator[Sequence[T]]],
+        remote: Callable[[Sequence[tuple[bytes, bytes]]], Sequence[T]],
     ) -> Iterator[Sequence[T]]:
-        """Read a collection, `here` from files and what comes from `there`, through the node."""
-        view, found = self._get_snapshot(), False
-        shards = frozenset[int]() if view is None else view.shards
-        elsewhere = [shard for shard in self._shards if shard not in shards]
+        """Scan the snapshot's shards with `local`, and the others through the node, converting pages with `remote`."""
+        snapshot, found = self._get_snapshot(), False
+        shards = frozenset[int]() if snapshot is None else snapshot.shards
+        remote_shards = [shard for shard in self._shards if shard not in shards]
         while True:
-            with closing(RemoteScan(self._channel, collection.id, elsewhere)) as pages:
-                files = [] if view is None else [here(view, collection.id, shard) for shard in sorted(view.shards)]
-                for piece in chain.from_iterable(files):
+            with closing(RemoteScan(self._channel, collection.id, remote_shards)) as pages:
+                files = (
+                    []
+                    if snapshot is None
+                    else [local(snapshot, collection.id, shard) for shard in sorted(snapshot.shards)]
+                )
+                for batch in chain.from_iterable(files):
                     found = True
-                    yield piece
+                    yield batch
                 for pairs in pages:
                     found = True
-                    yield there(pairs)
-            if not elsewhere and view is not None and not view.is_dropped(collection.id):
+                    yield remote(pairs)
+            if not remote_shards and snapshot is not None and not snapshot.is_dropped(collection.id):
                 return
-            instead = _collection.decode(self._call(EndScan(self._channel.next_number(), collection, found)))
-            if instead is None:
+            successor = _collection.decode(self._call(EndScan(self._channel.next_number(), collection, found)))
+            if successor is None:
                 return
-            collection = instead
+            collection = successor
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
-        """Return attributes of a collection that are in memory, or that are worth to be brought there."""
-        view = self._complete_snapshot(collection)
-        if self._columns is None or view is None:
+        """Return columns for some attributes if a column file exists or is now worth building."""
+        snapshot = self._complete_snapshot(collection)
+        if self._columns is None or snapshot is None:
             return None
-        found = self._columns.find(collection.id, names, view)
+        found = self._columns.find(collection.id, names, snapshot)
         if found is None:
             self._scanned_attributes[collection.id] = names
         return found
@@ -263,70 +269,80 @@ class NodeStore:
     def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities with entries of an index in some spans; None if they have to be looked for."""
-        view = self._get_snapshot()
-        here = frozenset[int]() if view is None else view.shards
-        elsewhere = tuple([shard for shard in self._shards if shard not in here])
-        if view is not None and not elsewhere:
-            read = view.indexes.lookup_covered if covered else view.indexes.lookup
+        """Read the entities with index entries in `spans`; None: scan instead."""
+        snapshot = self._get_snapshot()
+        local_shards = frozenset[int]() if snapshot is None else snapshot.shards
+        remote_shards = tuple([shard for shard in self._shards if shard not in local_shards])
+        if snapshot is not None and not remote_shards:
+            read = snapshot.indexes.lookup_covered if covered else snapshot.indexes.lookup
             return read(collection.id, index, spans, part_max)
-        if self.has_all_data:  # it soon has them again
+        if self.has_all_data:  # the local replicas will soon be readable again
             return None
-        near = [] if view is None else view.indexes.lookup_keys(collection.id, index, spans, part_max)
-        if near is None:
+        local_keys = [] if snapshot is None else snapshot.indexes.lookup_keys(collection.id, index, spans, part_max)
+        if local_keys is None:
             return None
-        channel, asked = self._channel, []
+        channel, numbers = self._channel, []
         for start in range(0, len(spans), _SPANS_MAX):
-            some = tuple(spans[start : start + _SPANS_MAX])
-            asked.append(channel.request(FindEntries(channel.next_number(), collection.id, index, some, elsewhere)))
-        far = [_entries.decode(channel.wait_reply(number)) for number in asked]
-        known = [some for some in far if some is not None]
-        return self._merge_by_uuid(view, collection, near, b"".join(known)) if len(known) == len(far) else None
+            batch = tuple(spans[start : start + _SPANS_MAX])
+            numbers.append(
+                channel.request(FindEntries(channel.next_number(), collection.id, index, batch, remote_shards))
+            )
+        replies = [_entries.decode(channel.wait_reply(number)) for number in numbers]
+        remote_uuids = [batch for batch in replies if batch is not None]
+        return (
+            self._merge_by_uuid(snapshot, collection, local_keys, b"".join(remote_uuids))
+            if len(remote_uuids) == len(replies)
+            else None
+        )
 
     def _merge_by_uuid(
-        self, view: Snapshot | None, collection: Collection, near: Sequence[bytes], far: bytes
+        self, snapshot: Snapshot | None, collection: Collection, local_keys: Sequence[bytes], remote_uuids: bytes
     ) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Read entities of this node, by their keys, and of others, by their uuids, in the order of all uuids."""
-        keys = {key[-_UUID_BYTES:]: key for key in near}
-        uuids = sorted({*keys, *[far[at : at + _UUID_BYTES] for at in range(0, len(far), _UUID_BYTES)]})
+        """Read local entities by storage key and remote ones by uuid, merged in uuid order."""
+        keys = {key[-_UUID_BYTES:]: key for key in local_keys}
+        uuids = sorted(
+            {*keys, *[remote_uuids[at : at + _UUID_BYTES] for at in range(0, len(remote_uuids), _UUID_BYTES)]}
+        )
         for start in range(0, len(uuids), _FETCH_BATCH):
-            some = uuids[start : start + _FETCH_BATCH]
-            apart = [uuid for uuid in some if uuid not in keys]
-            found = {uuid: stored for uuid, stored in zip(apart, self.fetch(collection, apart), strict=True) if stored}
-            if view is not None:
-                for pairs in view.indexes.fetch([keys[uuid] for uuid in some if uuid in keys]):
+            batch = uuids[start : start + _FETCH_BATCH]
+            remote = [uuid for uuid in batch if uuid not in keys]
+            found = {
+                uuid: stored for uuid, stored in zip(remote, self.fetch(collection, remote), strict=True) if stored
+            }
+            if snapshot is not None:
+                for pairs in snapshot.indexes.fetch([keys[uuid] for uuid in batch if uuid in keys]):
                     found.update(pairs)
-            yield [(uuid, found[uuid]) for uuid in some if uuid in found]
+            yield [(uuid, found[uuid]) for uuid in batch if uuid in found]
 
     def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities with one entry of an index, as they are taken; None if that cannot be said."""
-        view = self._complete_snapshot(collection)
-        return None if view is None else view.indexes.scan_equal(collection.id, index, entry)
+        """Lazily read the entities with one index entry; None: scan instead."""
+        snapshot = self._complete_snapshot(collection)
+        return None if snapshot is None else snapshot.indexes.scan_equal(collection.id, index, entry)
 
     def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
-        """Read the entities of a span in the order of their entries; None if that cannot be said."""
-        view = self._complete_snapshot(collection)
-        if view is None:
+        """Read the entities of a span in entry order; None: scan instead."""
+        snapshot = self._complete_snapshot(collection)
+        if snapshot is None:
             return None
-        return view.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
+        return snapshot.indexes.scan_ordered(collection.id, index, span, descends=descends, fixed_bytes=fixed_bytes)
 
     def vector_search(
         self, collection: Collection, near: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read entities in the order of how near their vectors are to one; None if that cannot be said."""
+        """Read entities in order of vector similarity; None: scan instead."""
         if self._vectors is None:
             return None
         if not self._has_snapshot:
             self._vectors.watch(collection.id, near)
-        view = self._complete_snapshot(collection)
-        return None if view is None else self._vectors.pages(collection.id, near, view, self._columns)
+        snapshot = self._complete_snapshot(collection)
+        return None if snapshot is None else self._vectors.pages(collection.id, near, snapshot, self._columns)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
-        """Return which words an attribute has; None if that is not known without reading the collection."""
+        """Return the term statistics of an attribute; None if there is no inverted index."""
         field = Field(attribute, analyzer)
         found = self._fulltext_index(collection, [field])
         return None if found is None else found.counts(field)
@@ -334,7 +350,7 @@ class NodeStore:
     def fulltext_search(
         self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities whose texts have some words; None if it is cheaper to read the collection."""
+        """Read the entities that may match a text query; None if a scan is cheaper."""
         fields = [*fields_of(wanted), *[Field(worth.attribute, worth.analyzer) for worth in worths]]
         found = self._fulltext_index(collection, list(dict.fromkeys(fields)))
         return None if found is None else found.pages(wanted, formula, worths)
@@ -344,29 +360,29 @@ class NodeStore:
             return None
         if not self._has_snapshot:
             self._fulltext.watch(collection.id, fields)
-        view = self._complete_snapshot(collection)
-        return None if view is None else self._fulltext.find(collection.id, fields, view)
+        snapshot = self._complete_snapshot(collection)
+        return None if snapshot is None else self._fulltext.find(collection.id, fields, snapshot)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""
         channel = self._channel
 
-        def ask(some: Sequence[bytes]) -> tuple[Sequence[bytes], int]:
-            return some, channel.request(Fetch(channel.next_number(), collection, b"".join(some)))
+        def ask(batch: Sequence[bytes]) -> tuple[Sequence[bytes], int]:
+            return batch, channel.request(Fetch(channel.next_number(), collection, b"".join(batch)))
 
-        asked = [ask(uuids[start : start + _FETCH_BATCH]) for start in range(0, len(uuids), _FETCH_BATCH)]
+        pending = [ask(uuids[start : start + _FETCH_BATCH]) for start in range(0, len(uuids), _FETCH_BATCH)]
         found: list[bytes | None] = []
-        for some, number in asked:
+        for batch, number in pending:
             part = _fetched.decode(channel.wait_reply(number))
-            while len(part) < len(some):  # they were too large for one answer
-                part += _fetched.decode(channel.wait_reply(ask(some[len(part) :])[1]))
+            while len(part) < len(batch):  # they did not fit one reply
+                part += _fetched.decode(channel.wait_reply(ask(batch[len(part) :])[1]))
             found += part
         return found
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Read entities by their uuids: from the files, if the query reads those already."""
-        view = self._snapshot if self._has_snapshot and uuids else None
-        found = None if view is None else view.fetch(collection.id, uuids)
+        """Read entities by uuid, from the snapshot if the query already has one."""
+        snapshot = self._snapshot if self._has_snapshot and uuids else None
+        found = None if snapshot is None else snapshot.fetch(collection.id, uuids)
         return self.fetch(collection, uuids) if found is None else found
 
     def count(self, collection: Collection) -> int:
@@ -375,24 +391,24 @@ class NodeStore:
 
     def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
         """Read points of time series."""
-        answer = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, wanted)))
-        return _points.decode(answer).series
+        reply = _json.decode(self._call(ReadPoints(self._channel.next_number(), collection, wanted)))
+        return _points.decode(reply).series
 
     def write(
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
     ) -> Sequence[WriteOutcome]:
-        """Make changes, in order."""
-        self._has_snapshot = False  # what is read from here on includes what is written
+        """Apply writes in order."""
+        self._has_snapshot = False  # later reads must include these writes
         if not collection.id:
-            self._collections.clear()  # it is there from now on
+            self._collections.clear()  # the write creates the collection
         number = self._channel.next_number()
-        ends = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
-        if any(ended.status is WriteStatus.WRITTEN for ended in ends):
+        outcomes = _ends.decode(self._call(WriteChanges(number, collection, tuple(changes), atomic, key)))
+        if any(outcome.status is WriteStatus.WRITTEN for outcome in outcomes):
             self._backoff.reset()
-        return ends
+        return outcomes
 
     def back_off(self) -> bool:
-        """Wait a while after a conflict; False if the time is nearly up."""
+        """Sleep after a conflict; return False if the time limit is nearly reached."""
         if not self._backoff.wait():
             return False
         self._refresh()
@@ -403,12 +419,12 @@ class NodeStore:
         return _json.decode(self._call(SwapRecord(self._channel.next_number(), key, fingerprint, expected, wanted)))
 
     def lock(self, collections: Sequence[str]) -> None:
-        """Wait for the exclusive locks of collections."""
+        """Acquire the exclusive locks of collections."""
         self._call(Lock(self._channel.next_number(), self.namespace, tuple(collections)))
         self._refresh()
 
     def unlock(self) -> None:
-        """Release them."""
+        """Release the exclusive locks."""
         self._call(Unlock(self._channel.next_number()))
 
     def _refresh(self) -> None:

@@ -1,4 +1,4 @@
-"""Entities in the order of how near their vectors are to one: from a matrix, and what was written since."""
+"""Vector search for one query: finds or builds the vector file, and searches it with the writes since."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _file_info = msgspec.msgpack.Decoder(DerivedFileInfo | None)
 
 
 class VectorProvider:
-    """Finds entities by their vectors for one query."""
+    """Finds or builds the vector files of one query."""
 
     def __init__(self, files: OpenFiles[VectorFile], channel: Channel, limit: MemoryLimit) -> None:
         self._files = files
@@ -37,52 +37,52 @@ class VectorProvider:
         self._limit = limit
 
     def watch(self, collection: int, near: VectorQuery) -> None:
-        """Have writes to a collection watched, before the query looks at the data: then a matrix can be made of it."""
+        """Have the node track writes to a collection. A file can be built only if this precedes the snapshot."""
         channel = self._channel
         channel.notify(WatchDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near)))
 
     def pages(
-        self, collection: int, near: VectorQuery, view: Snapshot, columns: ColumnProvider | None
+        self, collection: int, near: VectorQuery, snapshot: Snapshot, columns: ColumnProvider | None
     ) -> Iterator[Iterator[Pair]] | None:
-        """Yield entities as `query.store.Store.nearest` does; None: there is no matrix."""
+        """Implement `query.store.Store.vector_search`; None if there is no vector file."""
         channel, reader = self._channel, VectorReader(near.attribute, len(near.target))
         wanted = FindDerivedFile(channel.next_number(), collection, "vectors", vector_file_names(near))
         found = _file_info.decode(channel.wait_reply(channel.request(wanted)))
         if found is None:
             return None
         try:
-            with self._limit.lifted():  # it stays for later queries
-                if found.build_attributes and not self._build(found, collection, view, reader, len(near.target)):
+            with self._limit.lifted():  # the file outlives this query
+                if found.build_attributes and not self._build(found, collection, snapshot, reader, len(near.target)):
                     return None
                 vectors = self._files.open(found.path)
         except OSError as error:
             if found.build_attributes:
-                channel.send(LogWarning(f"vectors cannot be kept: {error}"))
+                channel.send(LogWarning(f"cannot write the vector index: {error}"))
             return None
         changed = [] if found.build_attributes else found.changed
         passing = None
         if near.predicates and columns is not None:
-            passing = columns.prefilter(collection, near.predicates, view, vectors)
-        return NeighborSearch(vectors, changed, collection, view, reader, passing=passing).pages(near)
+            passing = columns.prefilter(collection, near.predicates, snapshot, vectors)
+        return NeighborSearch(vectors, changed, collection, snapshot, reader, passing=passing).pages(near)
 
     def _build(
-        self, wanted: DerivedFileInfo, collection: int, view: Snapshot, reader: VectorReader, dimension: int
+        self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot, reader: VectorReader, dimension: int
     ) -> bool:
         rows = size = 0
         try:
-            shards = [(shard, view.scan(collection, shard)) for shard in sorted(view.shards)]
+            shards = [(shard, snapshot.scan(collection, shard)) for shard in sorted(snapshot.shards)]
             rows, size = write(Path(wanted.path), shards, reader, dimension)
         except OSError:
             size = NOT_WRITTEN
             raise
         finally:
-            made = ReportDerivedFileBuilt(
+            report = ReportDerivedFileBuilt(
                 self._channel.next_number(), "vectors", wanted.path, wanted.build_attributes, rows, size
             )
-            self._channel.notify(made)
+            self._channel.notify(report)
         return size > 0
 
 
 def vector_file_names(near: VectorQuery) -> tuple[str, ...]:
-    """Return the name under which the vectors of an attribute are known."""
+    """Return the registry name of an attribute's vectors of one dimension."""
     return (f"{len(near.target)}:{near.attribute}",)

@@ -83,7 +83,7 @@ def test_what_takes_longer_than_a_query_may_is_prepared_without_it(shop: Asking)
         return answer
 
     # On a busy machine the time of any one question may pass before it has begun.
-    wait_for(lambda: "being prepared" in ask()["detail"], "the words to be prepared")
+    wait_for(lambda: "is being built" in ask()["detail"], "the words to be prepared")
     # Six million words take their time, and more if each look takes a core from them.
     wait_for(lambda: "results" in ask(), "the words to be known", timeout_s=60, every_s=0.25)
     wait_for(lambda: ask(cache=False).get("results") == ["fox 77"], "an answer that is not from the cache")

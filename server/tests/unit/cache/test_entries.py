@@ -28,7 +28,7 @@ class _Shard:
         self.fed = Fed(CoherentEngine(self.engine, self.cache))
 
     def having(self, value: object, index: int = 1, shards: tuple[int, ...] = (SHARD,)) -> list[int] | None:
-        found = self.cache.with_entry(shards, 1, index, encode_sortable(value), _MANY)
+        found = self.cache.lookup_entry(shards, 1, index, encode_sortable(value), _MANY)
         assert found == lookup_keys(
             self.engine,
             shards,
@@ -54,7 +54,8 @@ def test_a_write_leaves_the_entries_of_other_values_in_memory(shard: _Shard, mon
     monkeypatch.delattr(MemoryEngine, "keys_within")
 
     kept = [
-        shard.cache.with_entry((SHARD,), 1, 1, encode_sortable(value), most) for value, most in ((1, 2), (9, 2), (1, 1))
+        shard.cache.lookup_entry((SHARD,), 1, 1, encode_sortable(value), most)
+        for value, most in ((1, 2), (9, 2), (1, 1))
     ]
 
     assert [found and len(found) for found in kept] == [2, [], None]
@@ -77,7 +78,7 @@ def test_what_is_written_while_entries_are_read_is_not_missed_later(
         return found
 
     monkeypatch.setattr(shard.engine, "keys_within", read_and_write)
-    shard.cache.with_entry((SHARD,), 1, 1, encode_sortable(1), _MANY)
+    shard.cache.lookup_entry((SHARD,), 1, 1, encode_sortable(1), _MANY)
 
     assert shard.having(1) == [1, 2, 4]
 

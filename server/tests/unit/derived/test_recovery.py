@@ -64,7 +64,7 @@ class _Node:
 
     def start(self, bytes_max: int = 1000, made_by: str = "", replay_s: float = 0, renew_s: float = 60) -> None:
         self.state.watches.clear()
-        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max, are_apart=True)
+        self.kept = DerivedFileRegistry(self.state, self.folder, bytes_max, file_per_attribute=True)
         self.lasting = DerivedFileRecovery(
             self.kept, self.state, lambda: self.installs, made_by=made_by, replay_s=replay_s, renew_s=renew_s
         )

@@ -91,7 +91,7 @@ def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: 
 
 
 def test_what_is_kept_apart_does_not_take_the_place_of_others(state: _State, tmp_path: Path) -> None:
-    kept = DerivedFileRegistry(state, tmp_path / "vectors", 1000, are_apart=True)
+    kept = DerivedFileRegistry(state, tmp_path / "vectors", 1000, file_per_attribute=True)
     paths = [_make(kept, name) for name in ("a", "b")]
     found = [kept.find(7, [name], HERE, kept.marks()) for name in ("a", "b")]
     assert [one and one.path for one in found] == paths
