@@ -15,7 +15,7 @@ from mcp import Client
 from mcp.client.stdio import StdioServerParameters, stdio_client
 
 from themis import ThemisClient
-from themis.assistants.room import ROOM, fitting
+from themis.assistants.truncation import RESULT_CHARS_MAX, truncate_rows
 
 pytestmark = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
@@ -127,14 +127,14 @@ async def test_it_may_be_allowed_to(endpoint: str, shop: str) -> None:
 async def test_answers_are_short(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         _, text = await one.call("query", text="FOR i IN 1..10000000 RETURN {i}")
-        assert len(text) < 2 * ROOM
+        assert len(text) < 2 * RESULT_CHARS_MAX
         assert "more rows than these" in json.loads(text)["more"]
         assert json.loads(text)["rows"][:2] == [{"i": 1}, {"i": 2}]
 
 
 def test_a_row_may_be_too_long_for_any_answer() -> None:
-    assert fitting(["x" * 100], 102) == {"rows": ["x" * 100]}
-    cut = fitting(["x" * 100], 50)
+    assert truncate_rows(["x" * 100], 102) == {"rows": ["x" * 100]}
+    cut = truncate_rows(["x" * 100], 50)
     assert (cut["rows"], cut["first_row_begins"][:2]) == ([], '"x')
 
 

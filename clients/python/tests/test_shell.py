@@ -11,9 +11,9 @@ import pytest
 
 from themis.shell.history import HistoryFile
 from themis.shell.layout import Screen, as_documents, as_table
-from themis.shell.records import WRITERS
 from themis.shell.statements import is_complete, split
-from themis.shell.text import cut, visible, width
+from themis.shell.text import escape_controls, truncate, width
+from themis.shell.writers import WRITERS
 
 
 @pytest.mark.parametrize(
@@ -109,14 +109,14 @@ def test_long_documents_break_into_lines_that_are_still_json() -> None:
 
 def test_no_text_can_command_a_terminal() -> None:
     bad = "".join(map(chr, [*range(0x20), *range(0x7F, 0xA0), 0x2028, 0x202E, 0x2066]))
-    assert visible(bad).isprintable()
-    assert json.loads(f'"{visible(bad)}"') == bad
-    assert visible("Größe سلام 👍") == "Größe سلام 👍"
+    assert escape_controls(bad).isprintable()
+    assert json.loads(f'"{escape_controls(bad)}"') == bad
+    assert escape_controls("Größe سلام 👍") == "Größe سلام 👍"
 
 
 @pytest.mark.parametrize(("text", "shown"), [("abcdef", "abcd…"), ("中文字", "中文…"), ("abcde", "abcde")])
 def test_a_text_is_cut_to_its_columns(text: str, shown: str) -> None:
-    assert cut(text, 5) == shown
+    assert truncate(text, 5) == shown
 
 
 def written(form: str, rows: list[Any]) -> str:
@@ -147,8 +147,8 @@ def test_a_history_that_cannot_be_kept_says_so_once(tmp_path: Any) -> None:
     history = HistoryFile(tmp_path / "file" / "history")
     assert history.read() == []
     history.add("RETURN 1")
-    assert "is not kept" in history.trouble()
-    assert history.trouble() == ""
+    assert "is not kept" in history.take_warning()
+    assert history.take_warning() == ""
 
 
 def test_a_history_has_a_limit_and_outlives_a_torn_line(tmp_path: Any) -> None:

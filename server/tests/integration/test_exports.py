@@ -16,7 +16,7 @@ from server.tests.rawhttp import RawConnection, exchange, request
 from server.tests.uploads import ended, sent
 from themis import NotFound, QueryError, ThemisClient, TooManyRequests
 from themis._generated.models import ExportFormat
-from themis.files.writers import WRITERS, Manner
+from themis.files.writers import WRITERS, WriteOptions
 
 ENDLESS = "FOR i IN 1..1000000000 RETURN {i, text: REPEAT('x', 1000)}"
 FORMATS = pytest.mark.parametrize("form", ["json", "ndjson", "csv"])
@@ -42,7 +42,7 @@ def test_a_file_is_what_themis_export_writes(db: ThemisClient, form: ExportForma
     if rows:  # columns that only the last page has
         rows += [{"big": 2**63 - 1, "formula": "=1+1", "text": 'Zoë;\n"', "list": [1, None], "price": 1.5}, 7]
     expected = io.BytesIO()
-    WRITERS["jsonl" if form == "ndjson" else form](rows, expected, Manner(";", ",", "utf-8-sig"))
+    WRITERS["jsonl" if form == "ndjson" else form](rows, expected, WriteOptions(";", ",", "utf-8-sig"))
 
     export = db.create_export("FOR r IN @rows RETURN r", params={"rows": rows}, format=form, separator=";", decimal=",")
 

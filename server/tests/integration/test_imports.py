@@ -18,7 +18,7 @@ from server.tests.integration.certificates import Authority
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.uploads import ended, sent
 from themis import ApiError, NotFound, ThemisClient, TlsOptions
-from themis.files.writers import WRITERS, Manner
+from themis.files.writers import WRITERS, WriteOptions
 
 PEOPLE = "Staff\n\nzip;name;born;price\n01067;Jürgen;31.12.1990;1.234,50\n10115;Ann;01.02.1991;7\n80331;;15.07.2001;2\n"
 ENDLESS = gzip.compress(b'{"n":1}\n' * 100_000) * 1000
@@ -97,7 +97,7 @@ def test_choices_say_which_options_settle_a_question(db: ThemisClient) -> None:
 @pytest.mark.parametrize("form", ["xlsx", "parquet"])
 def test_files_that_need_a_library_become_edges(db: ThemisClient, form: str) -> None:
     content = io.BytesIO()
-    WRITERS[form]([{"origin": "JFK", "dest": "LAX", "miles": 2475}], content, Manner())
+    WRITERS[form]([{"origin": "JFK", "dest": "LAX", "miles": 2475}], content, WriteOptions())
     file = sent(db, content.getvalue(), f"routes.{form}")
 
     done = ended(db, db.start_import(file, form, edge_from="airports/origin", edge_to="airports/dest"))

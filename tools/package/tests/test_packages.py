@@ -23,7 +23,7 @@ import pytest
 
 from server.tests.uploads import ended, sent
 from themis import ThemisClient
-from themis.files.writers import WRITERS, Manner
+from themis.files.writers import WRITERS, WriteOptions
 from tools import scratch_node, sdks, tree
 from tools.package import recipes
 from tools.package.tests.installing import COMMIT, JAVA, JAVASCRIPT, PROJECT, PYTHON, environment_with, run, the
@@ -151,7 +151,7 @@ def test_the_server_says_of_which_commit_it_is(installed: Path) -> None:
 
 def test_the_server_imports_a_workbook_without_an_sdk_beside_it(endpoint: str) -> None:
     workbook = io.BytesIO()
-    WRITERS["xlsx"]([{"name": "Ann", "age": 31}], workbook, Manner())
+    WRITERS["xlsx"]([{"name": "Ann", "age": 31}], workbook, WriteOptions())
     with ThemisClient(endpoint, "imported") as db:
         file = sent(db, workbook.getvalue(), "staff.xlsx")
         assert ended(db, db.start_import(file, "staff", key=["name"])).error is None

@@ -16,8 +16,8 @@ __all__ = ["main"]
 
 _VERBS: Final = {
     "shell": ("themis.shell.command", "ask in AQL: at a prompt, from a file, in a script"),
-    "import": ("themis.files.importing", "load files into a collection: tables, JSON, dumps of other databases"),
-    "export": ("themis.files.exporting", "write a collection, or the rows of a query, into a file"),
+    "import": ("themis.files.import_command", "load files into a collection: tables, JSON, dumps of other databases"),
+    "export": ("themis.files.export_command", "write a collection, or the rows of a query, into a file"),
     "mcp": ("themis.assistants.command", "let an assistant ask, over the Model Context Protocol"),
 }
 """What each verb does, and the module that has its DESCRIPTION, add_flags and run."""

@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Any, Protocol, runtime_checkable
 
 from themis.arrays import as_builtin
-from themis.files.arrow import Report, documents_of, plain
-from themis.files.piece import ROWS, is_list, is_object
+from themis.files.arrow import ConversionCallback, batch_to_documents, to_json_value
+from themis.files.reader import CHUNK_ROWS, is_list, is_object
 from themis.frames import load
 
 __all__ = ["Frame", "documents"]
@@ -40,15 +40,15 @@ def documents(frame: Frame, *, sortable: bool = False) -> Iterator[dict[str, Any
     return read(frame, report, sortable)
 
 
-def _of_arrow(frame: Frame, report: Report, sortable: bool) -> Iterator[dict[str, Any]]:
+def _of_arrow(frame: Frame, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
     for batch in reader:
-        for start in range(0, batch.num_rows, ROWS):
-            yield from documents_of(pyarrow, batch.slice(start, ROWS), report, sortable=sortable)
+        for start in range(0, batch.num_rows, CHUNK_ROWS):
+            yield from batch_to_documents(pyarrow, batch.slice(start, CHUNK_ROWS), report, sortable=sortable)
 
 
-def _of_pandas(frame: Any, report: Report, sortable: bool) -> Iterator[dict[str, Any]]:
+def _of_pandas(frame: Any, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
     """Not by way of Arrow, which takes no column of several types."""
     nothing = load("pandas").NA
     if any(name is not None for name in frame.index.names):
@@ -61,14 +61,14 @@ def _of_pandas(frame: Any, report: Report, sortable: bool) -> Iterator[dict[str,
     def convert(value: Any) -> Any:
         """Datetimes that are to sort are left to the client's encoder."""
         if not sortable:
-            return plain(value, report)
+            return to_json_value(value, report)
         value = as_builtin(value)
         if is_object(value):
             return {name: convert(member) for name, member in value.items()}
         if is_list(value):
             return [convert(member) for member in value]
-        return value if isinstance(value, datetime) else plain(value, report)
+        return value if isinstance(value, datetime) else to_json_value(value, report)
 
-    for start in range(0, len(frame), ROWS):
-        for row in frame.iloc[start : start + ROWS].to_dict("records"):
+    for start in range(0, len(frame), CHUNK_ROWS):
+        for row in frame.iloc[start : start + CHUNK_ROWS].to_dict("records"):
             yield {str(name): convert(value) for name, value in row.items() if not is_missing(value)}

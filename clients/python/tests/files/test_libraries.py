@@ -20,11 +20,11 @@ import pytest
 
 from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, Habits, Rows, cells, documents
 from clients.python.tests.files.test_resaved import read, refuse
-from themis.files.arangodump import DumpedRows, collections_of
-from themis.files.formats import understood
-from themis.files.opening import Input
-from themis.files.trouble import Unclear, Unreadable
-from themis.files.wishes import Wishes
+from themis.files.arangodump import DumpReader, read_dump_collections
+from themis.files.errors import AmbiguousInputError, FileError
+from themis.files.formats import open_reader
+from themis.files.import_options import ImportOptions
+from themis.files.source import InputFile
 
 # Not all of them have types.
 openpyxl, pyarrow, parquet, zstandard = map(import_module, ("openpyxl", "pyarrow", "pyarrow.parquet", "zstandard"))
@@ -81,10 +81,10 @@ def test_a_cell_is_what_it_shows(tmp_path: Path) -> None:
 
 def test_a_workbook_that_does_not_tell_is_refused(tmp_path: Path) -> None:
     two = book({"2023": TYPED, "2024": TYPED}, tmp_path / "two.xlsx")
-    with pytest.raises(Unclear, match="--sheet 2024"):
+    with pytest.raises(AmbiguousInputError, match="--sheet 2024"):
         read(two)
-    assert read(two, wishes=Wishes(sheet="2024")) == documents()
-    with pytest.raises(Unreadable, match="B2 has a formula without a result"):
+    assert read(two, wishes=ImportOptions(sheet="2024")) == documents()
+    with pytest.raises(FileError, match="B2 has a formula without a result"):
         read(book({"t": [["a", "b"], [1, "=A2+1"]]}, tmp_path / "formula.xlsx"))
 
 
@@ -145,7 +145,7 @@ def test_a_workbook_is_read_whichever_program_wrote_it(way: str, tmp_path: Path)
 
 @pytest.mark.parametrize("damage", [{"</sheetData>": ""}, {"<v>3</v>": "<v>9</v>"}, {'r="3"': 'r="9999999999"'}])
 def test_a_damaged_workbook_is_called_so(damage: dict[str, str], tmp_path: Path) -> None:
-    with pytest.raises(Unreadable, match="is a damaged workbook"):
+    with pytest.raises(FileError, match="is a damaged workbook"):
         read(package(damage, tmp_path / "t.xlsx"))
 
 
@@ -192,9 +192,9 @@ def test_int96_keeps_its_nanoseconds_and_its_distant_years(tmp_path: Path) -> No
 def test_parquet_decimals_that_are_rounded_are_told_and_can_be_kept(tmp_path: Path) -> None:
     long, path = "12345678901234567890.12", tmp_path / "t.parquet"
     parquet.write_table(pyarrow.table({"exact": [Decimal("0.10")], "long": [Decimal(long)]}), path)
-    (note,) = understood(Input(path), Wishes(), refuse).notes
+    (note,) = open_reader(InputFile(path), ImportOptions(), refuse).notes
     assert note.startswith(f"long: {long} is rounded")
-    assert read(path, wishes=Wishes(types={"long": "text"})) == [{"exact": 0.1, "long": long}]
+    assert read(path, wishes=ImportOptions(types={"long": "text"})) == [{"exact": 0.1, "long": long}]
 
 
 def test_parquet_has_types(tmp_path: Path) -> None:
@@ -229,15 +229,15 @@ def test_the_collections_of_arangodump(wrapped: bool, tmp_path: Path) -> None:
         lines = [json.dumps({"type": 2300, "data": row} if wrapped else row) for row in rows]
         begin.with_suffix(".data.json.gz").write_bytes(gzip.compress("\n".join(lines).encode()))
     (tmp_path / "ENCRYPTION").write_text("none")
-    found = {one.name: one for one in collections_of(tmp_path)}
+    found = {one.name: one for one in read_dump_collections(tmp_path)}
     assert {name: one.model for name, one in found.items()} == {"users": "document", "knows": "graph"}
     for name, expected in (("users", users), ("knows", knows)):
         (path,) = found[name].files
-        (piece,) = DumpedRows(Input(path), refuse).pieces()
+        (piece,) = DumpReader(InputFile(path), refuse).pieces()
         assert piece.documents == expected
     (tmp_path / "ENCRYPTION").write_text("aes-256-ctr")
-    with pytest.raises(Unreadable, match="encrypted"):
-        list(collections_of(tmp_path))
+    with pytest.raises(FileError, match="encrypted"):
+        list(read_dump_collections(tmp_path))
 
 
 def test_every_data_file_of_a_dump_belongs_to_one_collection(tmp_path: Path) -> None:
@@ -249,10 +249,10 @@ def test_every_data_file_of_a_dump_belongs_to_one_collection(tmp_path: Path) -> 
         (tmp_path / f"{name}.structure.json").write_text(json.dumps({"parameters": {"name": name}}))
         for part in parts:
             (tmp_path / part).touch()
-    assert {one.name: [path.name for path in one.files] for one in collections_of(tmp_path)} == files
+    assert {one.name: [path.name for path in one.files] for one in read_dump_collections(tmp_path)} == files
     (tmp_path / "ports.data.json").touch()
-    with pytest.raises(Unreadable, match=r"ports\.data\.json belongs to no"):
-        list(collections_of(tmp_path))
+    with pytest.raises(FileError, match=r"ports\.data\.json belongs to no"):
+        list(read_dump_collections(tmp_path))
 
 
 @pytest.mark.parametrize(("content", "extra"), [(b"PK", "xlsx"), (b"PAR1", "parquet"), (b"\x28\xb5\x2f\xfd", "zstd")])
@@ -279,5 +279,5 @@ def test_other_documents_are_named(name: str, told: str, tmp_path: Path) -> None
         archive.writestr(name, "x")
         archive.writestr("other", "x")
     (tmp_path / "file").write_bytes(packed.getvalue())
-    with pytest.raises(Unreadable, match=told):
+    with pytest.raises(FileError, match=told):
         read(tmp_path / "file")

@@ -8,11 +8,11 @@ from typing import Any, cast
 
 import pytest
 
+from themis.files.batch_writer import BatchOutcome, BatchWriter
 from themis.files.checkpoint import Checkpoint
-from themis.files.keys import Keys
-from themis.files.loading import Counts, load
-from themis.files.piece import Piece, Reject
-from themis.files.storing import Store, Stored
+from themis.files.keys import KeyExtractor
+from themis.files.loading import ImportCounts, load
+from themis.files.reader import RejectedRow, RowChunk
 
 
 class Memory:
@@ -22,27 +22,29 @@ class Memory:
         self.documents: dict[str, dict[str, Any]] = {}
         self._fails_at = fails_at
 
-    def put(self, items: Sequence[tuple[str, dict[str, Any]]]) -> Stored:
+    def put(self, items: Sequence[tuple[str, dict[str, Any]]]) -> BatchOutcome:
         if self._fails_at in dict(items):
             raise ConnectionError
         self.documents.update(items)
-        return Stored(len(items), 0, 0, [])
+        return BatchOutcome(len(items), 0, 0, [])
 
     def stop(self) -> None:
         self._fails_at = None
 
 
-def pieces() -> Iterator[Piece]:
+def pieces() -> Iterator[RowChunk]:
     for first in range(0, 100, 10):
         rows = list(range(first + 2, first + 12))
-        yield Piece(rows, [{"_key": str(row), "n": row} for row in rows], [Reject(first + 2, "odd", {})])
+        yield RowChunk(rows, [{"_key": str(row), "n": row} for row in rows], [RejectedRow(first + 2, "odd", {})])
 
 
-def run(memory: Memory, identity: str) -> tuple[Counts, list[Reject]]:
-    rejects: list[Reject] = []
+def run(memory: Memory, identity: str) -> tuple[ImportCounts, list[RejectedRow]]:
+    rejects: list[RejectedRow] = []
     checkpoint = Checkpoint(identity)
-    counts = load(pieces(), Keys([], 100), None, cast(Store, memory), checkpoint, rejects.append, lambda _: None)
-    checkpoint.forget()
+    counts = load(
+        pieces(), KeyExtractor([], 100), None, cast(BatchWriter, memory), checkpoint, rejects.append, lambda _: None
+    )
+    checkpoint.delete()
     return counts, rejects
 
 
@@ -53,7 +55,7 @@ def test_an_import_that_was_broken_off_goes_on_where_it_was(tmp_path: Path, monk
     again = Memory()
     counts, rejects = run(again, "a")
     assert sorted(map(int, again.documents)) == list(range(52, 102))
-    assert counts == Counts(written=100, rejected=10)
+    assert counts == ImportCounts(written=100, rejected=10)
     assert [reject.row for reject in rejects] == [52, 62, 72, 82, 92]
     other = Memory()
     run(other, "another file")
@@ -62,9 +64,9 @@ def test_an_import_that_was_broken_off_goes_on_where_it_was(tmp_path: Path, monk
 
 def test_equal_rows_have_keys_of_their_own_and_the_same_each_time() -> None:
     def keys() -> list[str]:
-        naming = Keys([], 10)
-        return [naming.take({"a": number % 3}) for number in range(9)]
+        naming = KeyExtractor([], 10)
+        return [naming.extract({"a": number % 3}) for number in range(9)]
 
     assert len(set(keys())) == 9
     assert keys() == keys()
-    assert Keys([], 10).take({"a": 1, "b": 2}) == Keys([], 10).take({"b": 2, "a": 1})
+    assert KeyExtractor([], 10).extract({"a": 1, "b": 2}) == KeyExtractor([], 10).extract({"b": 2, "a": 1})

@@ -12,10 +12,10 @@ import pytest
 
 from clients.python.tests.files.test_resaved import read, refuse
 from themis.files import dates, numbers
-from themis.files.formats import understood
-from themis.files.opening import Input
-from themis.files.trouble import Unclear, Unreadable
-from themis.files.wishes import Wishes
+from themis.files.errors import AmbiguousInputError, FileError
+from themis.files.formats import open_reader
+from themis.files.import_options import ImportOptions
+from themis.files.source import InputFile
 
 
 @pytest.fixture
@@ -51,10 +51,10 @@ def csv(tmp_path: Path) -> Any:
     ],
 )
 def test_a_number_is_what_people_mean(text: str, mark: str, number: float) -> None:
-    written = numbers.written(text)
+    written = numbers.detect_format(text)
     assert written is not None
     assert written.mark == mark
-    assert numbers.value(text, mark) == number
+    assert numbers.parse(text, mark) == number
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_a_number_is_what_people_mean(text: str, mark: str, number: float) -> No
     ],
 )
 def test_not_all_that_has_digits_is_a_number(text: str) -> None:
-    assert numbers.written(text) is None
+    assert numbers.detect_format(text) is None
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_not_all_that_has_digits_is_a_number(text: str) -> None:
     ],
 )
 def test_a_date_is_read_in_each_order_that_it_can_have(text: str, found: list[str]) -> None:
-    assert [dates.iso(text, order) for order in dates.orders(text)] == found
+    assert [dates.to_iso(text, order) for order in dates.possible_orders(text)] == found
 
 
 @pytest.mark.parametrize(
@@ -117,7 +117,7 @@ def test_a_date_is_read_in_each_order_that_it_can_have(text: str, found: list[st
     ],
 )
 def test_what_can_be_read_in_two_ways_is_refused_with_the_option(text: str | bytes, option: str, csv: Any) -> None:
-    with pytest.raises(Unclear) as refused:
+    with pytest.raises(AmbiguousInputError) as refused:
         read(csv(text))
     assert option in str(refused.value)
 
@@ -165,14 +165,14 @@ def test_names_are_given_where_there_are_none_or_two(csv: Any) -> None:
     ],
 )
 def test_a_file_that_cannot_be_read_says_why(text: str, told: str, csv: Any) -> None:
-    with pytest.raises(Unreadable, match=told):
+    with pytest.raises(FileError, match=told):
         read(csv(text))
 
 
 def test_rows_that_do_not_fit_are_rejected_if_there_is_a_place_for_them(csv: Any) -> None:
     rows = "".join(f"{number},x\n" for number in range(20))
-    table = understood(Input(csv(f"n,t\n{rows}many,x\n1,2,3\n")), Wishes(rejecting=True), refuse)
-    rejects = [reject for piece in table.pieces() for reject in piece.rejects]
+    table = open_reader(InputFile(csv(f"n,t\n{rows}many,x\n1,2,3\n")), ImportOptions(rejecting=True), refuse)
+    rejects = [reject for piece in table.chunks() for reject in piece.rejects]
     assert [(reject.row, reject.reason) for reject in rejects] == [
         (22, "n: 'many' is no number"),
         (23, "it has more cells than there are columns (2)"),
@@ -201,14 +201,14 @@ def test_json_values_may_follow_each_other_in_any_way(text: str, encoding: str, 
 
 def test_records_are_found_in_a_wrapping(csv: Any) -> None:
     path = csv(json.dumps({"type": "x", "data": {"skip": [1, {"y": 2}], "items": PEOPLE}}), "a.json")
-    assert read(path, wishes=Wishes(records="data.items")) == PEOPLE
-    with pytest.raises(Unclear, match="--records items"):
+    assert read(path, wishes=ImportOptions(records="data.items")) == PEOPLE
+    with pytest.raises(AmbiguousInputError, match="--records items"):
         read(csv(json.dumps({"n": 2, "items": PEOPLE}), "b.json"))
 
 
 def test_a_broken_line_of_json_costs_no_other(csv: Any) -> None:
-    rows = understood(Input(csv('{"a": 1}\n{"a": 2,}\n{"a": 3}\n[4]\n')), Wishes(), refuse)
-    (piece,) = rows.pieces()
+    rows = open_reader(InputFile(csv('{"a": 1}\n{"a": 2,}\n{"a": 3}\n[4]\n')), ImportOptions(), refuse)
+    (piece,) = rows.chunks()
     assert piece.documents == [{"a": 1}, {"a": 3}]
     assert [reject.row for reject in piece.rejects] == [2, 4]
     assert "line 2" in piece.rejects[0].reason
@@ -221,15 +221,17 @@ def test_records_longer_than_what_is_read_at_once(csv: Any) -> None:
 
 def test_json_numbers_with_more_digits_than_are_kept_are_told(csv: Any) -> None:
     exact = '{"a": 0.10000000000000000000, "b": 1e-300, "c": "0.1234567890123456789", "d": 12345678901234567890}\n'
-    rows = understood(Input(csv(exact * 1500)), Wishes(), refuse)
-    assert sum(len(piece.documents) for piece in rows.pieces()) == 1500
+    rows = open_reader(InputFile(csv(exact * 1500)), ImportOptions(), refuse)
+    assert sum(len(piece.documents) for piece in rows.chunks()) == 1500
     assert rows.notes == []
 
-    rows = understood(
-        Input(csv(exact * 1500 + '{"a": 0.1234567890123456789}\n{"a": 5.1234567890123456789}')), Wishes(), refuse
+    rows = open_reader(
+        InputFile(csv(exact * 1500 + '{"a": 0.1234567890123456789}\n{"a": 5.1234567890123456789}')),
+        ImportOptions(),
+        refuse,
     )
     assert rows.notes == []
-    assert [*rows.pieces()][-1].documents[-2:] == [{"a": 0.12345678901234568}, {"a": 5.123456789012345}]
+    assert [*rows.chunks()][-1].documents[-2:] == [{"a": 0.12345678901234568}, {"a": 5.123456789012345}]
     assert rows.notes == ["numbers are rounded to 17 digits, 0.1234567890123456789 first; as texts they keep all"]
 
 
@@ -296,9 +298,9 @@ def test_nothing_behind_a_json_array_is_dropped(csv: Any) -> None:
 
 def test_a_type_that_json_does_not_have_is_refused(csv: Any) -> None:
     path = csv('{"zip": 1067, "name": "Ann"}')
-    assert read(path, wishes=Wishes(types={"name": "text"})) == [{"zip": 1067, "name": "Ann"}]
-    with pytest.raises(Unreadable, match="zip has 1067, which is no text"):
-        read(path, wishes=Wishes(types={"zip": "text"}))
+    assert read(path, wishes=ImportOptions(types={"name": "text"})) == [{"zip": 1067, "name": "Ann"}]
+    with pytest.raises(FileError, match="zip has 1067, which is no text"):
+        read(path, wishes=ImportOptions(types={"zip": "text"}))
 
 
 @pytest.mark.parametrize("mark", [";", ",", "|", "\t"])
@@ -313,14 +315,14 @@ def test_a_single_column_is_told_from_a_table_below_titles(csv: Any) -> None:
     assert read(csv("name\n" + "Ann\n" * 300 + "Lee, Bob\n"))[-1] == {"name": "Lee, Bob"}
     assert read(csv("Report\nby Ann\na;b\n1;2\n")) == [{"a": 1, "b": 2}]
     both = csv("tags\na;b\nc\nd;e\nf;g\n")
-    with pytest.raises(Unclear, match="--separator none"):
+    with pytest.raises(AmbiguousInputError, match="--separator none"):
         read(both)
-    assert read(both, wishes=Wishes(separator="none")) == [{"tags": tags} for tags in ("a;b", "c", "d;e", "f;g")]
+    assert read(both, wishes=ImportOptions(separator="none")) == [{"tags": tags} for tags in ("a;b", "c", "d;e", "f;g")]
 
 
 def test_a_key_is_not_renamed_as_a_number(csv: Any) -> None:
     path = csv("item,n\n1.1,1\n1.10,2\n")
-    assert read(path, wishes=Wishes(key=("item",))) == [{"item": "1.1", "n": 1}, {"item": "1.10", "n": 2}]
+    assert read(path, wishes=ImportOptions(key=("item",))) == [{"item": "1.1", "n": 1}, {"item": "1.10", "n": 2}]
 
 
 def test_packed_files_are_unpacked(tmp_path: Path) -> None:

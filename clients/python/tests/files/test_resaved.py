@@ -8,19 +8,19 @@ from typing import Any
 import pytest
 
 from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, PROGRAMS, cells, documents, saved
-from themis.files.formats import understood
-from themis.files.opening import Input
-from themis.files.trouble import Ask, Choice, Unclear
-from themis.files.wishes import Wishes
+from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice
+from themis.files.formats import open_reader
+from themis.files.import_options import ImportOptions
+from themis.files.source import InputFile
 
 
-def refuse(unclear: Unclear) -> Choice:
+def refuse(unclear: AmbiguousInputError) -> Choice:
     raise unclear
 
 
-def read(path: Path, ask: Ask = refuse, wishes: Wishes | None = None) -> list[dict[str, Any]]:
+def read(path: Path, ask: AmbiguityResolver = refuse, wishes: ImportOptions | None = None) -> list[dict[str, Any]]:
     """The documents of a file."""
-    pieces = list(understood(Input(path), wishes or Wishes(), ask).pieces())
+    pieces = list(open_reader(InputFile(path), wishes or ImportOptions(), ask).chunks())
     assert not [reject for piece in pieces for reject in piece.rejects]
     return [document for piece in pieces for document in piece.documents]
 
@@ -30,10 +30,10 @@ def test_no_file_is_misread(program: str, tmp_path: Path) -> None:
     """What is refused names the option that helps; with it, the file is read right."""
     habits, asked = PROGRAMS[program], set[str]()
 
-    def answer(unclear: Unclear) -> Choice:
-        asked.add(unclear.questions[0].choices[0].option)
+    def answer(unclear: AmbiguousInputError) -> Choice:
+        asked.add(unclear.ambiguities[0].choices[0].option)
         right = {"encoding": habits.encoding, "null": habits.empty}
-        return next(one for one in unclear.questions[0].choices if one.value == right[one.option])
+        return next(one for one in unclear.ambiguities[0].choices if one.value == right[one.option])
 
     for name, change in CHANGES.items():
         rows = change([list(COLUMNS), *(cells(row, habits) for row in PEOPLE)], habits)

@@ -15,8 +15,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from clients.python.tests.files.test_resaved import read
-from themis.files.wishes import Wishes
-from themis.files.writers import WRITERS, Manner
+from themis.files.import_options import ImportOptions
+from themis.files.writers import WRITERS, WriteOptions
 from tools.matrices import is_sampled
 
 openpyxl, parquet = map(import_module, ("openpyxl", "pyarrow.parquet"))
@@ -58,7 +58,7 @@ VALUES = st.recursive(
 ROWS = st.lists(st.tuples(TEXTS.filter(bool), st.dictionaries(NAMES, VALUES, max_size=4)), min_size=1, max_size=5).map(
     lambda items: [{"_key": key, **document} for key, document in items]
 )
-MANNERS = [(form, Manner()) for form in WRITERS] + [("csv", Manner(";", ",", "utf-8-sig"))]
+MANNERS = [(form, WriteOptions()) for form in WRITERS] + [("csv", WriteOptions(";", ",", "utf-8-sig"))]
 
 
 def comparable(value: Any) -> Any:
@@ -70,13 +70,13 @@ def comparable(value: Any) -> Any:
     return (value,) if isinstance(value, bool) else value
 
 
-def written(rows: list[Any], form: str, manner: Manner | None = None) -> tuple[bytes, list[str]]:
+def written(rows: list[Any], form: str, manner: WriteOptions | None = None) -> tuple[bytes, list[str]]:
     out = io.BytesIO()
-    losses = WRITERS[form](rows, out, manner or Manner())
+    losses = WRITERS[form](rows, out, manner or WriteOptions())
     return out.getvalue(), losses
 
 
-def read_back(content: bytes, form: str, wishes: Wishes | None = None) -> list[dict[str, Any]]:
+def read_back(content: bytes, form: str, wishes: ImportOptions | None = None) -> list[dict[str, Any]]:
     with TemporaryDirectory() as folder:
         path = Path(folder) / f"rows.{form}"
         path.write_bytes(content)
@@ -91,7 +91,7 @@ def read_back(content: bytes, form: str, wishes: Wishes | None = None) -> list[d
 @example(
     rows=[{"_key": "k", "a": 2**53 + 1, "b": [True], "c": {"x": None}}, {"_key": "l", "a": 0.5, "b": [1.5], "c": {}}]
 )
-def test_documents_come_back_as_they_were(form: str, manner: Manner, rows: list[dict[str, Any]]) -> None:
+def test_documents_come_back_as_they_were(form: str, manner: WriteOptions, rows: list[dict[str, Any]]) -> None:
     content, losses = written(rows, form, manner)
     back = read_back(content, form)
     if losses:
@@ -135,7 +135,7 @@ def test_an_export_that_a_spreadsheet_has_saved_again_is_inferred_and_keeps_its_
 @pytest.mark.parametrize("form", ["csv", "xlsx"])
 def test_a_type_that_is_asked_for_wins_over_that_in_an_export(form: str) -> None:
     content, _ = written([{"_key": "a", "n": "12"}], form)
-    assert read_back(content, form, Wishes(types={"n": "number"})) == [{"_key": "a", "n": 12}]
+    assert read_back(content, form, ImportOptions(types={"n": "number"})) == [{"_key": "a", "n": 12}]
 
 
 def test_rows_without_keys_are_told_what_an_import_would_change() -> None:

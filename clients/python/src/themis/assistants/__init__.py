@@ -1,7 +1,8 @@
-"""`themis mcp`: a database for assistants, over the Model Context Protocol.
+"""`themis mcp`: a Model Context Protocol (MCP) server that lets AI assistants query the database.
 
-`data` asks the database, `room` keeps answers short, `tools` alone knows the protocol, `command` is the verb.
+`backend` runs the requests, `truncation` limits the size of results, `tools` is the only module that depends on the
+protocol, and `command` is the entry point.
 
-Invariant: without `--write` nothing is changed, whatever a query's text looks like: its plan decides. What is stored
-reaches an assistant as JSON only, so that no text of a user can pass for something that was said about it.
+Invariant: without `--write` nothing is modified. The query plan decides that, not the query text. Stored data reaches
+the assistant only as JSON, so that user content cannot pose as a message from the server.
 """

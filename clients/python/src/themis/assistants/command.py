@@ -1,4 +1,4 @@
-"""The verb `themis mcp`."""
+"""The `themis mcp` command."""
 
 from __future__ import annotations
 
@@ -8,37 +8,37 @@ import warnings
 from typing import Final
 
 from themis import QueryWarning, ThemisError
-from themis.assistants.data import Data
+from themis.assistants.backend import ToolBackend
 from themis.flags import add_connection_flags, connected
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
 DESCRIPTION: Final = """\
-Let an assistant ask the database: a server for the Model Context Protocol, over standard input and output. An assistant
-that was told this command starts it by itself. It changes nothing, unless --write allows that."""
+Serve the database to AI assistants over the Model Context Protocol, on standard input and output. Configure this
+command in the assistant, which then starts it. The server is read-only unless --write is given."""
 
 _TIMEOUT_S: Final = 60
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
-    """Add the flags of the verb."""
-    parser.add_argument("--write", action="store_true", help="let queries change data, too")
+    """Add the command's flags to the parser."""
+    parser.add_argument("--write", action="store_true", help="allow queries that modify data")
     add_connection_flags(parser)
 
 
 def run(options: argparse.Namespace) -> int:
-    """Serve until whoever started this closes its input; returns the exit status."""
+    """Serve until standard input is closed. Returns the exit status."""
     try:
-        # Imported only for those who serve: it takes half a second, and may not be installed.
-        from themis.assistants.tools import server
+        # Imported lazily: it takes half a second and is an optional dependency.
+        from themis.assistants.tools import create_server
     except ImportError as error:
-        print(f"themis mcp needs a library ({error}): pip install 'themis-python[mcp]'", file=sys.stderr)
+        print(f"themis mcp needs an optional dependency ({error}): pip install 'themis-python[mcp]'", file=sys.stderr)
         return 1
-    warnings.simplefilter("ignore", QueryWarning)  # they are in the answers
+    warnings.simplefilter("ignore", QueryWarning)  # included in the tool results instead
     try:
         with connected(options) as client:
-            asking = client.with_options(timeout=_TIMEOUT_S, max_runtime_ms=_TIMEOUT_S * 1000)
-            server(Data(asking, may_write=options.write)).run()
+            limited = client.with_options(timeout=_TIMEOUT_S, max_runtime_ms=_TIMEOUT_S * 1000)
+            create_server(ToolBackend(limited, may_write=options.write)).run()
     except ThemisError as error:
         print(error, file=sys.stderr)
         return 1

@@ -1,13 +1,18 @@
-"""`themis import` and `themis export`: files as people and programs save them, into a collection and out of it.
+"""File import and export: the implementation of `themis import` and `themis export`.
 
-Data flows one way, and each module knows only those before it. `opening` finds a file and unpacks it, `encoding` makes
-text of it. `delimited` and `workbook` make rows of cells; `layout` finds the names of the columns and where the table
-ends, `looks` (with `numbers` and `dates`) says what a cell may be, `columns` what a whole column is, and `table` makes
-documents. `json_values`, `extended_json`, `parquet`, `arangodump` and `typed_csv` have documents already. `keys` names
-them, `destination` finds their collection, `storing` writes them in batches. The other way, `contents` and `series`
-make rows of a collection, `definition` has the rest of it, and `writers` make files. `importing` and `exporting` are
-the verbs.
+Import is a pipeline in which each module depends only on earlier ones:
 
-Invariant: what can be read in two ways is never guessed. It is asked, or refused with the option that decides it.
-Nothing here knows how the client works: it uses its public methods.
+- `source` opens and decompresses a file, `encoding` decodes it, and `formats` selects a reader.
+- `delimited` and `workbook` (with `spreadsheetml`) produce rows of cells. `layout` detects the header and the footer,
+  `cells` (with `numbers` and `dates`) classifies each cell, `columns` infers column types, and `table` builds
+      documents.
+- `json_values`, `extended_json`, `parquet` (with `arrow`), `arangodump` and `typed_csv` read formats that are already
+  typed.
+- `keys` assigns keys, `destination` finds or creates the collection, and `loading` and `batch_writer` write batches.
+
+For export, `collection_rows` and `series` read a collection as rows, `definition` captures its schema and indexes, and
+`writers` write the files. `import_command` and `export_command` are the command-line entry points.
+
+Invariant: ambiguous input is never guessed at. The user is prompted, or the file is rejected with the option that
+resolves the ambiguity. This package uses only the client's public methods.
 """

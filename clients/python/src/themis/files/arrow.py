@@ -1,4 +1,4 @@
-"""Tables of Arrow as documents: types of their own become those of JSON."""
+"""Converts Arrow record batches to JSON documents."""
 
 from __future__ import annotations
 
@@ -14,19 +14,21 @@ import msgspec
 
 from themis.files.column_types import JSON, NULLS, SPARSE, flags_of
 from themis.files.dates import from_nanoseconds
-from themis.files.piece import is_list, is_object
+from themis.files.reader import is_list, is_object
 
-__all__ = ["Report", "documents_of", "plain"]
+__all__ = ["ConversionCallback", "batch_to_documents", "to_json_value"]
 
-Report: TypeAlias = Callable[[str, str], None]
-"""Told of each value that is changed: the kind of change, and a sentence about this value."""
+ConversionCallback: TypeAlias = Callable[[str, str], None]
+"""Called for each lossy conversion, with the kind of conversion and a message about the value."""
 
 _NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 _INTEGERS: Final = range(-(1 << 63), 1 << 64)
 
 
-def documents_of(pyarrow: Any, batch: Any, report: Report, *, sortable: bool = False) -> list[dict[str, Any]]:
-    """The rows of a batch, each without what is null in it; `sortable`: with timestamps of a fixed width."""
+def batch_to_documents(
+    pyarrow: Any, batch: Any, report: ConversionCallback, *, sortable: bool = False
+) -> list[dict[str, Any]]:
+    """Convert a batch to documents, omitting nulls. `sortable` gives timestamps a fixed width."""
     documents: list[dict[str, Any]] = [{} for _ in range(batch.num_rows)]
     for field, column in zip(batch.schema, batch.columns, strict=True):
         flags, name = flags_of(field), field.name
@@ -42,10 +44,10 @@ def documents_of(pyarrow: Any, batch: Any, report: Report, *, sortable: bool = F
 class _Converter:
     """Converts a column by its Arrow type, level by level: Python's own types lack nanoseconds and distant years."""
 
-    def __init__(self, pyarrow: Any, name: str, report: Report, *, is_sparse: bool, sortable: bool) -> None:
+    def __init__(self, pyarrow: Any, name: str, report: ConversionCallback, *, is_sparse: bool, sortable: bool) -> None:
         self._sortable = sortable
         self._pyarrow, self._types, self._is_sparse = pyarrow, pyarrow.types, is_sparse
-        self._report: Report = lambda kind, sentence: report(f"{name} {kind}", f"{name}: {sentence}")
+        self._report: ConversionCallback = lambda kind, message: report(f"{name} {kind}", f"{name}: {message}")
 
     def values(self, array: Any) -> list[Any]:
         types, type_ = self._types, array.type
@@ -69,7 +71,7 @@ class _Converter:
         values: list[Any] = array.to_pylist()
         if types.is_integer(type_) or types.is_string(type_) or types.is_boolean(type_):
             return values
-        return [plain(value, self._report) for value in values]
+        return [to_json_value(value, self._report) for value in values]
 
     def _extension(self, array: Any) -> list[Any]:
         name = array.type.extension_name
@@ -118,13 +120,13 @@ def _mapping(entries: list[dict[str, Any]]) -> Any:
     return found if len(found) == len(pairs) else pairs
 
 
-def plain(value: Any, report: Report) -> Any:
-    """A value as JSON has it."""
+def to_json_value(value: Any, report: ConversionCallback) -> Any:
+    """Convert a Python value to its JSON equivalent."""
     if isinstance(value, str | int):
         return value
     if isinstance(value, float):
         if math.isinf(value):
-            report("infinite", f"{value} is stored as no value, as JSON has no infinities")
+            report("infinite", f"{value} is stored as a missing value because JSON has no infinity")
         return value if math.isfinite(value) else None
     if isinstance(value, datetime):
         if value != value:  # NaT of pandas
@@ -145,14 +147,14 @@ def plain(value: Any, report: Report) -> Any:
     if isinstance(value, timedelta):
         return value.total_seconds()
     if is_object(value):
-        return {name: plain(member, report) for name, member in value.items()}
+        return {name: to_json_value(member, report) for name, member in value.items()}
     items: Any = value
     if is_list(value) or isinstance(value, tuple):
-        return [plain(item, report) for item in items]
+        return [to_json_value(item, report) for item in items]
     if hasattr(value, "tolist"):  # of numpy
         if getattr(value.dtype, "kind", "") == "M":  # tolist makes integers of nanoseconds
             return _without_nat(value.astype(str).tolist())
-        return plain(value.tolist(), report)
+        return to_json_value(value.tolist(), report)
     return value
 
 
@@ -160,12 +162,14 @@ def _without_nat(texts: Any) -> Any:
     return [_without_nat(text) for text in texts] if is_list(texts) else None if texts == "NaT" else texts
 
 
-def _decimal(value: Decimal, report: Report) -> int | float | None:
+def _decimal(value: Decimal, report: ConversionCallback) -> int | float | None:
     if not value.is_finite():
         return None
     if value == value.to_integral_value() and int(value) in _INTEGERS:
         return int(value)
     rounded = float(value)
     if Decimal(repr(rounded)) != value:
-        report("rounded", f"{value} is rounded to {rounded!r}, as are others; as texts they keep all digits")
+        report(
+            "rounded", f"{value} is rounded to {rounded!r}, and others may be too; import as text to keep all digits"
+        )
     return rounded

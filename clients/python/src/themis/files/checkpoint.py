@@ -1,4 +1,4 @@
-"""How far an import has come, kept in a small file: one that broke off goes on there."""
+"""Persists the progress of an import so that an interrupted one can resume."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import msgspec
 
 __all__ = ["Checkpoint"]
 
-_EVERY_S: Final = 1.0
+_FLUSH_INTERVAL_S: Final = 1.0
 
 
 class _State(msgspec.Struct):
@@ -22,10 +22,10 @@ class _State(msgspec.Struct):
 
 
 class Checkpoint:
-    """The last row of a file up to which all is stored.
+    """The last row of a file up to which every row is stored.
 
     Args:
-        identity: What makes an import the same: the file as it is now, where it goes to, and how it is read.
+        identity: Identifies the import: the file's current state, the destination and the read options.
     """
 
     def __init__(self, identity: Any) -> None:
@@ -36,37 +36,37 @@ class Checkpoint:
         self._state: _State | None = None
 
     def read(self) -> tuple[int, list[int]]:
-        """The row, and what was counted up to there; 0 if there is none."""
-        state = self._kept()
+        """Return the row (0 without a checkpoint) and the row counts up to it."""
+        state = self._load()
         return state.row, state.counts
 
     def has_created(self, *, now: bool) -> bool:
-        """Whether this import has created its collection: `now`, which is kept, or before it broke off."""
-        self._has_created = now or self._kept().has_created
+        """Whether this import created its collection, either `now` (which is persisted) or before an interruption."""
+        self._has_created = now or self._load().has_created
         if now:
             self._state = _State(0, [], has_created=True)
-            self.keep()
+            self.flush()
         return self._has_created
 
-    def _kept(self) -> _State:
+    def _load(self) -> _State:
         try:
             return msgspec.json.decode(self._path.read_bytes(), type=_State)
         except (OSError, msgspec.DecodeError):
             return _State(0, [])
 
     def restart(self) -> None:
-        """Begin with the first row again."""
+        """Reset the checkpoint to the first row."""
         self.write(0, [])
-        self.keep()
+        self.flush()
 
     def write(self, row: int, counts: list[int]) -> None:
-        """Note that all is stored up to a row; kept once a second, for what is written twice is the same."""
+        """Record progress up to `row`. Flushed at most once a second, since rewriting rows is idempotent."""
         self._state = _State(row, counts, self._has_created)
-        if time.monotonic() - self._written > _EVERY_S:
-            self.keep()
+        if time.monotonic() - self._written > _FLUSH_INTERVAL_S:
+            self.flush()
 
-    def keep(self) -> None:
-        """Keep what was noted. Where nothing can be kept, the next import begins anew."""
+    def flush(self) -> None:
+        """Write the checkpoint to disk. If that fails, the next import starts from the beginning."""
         if not self._is_usable or self._state is None:
             return
         self._written = time.monotonic()
@@ -78,6 +78,6 @@ class Checkpoint:
         except OSError:
             self._is_usable = False
 
-    def forget(self) -> None:
-        """The import is complete."""
+    def delete(self) -> None:
+        """Delete the checkpoint of a completed import."""
         self._path.unlink(missing_ok=True)

@@ -1,24 +1,24 @@
-"""The Arrow type that holds a column of JSON values without changing one; where there is none, their JSON does."""
+"""Infers a lossless Arrow type for a column of JSON values, falling back to JSON-encoded strings."""
 
 from __future__ import annotations
 
 from typing import Any, Final
 
-from themis.files.piece import is_list, is_object
+from themis.files.reader import is_list, is_object
 
 __all__ = ["JSON", "NULLS", "SPARSE", "ColumnType", "flags_of", "metadata_of"]
 
 JSON: Final = "json"
-"""Flag of a field: its texts are the JSON of the values."""
+"""Field flag: the strings are JSON-encoded values."""
 NULLS: Final = "nulls"
-"""Flag of a field: null is a value there. Without it, null stands for a missing attribute."""
+"""Field flag: null is an explicit value. Without the flag, null means a missing attribute."""
 SPARSE: Final = "sparse"
-"""Flag of a field: null in its structs stands for a missing member."""
+"""Field flag: null inside a struct means a missing member."""
 
 _FLAGS: Final = b"themis"
 _DEPTH_MAX: Final = 16
 _MEMBERS_MAX: Final = 200
-"""Objects with more names than this among them are dictionaries, not structs."""
+"""Objects with more distinct member names than this are treated as maps, not structs."""
 _EXACT_IN_FLOATS: Final = 1 << 53
 _SIGNED_MAX: Final = (1 << 63) - 1
 _UNSIGNED_MAX: Final = (1 << 64) - 1
@@ -36,11 +36,11 @@ def metadata_of(*flags: str) -> dict[bytes, bytes] | None:
 
 
 class ColumnType:
-    """Infers the type of values that are added one by one.
+    """Infers the Arrow type of a column incrementally.
 
     Attributes:
-        count: How many were added.
-        nulls: How many of them were null.
+        count: Number of values added.
+        nulls: Number of those that were null.
     """
 
     def __init__(self, depth: int = 0) -> None:
@@ -71,7 +71,7 @@ class ColumnType:
                 self._members[name].add(member)
 
     def field(self, pyarrow: Any, name: str, rows: int) -> Any:
-        """The field for these values as a column of so many rows."""
+        """Return the Arrow field for a column of `rows` rows holding these values."""
         flags = [NULLS] if self.nulls and self.count == rows else []
         type_ = self._type(pyarrow)
         members = self._all_members()

@@ -1,8 +1,9 @@
-"""What a column is, decided by all of its cells: one 007 among thousands makes a column of texts.
+"""Column type inference for untyped tables (CSV, spreadsheets).
 
-A `Tally` notes how the cells look. `Evidence` is what the columns of a file tell about each other, for a file is
-written in one manner: 31/12/2024 in one column says how 01/02/2024 is meant in another. `decide` makes a `Column` of
-both, or a question.
+Every cell counts: a single 007 among thousands of numbers makes the column text. A `ColumnProfile` collects the cell
+classes of one column. `FileConventions` holds what the columns reveal about the file as a whole: 31/12/2024 in one
+column determines how 01/02/2024 is read in another. `infer_column` combines both into a `Column`, or returns an
+`Ambiguity`.
 """
 
 from __future__ import annotations
@@ -15,23 +16,32 @@ from typing import Any, Final
 import msgspec
 
 from themis.files import dates, numbers
-from themis.files.formulas import restored
-from themis.files.looks import EMPTY_TEXT, Kind, Look, booleans, look
-from themis.files.trouble import Choice, Question
-from themis.files.wishes import Wishes
+from themis.files.cells import EMPTY_STRING, CellClass, CellKind, boolean_mapping, classify_cell
+from themis.files.errors import Ambiguity, Choice
+from themis.files.formulas import unescape_formula
+from themis.files.import_options import ImportOptions
 
-__all__ = ["NO_VALUES", "Column", "Evidence", "Memo", "Misfit", "Tally", "decide", "evidence_of"]
+__all__ = [
+    "NULL_KINDS",
+    "CachedParser",
+    "Column",
+    "ColumnProfile",
+    "FileConventions",
+    "InvalidCell",
+    "detect_conventions",
+    "infer_column",
+]
 
 _SEEN_MAX: Final = 50_000
 _EXAMPLES: Final = 3
-_MOSTLY: Final = 0.5
-"""A column in which more than this share of the values are numbers is one of numbers, or somebody says otherwise."""
+_MAJORITY_SHARE: Final = 0.5
+"""If more than this share of the values has one type, the column is assumed to have it, subject to confirmation."""
 _COUNTRY: Final = re.compile(r"[A-Z]{2}")
-_NEARLY_ALL: Final = 0.9
-"""With so many, and a place for rejected rows, the others are mistakes."""
-NO_VALUES: Final = frozenset(("empty", "nothing", "error"))
-_POINTS: Final = re.compile(r"[0-9]+\.")
-"""A day and a month with points between them leave no doubt, and so say nothing of other columns."""
+_AUTO_REJECT_SHARE: Final = 0.9
+"""At this share, and with a rejects file, the remaining values are rejected without prompting."""
+NULL_KINDS: Final = frozenset(("empty", "nothing", "error"))
+_DOTTED_DATE: Final = re.compile(r"[0-9]+\.")
+"""Dot-separated dates are always day-first, so they reveal nothing about other columns."""
 _DATE_NAME: Final = re.compile(
     r"(?:^|[\W_])(?:date|datum|fecha|days?|tag|when|born|birth|birthday|dob|naissance|nacimiento|created|updated|modified"
     r"|changed|since|until|start|end|due|deadline|expires|expiry|hired|joined|ordered|shipped|paid|at)(?:$|[\W_])"
@@ -39,25 +49,25 @@ _DATE_NAME: Final = re.compile(
     re.IGNORECASE,
 )
 _VERSION_NAME: Final = re.compile(r"version|release|chapter|section|kapitel|abschnitt", re.IGNORECASE)
-"""In these, 1.10 comes behind 1.9."""
+"""In columns with these names, 1.10 is a version that follows 1.9, not a decimal."""
 _PADDED_FRACTION: Final = re.compile(r"\s*[0-9]+(?:,[0-9]{1,2}|\.[0-9]*[1-9]0+)\s*")
-"""As a number, such a key would be renamed: 1.10 to 1.1, and 2025,7 to 2025.7."""
+"""Parsing such a key as a number would change it: 1.10 to 1.1, and 2025,7 to 2025.7."""
 _IDENTIFIERS: Final = frozenset(("_key", "_id", "_from", "_to"))
 _DAY_DIGITS: Final = re.compile(r"(?:19|20)[0-9]{6}")
-_DIGITS_KEPT: Final = 17
+_FLOAT_DIGITS: Final = 17
 _NO_BREAK_SPACE: Final = "\u00a0"
 _SERIALS: Final = (20_000, 80_000)
-"""The days from 1954 to 2119, as spreadsheets count them."""
+"""Spreadsheet serial day numbers from 1954 to 2119."""
 
 
-class Misfit(str):
-    """A cell that is not what its column is."""
+class InvalidCell(str):
+    """A cell that does not match its column's type."""
 
     __slots__ = ()
 
 
-class Memo(dict[str, Any]):
-    """Reads cells, equal ones once."""
+class CachedParser(dict[str, Any]):
+    """Memoizes a cell parser."""
 
     def __init__(self, read: Callable[[str], Any]) -> None:
         super().__init__()
@@ -71,8 +81,8 @@ class Memo(dict[str, Any]):
 
 
 @dataclass(slots=True)
-class _Found:
-    """The first cell of a look, the row it is in, and how many different ones there are."""
+class _Example:
+    """The first cell of a class, its row, and the number of distinct cells of that class."""
 
     text: str
     row: int
@@ -80,321 +90,334 @@ class _Found:
 
 
 @dataclass(slots=True)
-class Tally:
-    """How the cells of a column look.
+class ColumnProfile:
+    """The cell classes observed in one column.
 
     Attributes:
-        found: Each look, with an example.
+        classes: Each cell class, with an example.
         examples: The first few values.
-        seen: All of late.
-        longest: A number that has more digits than are kept.
-        odd_blank: A text that has a no-break space inside.
+        seen: Recently seen cells.
+        longest: A number with more digits than a float keeps.
+        nbsp_example: A string that contains a no-break space.
     """
 
     name: str
-    place: int
-    found: dict[Look, _Found] = field(default_factory=dict[Look, _Found])
+    index: int
+    classes: dict[CellClass, _Example] = field(default_factory=dict[CellClass, _Example])
     examples: list[str] = field(default_factory=list[str])
     seen: set[str] = field(default_factory=set[str])
     longest: str = ""
-    odd_blank: str = ""
+    nbsp_example: str = ""
 
     def add(self, cells: Sequence[str], first_row: int) -> None:
-        """Note the cells of successive rows."""
-        # In the order of the rows, so that each run asks about the same cell: the first.
+        """Add the cells of consecutive rows."""
+        # Keep row order, so that every run reports the same (first) cell.
         new = [cell for cell in dict.fromkeys(cells) if cell not in self.seen]
         if len(self.examples) < _EXAMPLES:
-            fresh = [cell.strip() for cell in new if cell.strip(EMPTY_TEXT + " ")]
+            fresh = [cell.strip() for cell in new if cell.strip(EMPTY_STRING + " ")]
             self.examples += fresh[: _EXAMPLES - len(self.examples)]
         for cell in new:
-            looks = look(cell.strip(" \t\r\n\0\u00a0"))
-            found = self.found.get(looks)
-            if found is None:
-                found = self.found[looks] = _Found(cell.strip(), first_row + cells.index(cell))
-            found.count += 1
-            if looks.kind == "number" and looks.form and len(cell) > _DIGITS_KEPT and _is_rounded(cell):
+            cell_class = classify_cell(cell.strip(" \t\r\n\0\u00a0"))
+            example = self.classes.get(cell_class)
+            if example is None:
+                example = self.classes[cell_class] = _Example(cell.strip(), first_row + cells.index(cell))
+            example.count += 1
+            if cell_class.kind == "number" and cell_class.form and len(cell) > _FLOAT_DIGITS and _is_rounded(cell):
                 self.longest = cell.strip()
-            elif looks.kind == "text" and not cell.isascii() and _NO_BREAK_SPACE in cell.strip():
-                self.odd_blank = cell.strip()
+            elif cell_class.kind == "text" and not cell.isascii() and _NO_BREAK_SPACE in cell.strip():
+                self.nbsp_example = cell.strip()
         if len(self.seen) > _SEEN_MAX:
             self.seen.clear()
         self.seen.update(new)
 
     @property
-    def kinds(self) -> dict[Kind, int]:
-        """How many different values there are of each kind."""
-        kinds: dict[Kind, int] = {}
-        for looks, found in self.found.items():
+    def kinds(self) -> dict[CellKind, int]:
+        """The number of distinct values of each kind."""
+        kinds: dict[CellKind, int] = {}
+        for looks, found in self.classes.items():
             kinds[looks.kind] = kinds.get(looks.kind, 0) + found.count
         return kinds
 
     @property
     def is_empty(self) -> bool:
-        """Whether there is no value."""
-        return all(looks.kind == "empty" for looks in self.found)
+        """Whether every cell is empty."""
+        return all(looks.kind == "empty" for looks in self.classes)
 
-    def first(self, *kinds: str) -> _Found:
-        """The first example of some kinds."""
-        return min((found for looks, found in self.found.items() if looks.kind in kinds), key=lambda found: found.row)
+    def first(self, *kinds: str) -> _Example:
+        """Return the earliest example of any of the given kinds."""
+        return min((found for looks, found in self.classes.items() if looks.kind in kinds), key=lambda found: found.row)
 
 
 def _is_rounded(text: str) -> bool:
-    return len(re.sub(r"[^0-9]|[eE].*", "", text).lstrip("0")) > _DIGITS_KEPT
+    return len(re.sub(r"[^0-9]|[eE].*", "", text).lstrip("0")) > _FLOAT_DIGITS
 
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """How the cells of a column become members of documents.
+    """The mapping from a column's cells to a document attribute.
 
     Attributes:
-        name: The member.
-        place: Where the cells are, from 0.
-        type: What they become, in a word.
-        read: From a cell to its value; None if it has none, a `Misfit` if it is something else.
-        examples: Some cells as they are written.
-        notes: What a user should know of it.
-        misfits: Whether some cells are something else.
+        name: The attribute name.
+        index: The 0-based column position.
+        type: The inferred type.
+        read: Parses a cell. Returns None for a missing value and an `InvalidCell` for a type mismatch.
+        examples: A few raw cells.
+        notes: Remarks for the user.
+        has_invalid: Whether some cells may not match the type.
     """
 
     name: str
-    place: int
+    index: int
     type: str
     read: Callable[[str], Any]
     examples: Sequence[str] = ()
     notes: tuple[str, ...] = ()
-    misfits: bool = False
+    has_invalid: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class Evidence:
-    """What the columns of a file tell about each other.
+class FileConventions:
+    """Formatting conventions shared by the columns of a file.
 
     Attributes:
-        marks: The decimal marks that some numbers certainly have.
-        orders: The orders that some dates certainly have.
-        nothing: What stands for no value.
+        marks: Decimal marks seen in unambiguous numbers.
+        orders: Field orders seen in unambiguous dates.
+        null_markers: Strings that denote a missing value.
     """
 
     marks: frozenset[str]
     orders: frozenset[str]
-    nothing: frozenset[str]
+    null_markers: frozenset[str]
 
 
-def evidence_of(tallies: Iterable[Tally], wishes: Wishes) -> Evidence:
-    """What is certain in any column, or was said."""
+def detect_conventions(profiles: Iterable[ColumnProfile], options: ImportOptions) -> FileConventions:
+    """Derive the conventions from unambiguous cells; explicit options override them."""
     marks: set[str] = set()
     orders: set[str] = set()
-    nothing = {"\\N"}
-    for tally in tallies:
-        types = tally.kinds.keys() - NO_VALUES
-        if tally.name in _IDENTIFIERS or types not in ({"number"}, {"date"}):
+    null_markers = {"\\N"}
+    for profile in profiles:
+        types = profile.kinds.keys() - NULL_KINDS
+        if profile.name in _IDENTIFIERS or types not in ({"number"}, {"date"}):
             continue
-        for looks, found in tally.found.items():
+        for looks, found in profile.classes.items():
             if looks.kind == "number" and looks.form in (".", ","):
                 marks.add(looks.form)
-            elif looks.kind == "date" and looks.form in ("dmy", "mdy") and not _POINTS.match(found.text):
+            elif looks.kind == "date" and looks.form in ("dmy", "mdy") and not _DOTTED_DATE.match(found.text):
                 orders.add(looks.form)
             elif looks.kind == "nothing":
-                nothing.add(looks.form)
-    if wishes.decimal:
-        marks = {wishes.decimal}
-    if wishes.dates:
-        orders = {dates.ORDERS[wishes.dates]}
-    elif not orders and marks == {","}:  # where numbers have a comma, the day comes first
+                null_markers.add(looks.form)
+    if options.decimal:
+        marks = {options.decimal}
+    if options.dates:
+        orders = {dates.ORDERS[options.dates]}
+    elif not orders and marks == {","}:  # a decimal comma implies day-first dates
         orders = {"dmy"}
-    return Evidence(frozenset(marks), frozenset(orders), frozenset(nothing if wishes.null is None else wishes.null))
+    return FileConventions(
+        frozenset(marks), frozenset(orders), frozenset(null_markers if options.null is None else options.null)
+    )
 
 
-def decide(tally: Tally, evidence: Evidence, wishes: Wishes) -> Column | Question:
-    """What a column is, or what has to be said before it can be told."""
-    wished = wishes.types.get(tally.name)
-    if wished is None and tally.name in _IDENTIFIERS:
-        return Column(tally.name, tally.place, "text", _identifier, tally.examples)
-    kinds = tally.kinds
-    values: dict[Kind, int] = {kind: count for kind, count in kinds.items() if kind not in NO_VALUES}
-    if wished == "text" or not values:
-        return _texts(tally, evidence, wishes)
+def infer_column(profile: ColumnProfile, conventions: FileConventions, options: ImportOptions) -> Column | Ambiguity:
+    """Infer a column's type, or return the ambiguity that must be resolved first."""
+    declared = options.types.get(profile.name)
+    if declared is None and profile.name in _IDENTIFIERS:
+        return Column(profile.name, profile.index, "text", _parse_key, profile.examples)
+    kinds = profile.kinds
+    values: dict[CellKind, int] = {kind: count for kind, count in kinds.items() if kind not in NULL_KINDS}
+    if declared == "text" or not values:
+        return _text_column(profile, conventions, options)
     type_: str = max(values, key=lambda kind: values[kind])
-    misfits = len(values) > 1
-    if wished is not None:
-        type_, misfits = ("number" if wished == "fraction" else wished), True
-    elif misfits:
+    has_invalid = len(values) > 1
+    if declared is not None:
+        type_, has_invalid = ("number" if declared == "fraction" else declared), True
+    elif has_invalid:
         share = values[max(values, key=lambda kind: values[kind])] / sum(values.values())
-        if type_ in ("text", "code") or "code" in values or share <= _MOSTLY or not _are_booleans(tally):
-            return _texts(tally, evidence, wishes)
-        if not (wishes.rejecting and share >= _NEARLY_ALL):
-            return _mixed(tally, type_, values)
+        if type_ in ("text", "code") or "code" in values or share <= _MAJORITY_SHARE or not _are_booleans(profile):
+            return _text_column(profile, conventions, options)
+        if not (options.rejecting and share >= _AUTO_REJECT_SHARE):
+            return _mixed_types_ambiguity(profile, type_, values)
     if type_ == "number":
-        return _numbers(tally, evidence, wishes, misfits=misfits)
+        return _number_column(profile, conventions, options, has_invalid=has_invalid)
     if type_ == "date":
-        return _dates(tally, evidence, misfits=misfits)
+        return _date_column(profile, conventions, has_invalid=has_invalid)
     if type_ == "boolean":
-        return _booleans(tally, evidence, wishes, misfits=misfits)
+        return _boolean_column(profile, conventions, options, has_invalid=has_invalid)
     if type_ == "json":
-        return _column(tally, "json", msgspec.json.decode, evidence, misfits=misfits)
-    return _texts(tally, evidence, wishes)
+        return _build_column(profile, "json", msgspec.json.decode, conventions, has_invalid=has_invalid)
+    return _text_column(profile, conventions, options)
 
 
-def _identifier(cell: str) -> str | None:
-    """A key is a name, whatever it looks like: 2025,10 is not 2025.1, and NA is not nothing."""
-    return restored(cell.strip().replace(EMPTY_TEXT, "")) or None
+def _parse_key(cell: str) -> str | None:
+    """Parse a key cell literally: 2025,10 is not 2025.1, and NA is not null."""
+    return unescape_formula(cell.strip().replace(EMPTY_STRING, "")) or None
 
 
-def _are_booleans(tally: Tally) -> bool:
-    """Whether the yes and no of a column, if it has any, belong together."""
-    words = frozenset(found.form for found in tally.found if found.kind == "boolean")
-    return not words or booleans(words) is not None
+def _are_booleans(profile: ColumnProfile) -> bool:
+    """Whether the column's boolean words, if any, belong to one true/false pair."""
+    words = frozenset(found.form for found in profile.classes if found.kind == "boolean")
+    return not words or boolean_mapping(words) is not None
 
 
-def _mixed(tally: Tally, type_: str, values: dict[Kind, int]) -> Question:
-    other = tally.first(*(kind for kind in values if kind != type_))
-    return Question(
-        f"Column {tally.name}: most values are {type_}s, but row {other.row} has {other.text!r}.",
+def _mixed_types_ambiguity(profile: ColumnProfile, type_: str, values: dict[CellKind, int]) -> Ambiguity:
+    other = profile.first(*(kind for kind in values if kind != type_))
+    return Ambiguity(
+        f"Column {profile.name}: most values are {type_}s, but row {other.row} has {other.text!r}.",
         [
-            Choice("all of them are texts", "type", f"{tally.name}=text"),
-            Choice(f"they are {type_}s, and rows with anything else are rejected", "type", f"{tally.name}={type_}"),
+            Choice("import all values as text", "type", f"{profile.name}=text"),
+            Choice(f"import as {type_}s and reject rows with other values", "type", f"{profile.name}={type_}"),
         ],
     )
 
 
-def _texts(tally: Tally, evidence: Evidence, wishes: Wishes) -> Column | Question:
-    if wishes.null is None:
-        for found, about in tally.found.items():
-            # What stands for no value among numbers does so among texts: but NA is Namibia, too.
-            is_told = found.form in evidence.nothing and not all(map(_COUNTRY.fullmatch, tally.examples))
-            if found.kind == "nothing" and not is_told and found.form != "\\N":
-                return Question(
-                    f"Column {tally.name} has {about.text} in row {about.row}.",
-                    [Choice("it stands for no value", "null", about.text), Choice("it is a text", "null", "")],
+def _text_column(profile: ColumnProfile, conventions: FileConventions, options: ImportOptions) -> Column | Ambiguity:
+    if options.null is None:
+        for found, example in profile.classes.items():
+            # A null marker of numeric columns also applies to text, except among country codes (NA: Namibia).
+            is_known = found.form in conventions.null_markers and not all(map(_COUNTRY.fullmatch, profile.examples))
+            if found.kind == "nothing" and not is_known and found.form != "\\N":
+                return Ambiguity(
+                    f"Column {profile.name} has {example.text} in row {example.row}.",
+                    [
+                        Choice("treat it as a missing value", "null", example.text),
+                        Choice("treat it as text", "null", ""),
+                    ],
                 )
-    notes = (f"{tally.odd_blank!r} has a no-break space, which equals no blank",) if tally.odd_blank else ()
-    return _column(tally, "text", restored, evidence, misfits=False, notes=notes)
+    notes = (f"{profile.nbsp_example!r} contains a no-break space, unequal to a space",) if profile.nbsp_example else ()
+    return _build_column(profile, "text", unescape_formula, conventions, has_invalid=False, notes=notes)
 
 
-def _numbers(tally: Tally, evidence: Evidence, wishes: Wishes, *, misfits: bool) -> Column | Question:
-    wished = wishes.types.get(tally.name)
-    looks = {found: about for found, about in tally.found.items() if found.kind == "number"}
+def _number_column(
+    profile: ColumnProfile, conventions: FileConventions, options: ImportOptions, *, has_invalid: bool
+) -> Column | Ambiguity:
+    declared = options.types.get(profile.name)
+    looks = {found: example for found, example in profile.classes.items() if found.kind == "number"}
     units = {found.unit for found in looks}
-    if len(units) > 1 and wished is None:
-        return _texts(tally, evidence, wishes)
+    if len(units) > 1 and declared is None:
+        return _text_column(profile, conventions, options)
     forms = {found.form for found in looks}
-    if forms == {"e"} or (wished is None and "." in forms and _VERSION_NAME.search(tally.name)):
-        return _texts(tally, evidence, wishes)
-    is_key = [name.casefold() for name in wishes.key] == [tally.name.casefold()]
-    if is_key and wished is None and any(map(_PADDED_FRACTION.fullmatch, tally.seen)):
-        return _texts(tally, evidence, wishes)
+    if forms == {"e"} or (declared is None and "." in forms and _VERSION_NAME.search(profile.name)):
+        return _text_column(profile, conventions, options)
+    is_key = [name.casefold() for name in options.key] == [profile.name.casefold()]
+    if is_key and declared is None and any(map(_PADDED_FRACTION.fullmatch, profile.seen)):
+        return _text_column(profile, conventions, options)
     unit = next(iter(units), "")
-    if unit == "%" and wished is None:
+    if unit == "%" and declared is None:
         text = next(iter(looks.values())).text
-        return Question(
-            f"Column {tally.name} has percentages: {text}.",
+        return Ambiguity(
+            f"Column {profile.name} has percentages: {text}.",
             [
-                Choice("the number as it is written", "type", f"{tally.name}=number"),
-                Choice("a hundredth of it, as spreadsheets calculate", "type", f"{tally.name}=fraction"),
-                Choice("the text", "type", f"{tally.name}=text"),
+                Choice("keep the number as written", "type", f"{profile.name}=number"),
+                Choice("divide it by 100, as spreadsheets do", "type", f"{profile.name}=fraction"),
+                Choice("import it as text", "type", f"{profile.name}=text"),
             ],
         )
     certain = forms & {".", ","}
     if len(certain) > 1:
-        examples = [about for found, about in looks.items() if found.form in certain]
-        return Question(
-            f"Column {tally.name} has two decimal marks: {examples[0].text} in row {examples[0].row}, "
-            f"{examples[1].text} in row {examples[1].row}. Write them alike, or take the column as it is.",
-            [Choice("all of them are texts", "type", f"{tally.name}=text")],
+        examples = [example for found, example in looks.items() if found.form in certain]
+        return Ambiguity(
+            f"Column {profile.name} has two decimal marks: {examples[0].text} in row {examples[0].row}, "
+            f"{examples[1].text} in row {examples[1].row}. Use one mark throughout, or import the column as text.",
+            [Choice("import all values as text", "type", f"{profile.name}=text")],
         )
-    mark = next(iter(certain or (evidence.marks if len(evidence.marks) == 1 else ())), "")
+    mark = next(iter(certain or (conventions.marks if len(conventions.marks) == 1 else ())), "")
     if not mark and forms & {".?", ",?"}:
-        return _which_mark(tally, looks)
-    if wished is None and _may_be_days(tally, forms):
-        return _which_days(tally, looks)
-    notes = (f"without its unit, {unit}",) if unit else ()
-    if tally.longest:
-        notes = (*notes, f"{tally.longest} is rounded to 17 digits; --type {tally.name}=text keeps all")
-    if wished == "fraction":
-        return _column(tally, "number", lambda text: _hundredth(text, mark), evidence, misfits=True, notes=notes)
-    return _column(tally, "number", lambda text: numbers.value(text, mark), evidence, misfits=misfits, notes=notes)
-
-
-def _hundredth(text: str, mark: str) -> float:
-    return round(numbers.value(text, mark) / 100, 15)
-
-
-def _which_mark(tally: Tally, looks: dict[Look, _Found]) -> Question:
-    example = next(about for found, about in looks.items() if found.form in (".?", ",?"))
-    return Question(
-        f"Column {tally.name}: what is {example.text} in row {example.row}?",
-        [Choice(f"{numbers.value(example.text, mark)}", "decimal", mark) for mark in (".", ",")],
+        return _decimal_mark_ambiguity(profile, looks)
+    if declared is None and _may_be_dates(profile, forms):
+        return _numeric_date_ambiguity(profile, looks)
+    notes = (f"the unit {unit} is dropped",) if unit else ()
+    if profile.longest:
+        notes = (*notes, f"{profile.longest} is rounded to 17 digits; --type {profile.name}=text keeps all digits")
+    if declared == "fraction":
+        return _build_column(
+            profile, "number", lambda text: _parse_percentage(text, mark), conventions, has_invalid=True, notes=notes
+        )
+    return _build_column(
+        profile, "number", lambda text: numbers.parse(text, mark), conventions, has_invalid=has_invalid, notes=notes
     )
 
 
-def _may_be_days(tally: Tally, forms: set[str]) -> bool:
-    """Whether numbers may be dates as spreadsheets store them: a name says so, and all are of our time."""
-    if not _DATE_NAME.search(tally.name) or forms - {"", "."}:
+def _parse_percentage(text: str, mark: str) -> float:
+    return round(numbers.parse(text, mark) / 100, 15)
+
+
+def _decimal_mark_ambiguity(profile: ColumnProfile, looks: dict[CellClass, _Example]) -> Ambiguity:
+    example = next(about for found, about in looks.items() if found.form in (".?", ",?"))
+    return Ambiguity(
+        f"Column {profile.name}: what is {example.text} in row {example.row}?",
+        [Choice(f"{numbers.parse(example.text, mark)}", "decimal", mark) for mark in (".", ",")],
+    )
+
+
+def _may_be_dates(profile: ColumnProfile, forms: set[str]) -> bool:
+    """Whether the numbers may be encoded dates: the column name suggests it and the examples are in range."""
+    if not _DATE_NAME.search(profile.name) or forms - {"", "."}:
         return False
-    return all(_day(text) for text in tally.examples)
+    return all(_decode_numeric_date(text) for text in profile.examples)
 
 
-def _day(text: str) -> str:
-    """The date that a number stands for: 45322 in spreadsheets, 20240131 in many programs; empty if it is none."""
+def _decode_numeric_date(text: str) -> str:
+    """Decode a serial (45322) or compact (20240131) date; empty if the number is neither."""
     if _DAY_DIGITS.fullmatch(text):
         written = f"{text[:4]}-{text[4:6]}-{text[6:]}"
-        return written if dates.orders(written) else ""
+        return written if dates.possible_orders(written) else ""
     if not text.replace(".", "", 1).isdigit() or not _SERIALS[0] <= float(text) <= _SERIALS[1]:
         return ""
     return dates.from_serial(float(text))
 
 
-def _which_days(tally: Tally, looks: dict[Look, _Found]) -> Question:
+def _numeric_date_ambiguity(profile: ColumnProfile, looks: dict[CellClass, _Example]) -> Ambiguity:
     example = next(iter(looks.values())).text
-    return Question(
-        f"Column {tally.name}: what is {example}?",
+    return Ambiguity(
+        f"Column {profile.name}: what is {example}?",
         [
-            Choice(f"the date {_day(example)}", "type", f"{tally.name}=date"),
-            Choice("a number", "type", f"{tally.name}=number"),
+            Choice(f"the date {_decode_numeric_date(example)}", "type", f"{profile.name}=date"),
+            Choice("a number", "type", f"{profile.name}=number"),
         ],
     )
 
 
-def _dates(tally: Tally, evidence: Evidence, *, misfits: bool) -> Column | Question:
-    forms = [found.form.split() for found in tally.found if found.kind == "date"]
+def _date_column(profile: ColumnProfile, conventions: FileConventions, *, has_invalid: bool) -> Column | Ambiguity:
+    forms = [found.form.split() for found in profile.classes if found.kind == "date"]
     possible = {"dmy", "mdy", "ymd"}
     for form in forms:
         if form != ["named"]:
             possible &= set(form)
     if not possible:
-        return Question(
-            f"Column {tally.name} has dates in several orders, such as "
-            f"{' and '.join(about.text for found, about in tally.found.items() if found.kind == 'date')}. "
-            "Write them alike, or take the column as it is.",
-            [Choice("all of them are texts", "type", f"{tally.name}=text")],
+        return Ambiguity(
+            f"Column {profile.name} has dates in several orders, such as "
+            f"{' and '.join(about.text for found, about in profile.classes.items() if found.kind == 'date')}. "
+            "Use one order throughout, or import the column as text.",
+            [Choice("import all values as text", "type", f"{profile.name}=text")],
         )
     if len(possible) > 1 and any(len(form) > 1 for form in forms):
-        told = possible & evidence.orders
-        if len(told) != 1:
-            example = next(about for found, about in tally.found.items() if " " in found.form).text
-            return Question(
-                f"Column {tally.name}: which day is {example}?",
+        known = possible & conventions.orders
+        if len(known) != 1:
+            example = next(about for found, about in profile.classes.items() if " " in found.form).text
+            return Ambiguity(
+                f"Column {profile.name}: which day is {example}?",
                 [
-                    Choice(dates.iso(example, order), "dates", name)
+                    Choice(dates.to_iso(example, order), "dates", name)
                     for name, order in dates.ORDERS.items()
                     if order in possible
                 ],
             )
-        possible = told
+        possible = known
     order = min(possible)
-    have_time = any(found.unit for found in tally.found if found.kind == "date")
+    have_time = any(found.unit for found in profile.classes if found.kind == "date")
 
     def read(text: str) -> str:
-        day = _day(text) or dates.iso(text, order)
+        day = _decode_numeric_date(text) or dates.to_iso(text, order)
         return day if "T" in day or not have_time else f"{day}T00:00:00"
 
-    return _column(tally, "date", read, evidence, misfits=misfits)
+    return _build_column(profile, "date", read, conventions, has_invalid=has_invalid)
 
 
-def _booleans(tally: Tally, evidence: Evidence, wishes: Wishes, *, misfits: bool) -> Column | Question:
-    words = booleans(frozenset(found.form for found in tally.found if found.kind == "boolean"))
-    if words is None and tally.name not in wishes.types:
-        return _texts(tally, evidence, wishes)
+def _boolean_column(
+    profile: ColumnProfile, conventions: FileConventions, options: ImportOptions, *, has_invalid: bool
+) -> Column | Ambiguity:
+    words = boolean_mapping(frozenset(found.form for found in profile.classes if found.kind == "boolean"))
+    if words is None and profile.name not in options.types:
+        return _text_column(profile, conventions, options)
     meaning = words or {"1": True, "0": False, "yes": True, "no": False, "ja": True, "nein": False}
 
     def read(text: str) -> bool:
@@ -403,38 +426,40 @@ def _booleans(tally: Tally, evidence: Evidence, wishes: Wishes, *, misfits: bool
             raise ValueError(text)
         return known
 
-    return _column(tally, "boolean", read, evidence, misfits=misfits)
+    return _build_column(profile, "boolean", read, conventions, has_invalid=has_invalid)
 
 
-def _column(
-    tally: Tally,
+def _build_column(
+    profile: ColumnProfile,
     type_: str,
     read: Callable[[str], Any],
-    evidence: Evidence,
+    conventions: FileConventions,
     *,
-    misfits: bool,
+    has_invalid: bool,
     notes: tuple[str, ...] = (),
 ) -> Column:
-    nothing = evidence.nothing
-    errors = [about for found, about in tally.found.items() if found.kind == "error"]
+    null_markers = conventions.null_markers
+    errors = [example for found, example in profile.classes.items() if found.kind == "error"]
     if errors:
-        notes = (*notes, f"{errors[0].text} in row {errors[0].row} is no value")
-    nothing_here = {found.form for found in tally.found if found.kind == "nothing"}
+        notes = (*notes, f"{errors[0].text} in row {errors[0].row} is treated as a missing value")
+    column_markers = {found.form for found in profile.classes if found.kind == "nothing"}
     if type_ != "text":
-        nothing = nothing | nothing_here
-    if told := nothing_here & nothing:
-        notes = (*notes, f"{', '.join(sorted(told))} is no value")
+        null_markers = null_markers | column_markers
+    if matched := column_markers & null_markers:
+        notes = (*notes, f"{', '.join(sorted(matched))} is treated as a missing value")
 
     empty = "" if type_ == "text" else None
 
     def value(text: str) -> Any:
-        if text == EMPTY_TEXT:
+        if text == EMPTY_STRING:
             return empty
-        if not text or text in nothing or (text[0] in "#E" and look(text).kind == "error"):
+        if not text or text in null_markers or (text[0] in "#E" and classify_cell(text).kind == "error"):
             return None
         try:
             return read(text)
         except (ValueError, OverflowError, msgspec.DecodeError):
-            return Misfit(text)
+            return InvalidCell(text)
 
-    return Column(tally.name, tally.place, type_, Memo(value).__getitem__, tally.examples, notes, misfits)
+    return Column(
+        profile.name, profile.index, type_, CachedParser(value).__getitem__, profile.examples, notes, has_invalid
+    )

@@ -1,6 +1,6 @@
-"""Dates and times as people and programs write them, to ISO 8601.
+"""Parses common date and time formats into ISO 8601.
 
-A text does not always tell which of 1/2/2024 is the day: `orders` says what it may be, `iso` reads it in one order.
+A string such as 1/2/2024 is ambiguous: `possible_orders` lists its valid field orders, and `to_iso` parses it in one.
 """
 
 from __future__ import annotations
@@ -10,10 +10,10 @@ from datetime import date, datetime, timedelta
 from typing import Final, NamedTuple
 from unicodedata import combining, normalize
 
-__all__ = ["ORDERS", "from_nanoseconds", "from_serial", "is_iso", "iso", "orders"]
+__all__ = ["ORDERS", "from_nanoseconds", "from_serial", "is_iso", "possible_orders", "to_iso"]
 
 ORDERS: Final = {"day-first": "dmy", "month-first": "mdy", "year-first": "ymd"}
-"""What the option is called, and the order of day, month and year."""
+"""Maps each value of `--dates` to the order of day, month and year."""
 
 _CANONICAL: Final = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\.[0-9]+)?Z?)?")
 _TIME: Final = (
@@ -46,7 +46,7 @@ _MONTHS: Final = tuple(
         "december dezember decembre diciembre dicembre dezembro",
     )
 )
-_CENTURY_TURNS: Final = 30
+_CENTURY_PIVOT: Final = 30
 """Spreadsheets read 29 as 2029 and 30 as 1930."""
 _SERIAL_ZERO: Final = datetime(1899, 12, 30)
 _EPOCH: Final = datetime(1970, 1, 1)
@@ -61,23 +61,23 @@ class _Parts(NamedTuple):
     month: int = 0
 
 
-def orders(text: str) -> tuple[str, ...]:
-    """The orders in which a text is a date; empty if it is none."""
+def possible_orders(text: str) -> tuple[str, ...]:
+    """Return the field orders in which the string is a valid date; empty if it is not a date."""
     if _CANONICAL.fullmatch(text):
-        return ("ymd",) if _reads(text, "ymd") else ()
+        return ("ymd",) if _is_valid(text, "ymd") else ()
     parts = _parts(text)
-    return tuple(order for order in parts.orders if _reads(text, order)) if parts else ()
+    return tuple(order for order in parts.orders if _is_valid(text, order)) if parts else ()
 
 
-def iso(text: str, order: str) -> str:
-    """A date (and time, with an offset in UTC) in ISO 8601; raises ValueError."""
+def to_iso(text: str, order: str) -> str:
+    """Convert a date or date-time to ISO 8601, normalizing an offset to UTC. Raises ValueError."""
     if _CANONICAL.fullmatch(text):
         datetime.fromisoformat(text)
         return text
     parts = _parts(text)
     if parts is None:
         raise ValueError(text)
-    # A month by its name leaves no doubt, and neither do a year at the beginning and points.
+    # A month name, a leading year or dot separators fix the order.
     day = _date(parts, order if order in parts.orders else parts.orders[0])
     found = parts.found
     if found["hour"] is None:
@@ -95,7 +95,7 @@ def iso(text: str, order: str) -> str:
 
 
 def is_iso(text: str) -> bool:
-    """Whether a date is spelled as `iso` spells it."""
+    """Whether the string is in the canonical form that `to_iso` returns."""
     return _CANONICAL.fullmatch(text) is not None
 
 
@@ -109,7 +109,7 @@ def from_nanoseconds(count: int) -> str:
 
 
 def from_serial(number: float) -> str:
-    """The date that spreadsheets store as a number: days since the end of 1899."""
+    """Convert a spreadsheet serial date (days since the end of 1899) to ISO 8601."""
     moment = _SERIAL_ZERO + timedelta(seconds=round(number * 86_400))
     return moment.date().isoformat() if float(number).is_integer() else moment.isoformat()
 
@@ -122,7 +122,7 @@ def _parts(text: str) -> _Parts | None:
     if found is None:
         return None
     name = "".join(letter for letter in normalize("NFD", found["name"].lower()) if not combining(letter))
-    # As it is, or cut off anywhere: but "jui" may be two of them.
+    # Accept any unambiguous prefix of a month name ("jui" matches two).
     months = [number for number, names in enumerate(_MONTHS, 1) if any(month.startswith(name) for month in names)]
     return _Parts(found, ("named",), months[0]) if len(months) == 1 else None
 
@@ -140,9 +140,9 @@ def _numeric_orders(a: str, mark: str, b: str, c: str) -> tuple[str, ...]:
     return ("dmy", "mdy")
 
 
-def _reads(text: str, order: str) -> bool:
+def _is_valid(text: str, order: str) -> bool:
     try:
-        iso(text, order)
+        to_iso(text, order)
     except (ValueError, OverflowError):
         return False
     return True
@@ -160,7 +160,7 @@ def _year(digits: str) -> int:
     year = int(digits)
     if len(digits) > 2:
         return year
-    return year + (2000 if year < _CENTURY_TURNS else 1900)
+    return year + (2000 if year < _CENTURY_PIVOT else 1900)
 
 
 def _offset(zone: str) -> timedelta:

@@ -1,4 +1,4 @@
-"""What a collection is beside its rows: model, options, schema and indexes. It is kept in a file beside an export."""
+"""The collection definition (model, options, schema, indexes) that is saved in a sidecar file next to an export."""
 
 from __future__ import annotations
 
@@ -10,14 +10,22 @@ import msgspec
 
 from themis import NotFound, ThemisClient
 from themis._generated.models import CollectionOptionsChange, IndexType, Model
+from themis.files.errors import FileError
 from themis.files.series import is_point
-from themis.files.trouble import Unreadable
 
-__all__ = ["SAMPLE_ROWS", "SUFFIX", "Definition", "model_of", "path_beside", "read_beside", "schema_of_collection"]
+__all__ = [
+    "SAMPLE_ROWS",
+    "SUFFIX",
+    "CollectionDefinition",
+    "fetch_schema",
+    "infer_model",
+    "read_sidecar",
+    "sidecar_path",
+]
 
 SUFFIX: Final = ".collection.json"
 SAMPLE_ROWS: Final = 100
-"""So many rows at the beginning of a file tell its model."""
+"""Number of leading rows used to infer the model."""
 
 _DEFAULT_OPTIONS: Final = {"description": "", "cache_max_age_s": 0, "change_feed": True}
 
@@ -38,8 +46,8 @@ class _Index(msgspec.Struct, frozen=True, omit_defaults=True):
     stored: list[str] | None = None
 
 
-class Definition(msgspec.Struct, frozen=True, omit_defaults=True):
-    """How to make a collection again."""
+class CollectionDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
+    """Everything needed to recreate a collection, apart from its rows."""
 
     model: Model
     options: CollectionOptionsChange = CollectionOptionsChange()
@@ -47,31 +55,31 @@ class Definition(msgspec.Struct, frozen=True, omit_defaults=True):
     indexes: list[_Index] = []
 
     @classmethod
-    def of(cls, client: ThemisClient, name: str) -> Definition:
-        """That of a collection."""
+    def fetch(cls, client: ThemisClient, name: str) -> CollectionDefinition:
+        """Fetch the definition of a collection."""
         collection = client.get_collection(name)
         options = msgspec.to_builtins(collection.options)
         found = {
             "model": collection.model,
             "options": {option: value for option, value in options.items() if value != _DEFAULT_OPTIONS.get(option)},
-            "schema": schema_of_collection(client, name),
+            "schema": fetch_schema(client, name),
             "indexes": client.list_indexes(name),
         }
         return msgspec.convert(msgspec.to_builtins(found), cls)
 
-    def beyond(self, rows: Sequence[dict[str, Any]]) -> str:
-        """In words, what an import cannot tell from these first rows; empty if there is nothing."""
+    def describe_non_inferable(self, rows: Sequence[dict[str, Any]]) -> str:
+        """List the parts that an import could not infer from these leading rows; empty if there are none."""
         parts = {
-            f"model ({self.model})": self.model != model_of(rows),
+            f"model ({self.model})": self.model != infer_model(rows),
             "options": self.options != CollectionOptionsChange(),
             "schema": self.schema is not None,
             "primary key": self.schema is not None and bool(self.schema.primary_key),
             "indexes": bool(self.indexes),
         }
-        return ", ".join(part for part, is_there in parts.items() if is_there)
+        return ", ".join(part for part, is_present in parts.items() if is_present)
 
-    def complete(self, client: ThemisClient, name: str) -> None:
-        """Give a loaded collection its schema and indexes: rows older than the schema need not conform to it."""
+    def apply_schema_and_indexes(self, client: ThemisClient, name: str) -> None:
+        """Apply the schema and indexes after loading, because rows older than the schema may not conform to it."""
         if (table := self.schema) is not None:
             client.set_schema(
                 name,
@@ -84,7 +92,7 @@ class Definition(msgspec.Struct, frozen=True, omit_defaults=True):
             client.create_index(name, **msgspec.to_builtins(index))
 
 
-def schema_of_collection(client: ThemisClient, name: str) -> _Schema | None:
+def fetch_schema(client: ThemisClient, name: str) -> _Schema | None:
     """The schema of a collection, if it has one."""
     try:
         return msgspec.convert(client.get_schema(name), _Schema, from_attributes=True)
@@ -92,8 +100,8 @@ def schema_of_collection(client: ThemisClient, name: str) -> _Schema | None:
         return None
 
 
-def model_of(rows: Sequence[dict[str, Any]]) -> Model:
-    """The model that the first rows of a file suggest."""
+def infer_model(rows: Sequence[dict[str, Any]]) -> Model:
+    """Infer the model from the first rows of a file."""
     sample = rows[:SAMPLE_ROWS]
     if any(len(row) > 1 and is_point(row) for row in sample):
         return "timeseries"
@@ -102,15 +110,19 @@ def model_of(rows: Sequence[dict[str, Any]]) -> Model:
     return "graph" if ends and are_ids else "document"
 
 
-def path_beside(export: Path) -> Path:
-    """Where the definition that belongs to a file is."""
+def sidecar_path(export: Path) -> Path:
+    """Return the path of the sidecar file of an export."""
     return export.with_name(export.name + SUFFIX)
 
 
-def read_beside(export: Path) -> Definition | None:
-    """The definition that belongs to a file, if there is one; raises Unreadable."""
-    path = path_beside(export)
+def read_sidecar(export: Path) -> CollectionDefinition | None:
+    """Read the sidecar file of an export, if it exists. Raises FileError."""
+    path = sidecar_path(export)
     try:
-        return msgspec.json.decode(path.read_text(encoding="utf-8-sig"), type=Definition) if path.exists() else None
+        return (
+            msgspec.json.decode(path.read_text(encoding="utf-8-sig"), type=CollectionDefinition)
+            if path.exists()
+            else None
+        )
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise Unreadable(f"{path} defines no collection: {error}. Correct it, or remove it") from None
+        raise FileError(f"{path} is not a valid collection definition: {error}. Correct or remove it") from None

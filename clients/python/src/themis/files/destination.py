@@ -1,4 +1,4 @@
-"""Where the rows of a file go: the collection, and the columns that name its documents."""
+"""Resolves the destination of an import: the collection, and the columns that supply keys and edge endpoints."""
 
 from __future__ import annotations
 
@@ -9,56 +9,58 @@ import msgspec
 
 from themis import AlreadyExists, NotFound, ThemisClient
 from themis._generated.models import Collection, Model
-from themis.files.definition import Definition, model_of, schema_of_collection
-from themis.files.guessing import schema_of
-from themis.files.keys import Ends, Keys
-from themis.files.opening import Input
-from themis.files.piece import Piece, Rows
-from themis.files.trouble import Unreadable
-from themis.files.wishes import column_called
+from themis.files.definition import CollectionDefinition, fetch_schema, infer_model
+from themis.files.errors import FileError
+from themis.files.import_options import find_column
+from themis.files.keys import EdgeBuilder, KeyExtractor
+from themis.files.reader import RowChunk, RowReader
+from themis.files.schema_inference import infer_schema
+from themis.files.source import InputFile
 
-__all__ = ["Destination", "Naming", "destination_for"]
+__all__ = ["Destination", "KeyColumns", "prepare_destination"]
 
 _BYTES_PER_ROW: Final = 100
 
 
-class Naming(NamedTuple):
-    """The columns that name documents and the ends of edges, as the file spells them."""
+class KeyColumns(NamedTuple):
+    """The key columns and the edge endpoint columns, spelled as in the file."""
 
     key: list[str]
     edge: list[str]
 
     @classmethod
-    def of(cls, rows: Rows, key: Iterable[str], edge: Iterable[str]) -> Naming:
-        """The columns that a user means; raises Unreadable."""
-        columns = [member.name for member in rows.members]
-        return cls([column_called(name, columns) for name in key], [_end(name, columns) for name in edge])
+    def resolve(cls, rows: RowReader, key: Iterable[str], edge: Iterable[str]) -> KeyColumns:
+        """Match the user's column names to those of the file. Raises FileError."""
+        columns = [member.name for member in rows.columns]
+        return cls([find_column(name, columns) for name in key], [_resolve_endpoint(name, columns) for name in edge])
 
-    def keys(self, rows: Rows, source: Input, destination: Destination | None = None) -> Keys:
-        """What names the documents, in one pass over a file."""
+    def key_extractor(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> KeyExtractor:
+        """Create the key extractor for one pass over the file."""
         count = rows.count or source.path.stat().st_size // _BYTES_PER_ROW
         if destination is None:
-            return Keys(self.key, count)
-        return Keys(self.key, count, primary_key=destination.primary_key, has_points=destination.model == "timeseries")
+            return KeyExtractor(self.key, count)
+        return KeyExtractor(
+            self.key, count, primary_key=destination.primary_key, has_points=destination.model == "timeseries"
+        )
 
-    def ends(self) -> Ends | None:
-        """What makes edges of them, if they are to be."""
-        return Ends(self.edge) if self.edge else None
+    def edge_builder(self) -> EdgeBuilder | None:
+        """Create the edge builder, if the rows are imported as edges."""
+        return EdgeBuilder(self.edge) if self.edge else None
 
 
 class Destination(NamedTuple):
-    """A collection that is ready for rows.
+    """The collection that an import writes to.
 
     Attributes:
-        is_new: Whether it was made for them.
-        definition: That of the exported collection, if it applies to a new one.
-        notes: What a user should know before rows are stored.
+        is_new: Whether the import created it.
+        definition: The definition of the exported collection, if it applies to a new one.
+        notes: Remarks to show before rows are stored.
     """
 
     collection: Collection
     is_new: bool
     primary_key: list[str]
-    definition: Definition | None
+    definition: CollectionDefinition | None
     notes: list[str]
 
     @property
@@ -67,63 +69,67 @@ class Destination(NamedTuple):
         return cast(Model, self.collection.model)
 
 
-def destination_for(
+def prepare_destination(
     client: ThemisClient,
     name: str,
-    rows: Rows | None,
-    naming: Naming,
+    rows: RowReader | None,
+    key_columns: KeyColumns,
     *,
     model: Model | None = None,
     table: bool = False,
-    definition: Definition | None = None,
+    definition: CollectionDefinition | None = None,
 ) -> Destination:
-    """The collection, which is made if there is none; raises Unreadable.
+    """Return the destination, creating the collection if needed. Raises FileError.
 
-    A new one has the model that is named, else that of the definition, else the one that the rows suggest.
+    A new collection gets the explicit model, else that of the definition, else the one inferred from the rows.
     """
     notes: list[str] = []
-    if definition is not None and (naming.key or naming.edge or table or model not in (None, definition.model)):
-        notes.append("the definition of the exported collection is not used, as the options describe another")
+    if definition is not None and (
+        key_columns.key or key_columns.edge or table or model not in (None, definition.model)
+    ):
+        notes.append("the exported collection definition is ignored because it conflicts with the options")
         definition = None
-    first = [] if rows is None else next(rows.pieces(), Piece([], [], [])).documents
-    suggested = model_of(first)
-    usual: Model = "graph" if naming.edge else "relational" if table else suggested
-    collection, is_new = _collection(client, name, definition or Definition(model or usual))
+    first = [] if rows is None else next(rows.chunks(), RowChunk([], [], [])).documents
+    suggested = infer_model(first)
+    default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
+    collection, is_new = _ensure_collection(client, name, definition or CollectionDefinition(model or default_model))
     if table and rows is not None:
-        _make_table(client, collection.name, rows, naming.key, is_new=is_new)
+        _ensure_table(client, collection.name, rows, key_columns.key, is_new=is_new)
     if suggested != "document" and collection.model not in (suggested, model, definition and definition.model):
         what = "edges" if suggested == "graph" else "points"
-        notes.append(f"its {what} are stored as plain documents, as {name} is of model {collection.model}")
+        notes.append(f"its {what} are stored as plain documents because {name} has model {collection.model}")
     elif collection.model == "timeseries" and suggested != "timeseries" and definition is None:
-        notes.append("its rows are stored as documents: points have the columns _time, tags.NAME and fields.NAME")
-    schema = definition.schema if is_new and definition else schema_of_collection(client, collection.name)
+        notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
+    schema = definition.schema if is_new and definition else fetch_schema(client, collection.name)
     return Destination(collection, is_new, schema.primary_key if schema else [], definition, notes)
 
 
-def _end(name: str, columns: Sequence[str]) -> str:
-    """An end of edges as `--edge` names it: a column, which may have a collection before it."""
+def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:
+    """Resolve an `--edge` argument: a column name, optionally prefixed with a collection."""
     collection, slash, column = name.rpartition("/")
-    return f"{collection}{slash}{column_called(column, columns)}"
+    return f"{collection}{slash}{find_column(column, columns)}"
 
 
-def _collection(client: ThemisClient, name: str, definition: Definition) -> tuple[Collection, bool]:
-    """The collection, which is made if there is none, and whether it was."""
+def _ensure_collection(client: ThemisClient, name: str, definition: CollectionDefinition) -> tuple[Collection, bool]:
+    """Get or create the collection, and return whether it was created."""
     try:
         return client.get_collection(name), False
     except NotFound:
         try:
             return client.create_collection(name, definition.model, **msgspec.to_builtins(definition.options)), True
-        except AlreadyExists:  # somebody was quicker
+        except AlreadyExists:  # created concurrently
             return client.get_collection(name), False
 
 
-def _make_table(client: ThemisClient, name: str, rows: Rows, key: list[str], *, is_new: bool) -> None:
-    """Give a new collection a schema; another one has to have one."""
+def _ensure_table(client: ThemisClient, name: str, rows: RowReader, key: list[str], *, is_new: bool) -> None:
+    """Set the schema of a new collection, or check that an existing one has a schema."""
     if is_new:
-        one = key[0] if len(key) == 1 else None  # only this is written as a primary key is
-        client.set_schema(name, schema_of(rows.members, one), primary_key=None if one is None else [one])
+        key_column = key[0] if len(key) == 1 else None  # only a single-column key is encoded like a primary key
+        client.set_schema(
+            name, infer_schema(rows.columns, key_column), primary_key=None if key_column is None else [key_column]
+        )
         return
     try:
         client.get_schema(name)
     except NotFound:
-        raise Unreadable(f"{name} is there already, and is no table: load it without --table") from None
+        raise FileError(f"{name} already exists and is not a table: import without --table") from None

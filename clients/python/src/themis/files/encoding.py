@@ -1,7 +1,7 @@
-"""From bytes to text: which encoding a file has, and its text.
+"""Detects the character encoding of a file and decodes it.
 
-A file that is UTF-8 from beginning to end is UTF-8. Others are what Windows writes in Western Europe, if that makes
-words of all their bytes; if not, somebody has to say what they are.
+A file that is valid UTF-8 throughout is UTF-8. Otherwise it is Windows-1252 if every non-ASCII word decodes to a
+plausible Western European word. In all other cases the user must choose the encoding.
 """
 
 from __future__ import annotations
@@ -13,10 +13,10 @@ from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 from unicodedata import normalize
 
-from themis.files.opening import Input
-from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.source import InputFile
 
-__all__ = ["Encoding", "encoding_of", "lines", "pieces"]
+__all__ = ["Encoding", "detect_encoding", "read_lines", "read_text_chunks"]
 
 _CHUNK_BYTES: Final = 1 << 20
 _HEAD_BYTES: Final = 4096
@@ -28,7 +28,7 @@ _BOMS: Final = (
     (codecs.BOM_UTF16_BE, "utf-16", "UTF-16"),
 )
 _WINDOWS: Final = "cp1252"
-_OTHERS: Final = (
+_CANDIDATES: Final = (
     ("cp1250", "Central Europe, Windows"),
     ("cp1251", "Cyrillic, Windows"),
     ("cp1253", "Greek, Windows"),
@@ -45,15 +45,15 @@ _OTHERS: Final = (
 _FOREIGN_WORD: Final = re.compile(rb"[A-Za-z\x80-\xff]*[\x80-\xff][A-Za-z\x80-\xff]*")
 _GERMAN: Final = re.compile(r"[A-Za-zÄÖÜäöüß]+")
 _SIGNS_BY_WORDS: Final = re.compile(
-    # What stands beside words, not in them: quotes, dashes, currencies, units.
+    # Symbols that occur next to words, not inside them: quotes, dashes, currencies, units.
     r"[\u00a0€„“”‚‘’«»‹›–—…•·°§©®™£¥¡¿ªº]*([A-Za-zÀ-ÖØ-öø-üßŒœŠšŽž]*[°²³µ]?)[\u00a0€“”‘’«»‹›–—…•·°§©®™£ªº]*"
 )
-_ODD: Final = re.compile(
+_IMPLAUSIBLE: Final = re.compile(
     "[ÐÝÞðýþ]"  # Icelandic; and much more often Turkish, Czech or Cyrillic in another encoding
     "|[a-zß-öø-ÿœšž][À-ÖØ-ÞŒŠŽ]"  # a capital inside a word
     "|[À-ÖØ-öø-ÿŒœŠšŽž]{3}"
     "|[šž](?=[a-zß-ÿ])"
-    # Letters that are others in Central Europe, where Western languages do not have them: Kateøina, Gdañsk, Èapek.
+    # Central European letters misdecoded into positions unknown to Western languages: Kateøina, Gdañsk, Èapek.
     "|[øØ][aiouyáéíóú]|[aeiouyáéíóú]ø|[èÈ][aeiouyáéíóú]|[ìù][a-z]|ñ(?![aeiouáéíóú])|õ(?!e)|[iyu]æ|aá|áe"
 )
 _ALPHABETS: Final = tuple(
@@ -74,17 +74,17 @@ _APOSTROPHE: Final = re.compile(r"(?<=[A-Za-zÀ-ÿ])[’´\u00a0–—-](?=[A-Z�
 
 
 class Encoding(NamedTuple):
-    """An encoding as Python calls it, as people do, and words that it was recognised by."""
+    """An encoding: its Python codec, its display name, and the words from which it was detected."""
 
     codec: str
     name: str
     words: tuple[str, ...] = ()
 
 
-def encoding_of(source: Input, wished: str | None, ask: Ask) -> Encoding:
-    """The encoding of a text file; raises Unreadable if it is none, and Unclear if it may have several."""
-    if wished is not None:
-        return _checked(source, wished)
+def detect_encoding(source: InputFile, requested: str | None, resolve: AmbiguityResolver) -> Encoding:
+    """Detect or validate a file's encoding. Raises FileError if it is invalid, AmbiguousInputError if unclear."""
+    if requested is not None:
+        return _validate_encoding(source, requested)
     with source.open() as stream:
         head = stream.read(_HEAD_BYTES)
     for bom, codec, name in _BOMS:
@@ -93,53 +93,55 @@ def encoding_of(source: Input, wished: str | None, ask: Ask) -> Encoding:
     zeros = (head[::2].count(0), head[1::2].count(0))
     if max(zeros) > len(head) // 5:
         return Encoding("utf-16-be" if zeros[0] > zeros[1] else "utf-16-le", "UTF-16")
-    at = _first_fault(source, "utf-8")
-    return Encoding("utf-8", "UTF-8") if at is None else _windows(source, at, ask)
+    at = _first_invalid_byte(source, "utf-8")
+    return Encoding("utf-8", "UTF-8") if at is None else _detect_legacy_encoding(source, at, resolve)
 
 
-def lines(source: Input, encoding: Encoding) -> Iterator[str]:
-    """The lines of a text with their ends, in Unicode's form C."""
+def read_lines(source: InputFile, encoding: Encoding) -> Iterator[str]:
+    """Yield the lines, with line endings, normalized to NFC."""
     with io.TextIOWrapper(source.open(), encoding=encoding.codec, newline="") as text:
         yield from (line if line.isascii() else normalize("NFC", line) for line in text)
 
 
-def pieces(source: Input, encoding: Encoding) -> Iterator[str]:
-    """A text as it is, in pieces of about a million characters."""
+def read_text_chunks(source: InputFile, encoding: Encoding) -> Iterator[str]:
+    """Yield the text unchanged, in chunks of about a million characters."""
     with io.TextIOWrapper(source.open(), encoding=encoding.codec, newline="") as text:
         while piece := text.read(_CHUNK_BYTES):
             yield piece
 
 
-def _checked(source: Input, wished: str) -> Encoding:
+def _validate_encoding(source: InputFile, requested: str) -> Encoding:
     try:
-        codec = codecs.lookup(wished)
+        codec = codecs.lookup(requested)
     except LookupError:
-        raise Unreadable(f"{wished} is no encoding that Python knows, such as utf-8, cp1252 or shift_jis") from None
+        raise FileError(
+            f"unknown encoding {requested}: use a Python codec such as utf-8, cp1252 or shift_jis"
+        ) from None
     name = "utf-8-sig" if codec.name == "utf-8" else codec.name
-    at = _first_fault(source, name)
+    at = _first_invalid_byte(source, name)
     if at is not None:
-        raise Unreadable(f"{source.name} is not {wished}: byte {at:,} stands for nothing there")
-    return Encoding(name, wished)
+        raise FileError(f"{source.name} is not {requested}: byte {at:,} is invalid in that encoding")
+    return Encoding(name, requested)
 
 
-def _first_fault(source: Input, codec: str) -> int | None:
-    """The first byte that an encoding has no character for."""
+def _first_invalid_byte(source: InputFile, codec: str) -> int | None:
+    """Return the 1-based offset of the first byte that the codec cannot decode."""
     decoder = codecs.getincrementaldecoder(codec)()
     before = 0
     with source.open() as stream:
         while True:
             chunk = stream.read(_CHUNK_BYTES)
-            kept = len(decoder.getstate()[0])
+            buffered = len(decoder.getstate()[0])
             try:
                 decoder.decode(chunk, final=not chunk)
             except UnicodeDecodeError as error:
-                return before - kept + error.start + 1
+                return before - buffered + error.start + 1
             if not chunk:
                 return None
             before += len(chunk)
 
 
-def _windows(source: Input, at: int, ask: Ask) -> Encoding:
+def _detect_legacy_encoding(source: InputFile, at: int, resolve: AmbiguityResolver) -> Encoding:
     found: dict[bytes, None] = {}
     with source.open() as stream:
         for line in stream:
@@ -148,13 +150,17 @@ def _windows(source: Input, at: int, ask: Ask) -> Encoding:
     odd = next((word for word in words if not _is_western(word)), None)
     if odd is None:
         return Encoding(_WINDOWS, "Windows-1252", tuple(word.decode(_WINDOWS) for word in words[:_WORDS_SHOWN]))
-    choices = [Choice(f"{about}: {text}", "encoding", codec) for codec, about in _OTHERS if (text := _word(odd, codec))]
-    what = f"{source.name} is not UTF-8 (byte {at:,}), and may be written in several ways. Which of these is a word?"
-    return _checked(source, ask(Unclear(Question(what, choices))).value)
+    choices = [
+        Choice(f"{about}: {text}", "encoding", codec)
+        for codec, about in _CANDIDATES
+        if (text := _decode_word(odd, codec))
+    ]
+    message = f"{source.name} is not UTF-8 (byte {at:,}) and its encoding is ambiguous. Which of these is a word?"
+    return _validate_encoding(source, resolve(AmbiguousInputError(Ambiguity(message, choices))).value)
 
 
-def _word(data: bytes, codec: str) -> str:
-    """Bytes as letters of an encoding; empty if they are none there."""
+def _decode_word(data: bytes, codec: str) -> str:
+    """Decode bytes as a word; empty unless they all decode to letters."""
     try:
         text = data.decode(codec)
     except UnicodeDecodeError:
@@ -163,7 +169,7 @@ def _word(data: bytes, codec: str) -> str:
 
 
 def _is_western(data: bytes) -> bool:
-    """Whether Windows-1252 makes a word of some Western language of these bytes, or signs that stand beside words."""
+    """Whether the bytes decode in Windows-1252 to a plausible Western European word or adjacent symbols."""
     try:
         text = data.decode(_WINDOWS)
     except UnicodeDecodeError:
@@ -175,11 +181,11 @@ def _is_word(text: str) -> bool:
     if _GERMAN.fullmatch(text):
         return True
     beside = _SIGNS_BY_WORDS.fullmatch(text)
-    if beside is None or _ODD.search(beside[1]):
+    if beside is None or _IMPLAUSIBLE.search(beside[1]):
         return False
     accented: Iterable[str] = (letter for letter in beside[1].lower() if not letter.isascii() and letter not in "°²³µ")
-    return _within_one(frozenset(accented))
+    return _fits_one_alphabet(frozenset(accented))
 
 
-def _within_one(letters: frozenset[str]) -> bool:
+def _fits_one_alphabet(letters: frozenset[str]) -> bool:
     return any(letters <= alphabet for alphabet in _ALPHABETS)

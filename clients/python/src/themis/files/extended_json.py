@@ -1,6 +1,6 @@
-"""MongoDB's extended JSON (both forms, and that of old releases) as plain JSON.
+"""Converts MongoDB Extended JSON (canonical, relaxed and legacy) to plain JSON.
 
-Objects such as `{"$date": ...}` stand for what JSON has no type for. Ids, dates and uuids become texts.
+Wrapper objects such as `{"$date": ...}` encode types that JSON lacks. IDs, dates and UUIDs become strings.
 """
 
 from __future__ import annotations
@@ -13,45 +13,45 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Final
 from uuid import UUID
 
-from themis.files.dates import from_nanoseconds, iso
-from themis.files.piece import KEY, is_list, is_object
+from themis.files.dates import from_nanoseconds, to_iso
+from themis.files.reader import KEY, is_list, is_object
 
-__all__ = ["applies_to", "plain"]
+__all__ = ["applies_to", "to_plain_json"]
 
 _UUIDS: Final = ("03", "04", "3", "4", 3, 4)
 
 
 def applies_to(record: dict[str, Any]) -> bool:
-    """Whether a record may be MongoDB's. One with a `_key` comes from ThemisDB or ArangoDB, and is taken as it is."""
+    """Whether a record may come from MongoDB. One with a `_key` is from ThemisDB or ArangoDB and stays unchanged."""
     return KEY not in record or isinstance(record.get("_id"), dict)
 
 
-def plain(value: Any) -> Any:
-    """A value without the objects that stand for types."""
+def to_plain_json(value: Any) -> Any:
+    """Replace the type wrappers in a value with plain JSON."""
     if is_list(value):
-        return [plain(item) for item in value]
+        return [to_plain_json(item) for item in value]
     if not is_object(value):
         return value
     if convert := _TYPES.get(frozenset(value)):
         try:
             return convert(value)
         except (TypeError, ValueError, KeyError, AttributeError, OverflowError, InvalidOperation, binascii.Error):
-            return value  # it only looks like one
-    return {name: plain(member) for name, member in value.items()}
+            return value  # not a valid wrapper after all
+    return {name: to_plain_json(member) for name, member in value.items()}
 
 
 def _date(members: dict[str, Any]) -> str:
-    moment = plain(members["$date"])
+    moment = to_plain_json(members["$date"])
     if isinstance(moment, bool):
         raise TypeError(moment)
     if isinstance(moment, str):
-        return iso(moment, "ymd")
+        return to_iso(moment, "ymd")
     text = from_nanoseconds(int(moment) * 10**6)[:-6]
     return f"{text.removesuffix('.000')}Z"
 
 
 def _number(text: Any) -> int | float | str:
-    """A number; as a text if JSON has none for it."""
+    """Parse a decimal; keep it as a string if a JSON number cannot represent it exactly."""
     number = Decimal(text)
     if not number.is_finite():
         return str(text)
@@ -83,7 +83,7 @@ def _binary(members: dict[str, Any]) -> str:
 
 
 def _reference(members: dict[str, Any]) -> str:
-    collection, id_ = _text(members["$ref"]), plain(members["$id"])
+    collection, id_ = _text(members["$ref"]), to_plain_json(members["$id"])
     if "#" in collection or "/" in collection or type(id_) not in (str, int):  # such as JSON Schema's
         raise ValueError(collection)
     return f"{collection}/{id_}"
@@ -124,4 +124,4 @@ _CONVERTERS: Final[dict[str, Callable[[dict[str, Any]], Any]]] = {
     "$undefined": lambda _: None,
 }
 _TYPES: Final = {frozenset(names.split()): convert for names, convert in _CONVERTERS.items()}
-"""By exactly the members that an object has: with one more it stays an object, so that nothing is dropped."""
+"""Keyed by the exact member set: an object with an extra member stays an object, so nothing is dropped."""

@@ -1,23 +1,23 @@
-"""Which format a file has, by its content and, where that leaves it open, by its name."""
+"""Detects the format of a file, by content and then by name, and opens the matching reader."""
 
 from __future__ import annotations
 
 import re
 from typing import Final
 
-from themis.files.delimited import Delimited, separator_of
-from themis.files.encoding import encoding_of, pieces
-from themis.files.json_values import JsonRows
-from themis.files.opening import Input
-from themis.files.parquet import Parquet
-from themis.files.piece import Rows
-from themis.files.table import Table
-from themis.files.trouble import Ask, Unreadable
-from themis.files.typed_csv import typed_csv
-from themis.files.wishes import Wishes, column_called
-from themis.files.workbook import workbook
+from themis.files.delimited import DelimitedSheet, parse_separator
+from themis.files.encoding import detect_encoding, read_text_chunks
+from themis.files.errors import AmbiguityResolver, FileError
+from themis.files.import_options import ImportOptions, find_column
+from themis.files.json_values import JsonReader
+from themis.files.parquet import ParquetReader
+from themis.files.reader import RowReader
+from themis.files.source import InputFile
+from themis.files.table import TableReader
+from themis.files.typed_csv import open_typed_csv
+from themis.files.workbook import open_workbook
 
-__all__ = ["FORMATS", "understood"]
+__all__ = ["FORMATS", "open_reader"]
 
 FORMATS: Final = ("csv", "json")
 
@@ -33,56 +33,56 @@ _JSON_NAME: Final = re.compile(r"\.(?:json|jsonl|ndjson|geojson)(?:\.\w+)?", re.
 _JSON_BEGINNING: Final = re.compile(r"""\s*(?:\{\s*["}]|\[\s*[\[{\]])""")
 
 
-def understood(source: Input, wishes: Wishes, ask: Ask) -> Rows:
-    """What a file has, ready to be loaded; raises Unclear and Unreadable."""
-    rows = _rows(source, wishes, ask)
-    if isinstance(rows, JsonRows | Parquet):
-        _check_options(rows, source.name, wishes)
-    if rows.count == 0 and not isinstance(rows, Table):
-        raise Unreadable(f"{source.name} has no rows")
+def open_reader(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
+    """Analyze a file and return its reader. Raises AmbiguousInputError and FileError."""
+    rows = _select_reader(source, options, resolve)
+    if isinstance(rows, JsonReader | ParquetReader):
+        _check_options(rows, source.name, options)
+    if rows.count == 0 and not isinstance(rows, TableReader):
+        raise FileError(f"{source.name} has no rows")
     return rows
 
 
-def _check_options(rows: Rows, name: str, wishes: Wishes) -> None:
-    """Refuse what would change the values of a table, and cannot change those of a file that states their types."""
-    members = {member.name: member for member in rows.members}
-    for column, type_ in wishes.types.items():
-        for written, value in members[column_called(column, list(members))].examples:
+def _check_options(rows: RowReader, name: str, options: ImportOptions) -> None:
+    """Reject options that would change the values of an untyped table but cannot apply to a typed format."""
+    members = {member.name: member for member in rows.columns}
+    for column, type_ in options.types.items():
+        for written, value in members[find_column(column, list(members))].examples:
             if value is not None and type(value) not in _CLASSES[type_]:
-                raise Unreadable(f"{name} states its types, and {column} has {written[:40]}, which is no {type_}")
-    if wishes.last_row is not None:
-        raise Unreadable(f"{name} is no table of cells: it has no last row to end at")
-    if any(wishes.null or ()) or wishes.dates is not None:
-        rows.notes.append("its texts are stored as they are: options for dates and missing values apply to tables")
+                raise FileError(f"{name} is a typed format, and {column} has {written[:40]}, which is not {type_}")
+    if options.last_row is not None:
+        raise FileError(f"{name} is not a table of cells, so a last row cannot be set")
+    if any(options.null or ()) or options.dates is not None:
+        rows.notes.append("strings are stored unchanged: the date and missing-value options apply only to tables")
 
 
-def _rows(source: Input, wishes: Wishes, ask: Ask) -> Rows:
+def _select_reader(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
     with source.open() as stream:
         beginning = stream.read(4)
     if beginning == b"PAR1":
-        return Parquet(source, wishes)
+        return ParquetReader(source, options)
     if beginning == b"PK\x03\x04":
-        return workbook(source, wishes, ask)
-    is_utf_8 = (wishes.encoding or "utf8").lower().replace("-", "").startswith("utf8")
-    if wishes.format != "json" and is_utf_8 and not wishes.overrides_types:
-        exported = typed_csv(source, None if wishes.separator is None else separator_of(wishes.separator))
+        return open_workbook(source, options, resolve)
+    is_utf_8 = (options.encoding or "utf8").lower().replace("-", "").startswith("utf8")
+    if options.format != "json" and is_utf_8 and not options.overrides_types:
+        exported = open_typed_csv(source, None if options.separator is None else parse_separator(options.separator))
         if exported is not None:
             return exported
-    encoding = encoding_of(source, wishes.encoding, ask)
-    form = wishes.format
-    if form is None:
+    encoding = detect_encoding(source, options.encoding, resolve)
+    file_format = options.format
+    if file_format is None:
         is_json = _JSON_NAME.search(source.name) is not None
         if not is_json:
-            is_json = _JSON_BEGINNING.match(next(pieces(source, encoding), "")) is not None
-        form = "json" if is_json else "csv"
-    rows: Rows
-    if form == "json":
-        rows = JsonRows(source, encoding, wishes, ask)
+            is_json = _JSON_BEGINNING.match(next(read_text_chunks(source, encoding), "")) is not None
+        file_format = "json" if is_json else "csv"
+    rows: RowReader
+    if file_format == "json":
+        rows = JsonReader(source, encoding, options, resolve)
     else:
-        rows = Table(Delimited(source, encoding, wishes, ask), source.name, wishes, ask)
+        rows = TableReader(DelimitedSheet(source, encoding, options, resolve), source.name, options, resolve)
     if encoding.words:
         rows.notes.append(
-            f"{source.name} is not UTF-8. As {encoding.name} it has words such as {', '.join(encoding.words)}; "
-            "--encoding names another"
+            f"{source.name} is not UTF-8. Read as {encoding.name}, it has words such as {', '.join(encoding.words)}; "
+            "use --encoding to override"
         )
     return rows

@@ -1,21 +1,21 @@
-"""Texts that a spreadsheet would run: an apostrophe before them keeps it from that, and is taken away again."""
+"""Guards against CSV formula injection by prefixing an apostrophe on export and removing it on import."""
 
 from __future__ import annotations
 
 import re
 from typing import Final
 
-__all__ = ["defused", "restored"]
+__all__ = ["escape_formula", "unescape_formula"]
 
 _FORMULA: Final = re.compile(r"'*[=+\-@\t\r\n＝＋－＠]")
-"""What a spreadsheet takes for the beginning of a formula, and what was defused before."""
+"""Matches the start of a spreadsheet formula, including one that is already escaped."""
 
 
-def defused(text: str) -> str:
-    """A text that no spreadsheet runs."""
+def escape_formula(text: str) -> str:
+    """Escape a string so that a spreadsheet does not evaluate it."""
     return f"'{text}" if _FORMULA.match(text) else text
 
 
-def restored(text: str) -> str:
-    """The text that was defused."""
+def unescape_formula(text: str) -> str:
+    """Reverse `escape_formula`."""
     return text[1:] if text.startswith("'") and _FORMULA.match(text) else text

@@ -1,6 +1,6 @@
-"""JSON, however its values follow each other: one a line, in an array, or one after another.
+"""Streaming reader for JSON Lines, JSON arrays and concatenated JSON values.
 
-A file is read piece by piece, so it may be larger than memory; a single record may not be.
+The file may be larger than memory; a single record may not.
 """
 
 from __future__ import annotations
@@ -13,36 +13,36 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Final, NamedTuple
 
 from themis.files import extended_json
-from themis.files.encoding import Encoding, pieces
-from themis.files.opening import Input
-from themis.files.piece import KEY, ROWS, Piece, Reject, is_list, is_object
-from themis.files.records import members_of
-from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
-from themis.files.wishes import Wishes
+from themis.files.encoding import Encoding, read_text_chunks
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.import_options import ImportOptions
+from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow, RowChunk, is_list, is_object
+from themis.files.records import preview_columns
+from themis.files.source import InputFile
 
-__all__ = ["JsonRows"]
+__all__ = ["JsonReader"]
 
 _RECORD_CHARS_MAX: Final = 64 << 20
-_PIECE_CHARS_MAX: Final = 4 << 20
+_CHUNK_CHARS_MAX: Final = 4 << 20
 _SAMPLE: Final = 1000
 _BLANKS: Final = re.compile(r"(?:[ \t\r\n\x1e\ufeff]+|(?://|```)[^\r\n]*)*+")
-"""What may stand between records: blanks, comment lines, and the fences of Markdown."""
+"""Allowed between records: whitespace, comment lines and Markdown code fences."""
 _NEXT_LINE: Final = re.compile(r"\n(?=[ \t]*[{\[])")
 _CUT_OFF_CHARS: Final = 16
-"""An error so near to the end of what was read may be gone with the next piece."""
-_DIGITS_KEPT: Final = 17
+"""A parse error this close to the end of the buffer may be caused by the chunk boundary."""
+_FLOAT_DIGITS: Final = 17
 
 
 class _Record(NamedTuple):
-    """A value and its length; `fault` says why there is none."""
+    """A parsed value and its length in characters, or the `error` that prevented parsing."""
 
     value: Any
     chars: int
-    fault: str = ""
+    error: str = ""
 
 
 def _constant(name: str) -> float | None:
-    """NaN is how programs write that there is no number."""
+    """Parse NaN, which programs write for a missing number, as null, and Infinity as a float."""
     return None if name == "NaN" else math.copysign(math.inf, -1 if name.startswith("-") else 1)
 
 
@@ -53,64 +53,77 @@ def _is_exact(text: str, value: float) -> bool:
         return False
 
 
-def _floats(rounded: Callable[[str], None]) -> Callable[[str], float]:
-    """What makes numbers of texts, and tells of those that lose digits."""
+def _float_parser(rounded: Callable[[str], None]) -> Callable[[str], float]:
+    """Return a float parser that calls `rounded` for numbers that lose digits."""
 
     def read(text: str) -> float:
         value = float(text)
-        if len(text) > _DIGITS_KEPT and not _is_exact(text, value):
+        if len(text) > _FLOAT_DIGITS and not _is_exact(text, value):
             rounded(text)
         return value
 
     return read
 
 
-class JsonRows:
-    """A file of JSON, understood: see `Rows`. Raises Unclear and Unreadable.
+class JsonReader:
+    """A `RowReader` for JSON files. Raises AmbiguousInputError and FileError.
 
-    That of a dump is as it has to be: it may be empty, and a single record is no wrapping.
+    With `is_dump`, the file may be empty and a single record is never treated as a wrapper around a list.
     """
 
-    def __init__(self, source: Input, encoding: Encoding, wishes: Wishes, ask: Ask, *, is_dump: bool = False) -> None:
+    def __init__(
+        self,
+        source: InputFile,
+        encoding: Encoding,
+        options: ImportOptions,
+        resolve: AmbiguityResolver,
+        *,
+        is_dump: bool = False,
+    ) -> None:
         self._source, self._encoding = source, encoding
-        self._path = _path(wishes.records)
-        self.about = f"JSON, {encoding.name}"
+        self._path = _path(options.records)
+        self.description = f"JSON, {encoding.name}"
         self.count: int | None = None
         self.notes: list[str] = []
         self._has_rounded = self._has_converted = False
         self._is_dump = is_dump
         sample = self._sample()
-        if not is_dump and wishes.records is None and len(sample) == 1 and (question := _lists(sample[0])):
-            self._path = _path(ask(Unclear(question)).value)
+        if (
+            not is_dump
+            and options.records is None
+            and len(sample) == 1
+            and (ambiguity := _wrapper_ambiguity(sample[0]))
+        ):
+            self._path = _path(resolve(AmbiguousInputError(ambiguity)).value)
             sample = self._sample()
         if not sample and not is_dump:
-            raise Unreadable(f"{source.name} has no records")
-        self.members = members_of(record for record in sample if is_object(record))
+            raise FileError(f"{source.name} has no records")
+        self.columns = preview_columns(record for record in sample if is_object(record))
 
-    def pieces(self) -> Iterator[Piece]:
-        """See `Rows`."""
-        piece, chars = Piece([], [], []), 0
+    def chunks(self) -> Iterator[RowChunk]:
+        """See `RowReader`."""
+        chunk, chars = RowChunk([], [], []), 0
         for number, record in enumerate(self._records(), start=1):
-            if not record.fault and is_object(record.value):
-                piece.rows.append(number)
-                piece.documents.append(record.value)
+            if not record.error and is_object(record.value):
+                chunk.rows.append(number)
+                chunk.documents.append(record.value)
             else:
-                piece.rejects.append(
-                    Reject(number, record.fault or "a document is a JSON object, { ... }", record.value)
+                chunk.rejects.append(
+                    RejectedRow(number, record.error or "a document must be a JSON object, { ... }", record.value)
                 )
             chars += record.chars
-            if len(piece.documents) >= ROWS or chars >= _PIECE_CHARS_MAX:
-                yield piece
-                piece, chars = Piece([], [], []), 0
-        if piece.documents or piece.rejects:
-            yield piece
+            if len(chunk.documents) >= CHUNK_ROWS or chars >= _CHUNK_CHARS_MAX:
+                yield chunk
+                chunk, chars = RowChunk([], [], []), 0
+        if chunk.documents or chunk.rejects:
+            yield chunk
 
     def _sample(self) -> list[Any]:
         found: list[Any] = []
         for record in self._records():
-            if record.fault:
+            if record.error:
                 if not found:
-                    raise Unreadable(f"{self._source.name}, {record.fault}")
+                    raise FileError(f"{self._source.name}, {record.error}")
                 break
             found.append(record.value)
             if len(found) == _SAMPLE:
@@ -118,78 +131,80 @@ class JsonRows:
         return found
 
     def _records(self) -> Iterator[_Record]:
-        reader = _Reader(pieces(self._source, self._encoding), self._source.name, self._rounded, self._converted)
+        reader = _StreamParser(
+            read_text_chunks(self._source, self._encoding), self._source.name, self._note_rounding, self._convert
+        )
         return reader.records(self._path)
 
-    def _converted(self, record: Any) -> Any:
-        """A record without MongoDB's types; tells of the first that has some."""
+    def _convert(self, record: Any) -> Any:
+        """Convert MongoDB Extended JSON in a record, and add a note for the first such record."""
         if self._is_dump or not is_object(record) or not extended_json.applies_to(record):
             return record
-        converted = {name: extended_json.plain(value) for name, value in record.items()}
+        converted = {name: extended_json.to_plain_json(value) for name, value in record.items()}
         if not self._has_converted and converted != record:
             self._has_converted = True
             name = next(name for name in record if converted[name] != record[name])
-            self.notes.append(f"MongoDB's types become texts and numbers, {name} first")
+            self.notes.append(f"MongoDB types are converted to strings and numbers, first in {name}")
         return converted
 
-    def _rounded(self, text: str) -> None:
-        """Tell of the first number that has more digits than are kept."""
+    def _note_rounding(self, text: str) -> None:
+        """Add a note for the first number that loses digits."""
         if not self._has_rounded:
             self._has_rounded = True
-            self.notes.append(f"numbers are rounded to {_DIGITS_KEPT} digits, {text} first; as texts they keep all")
+            self.notes.append(f"numbers such as {text} are rounded to {_FLOAT_DIGITS} digits; quote them to keep all")
 
 
-class _Reader:
-    """Takes values off the beginning of a text that comes in pieces."""
+class _StreamParser:
+    """Incrementally parses JSON values from chunks of text."""
 
     def __init__(
-        self, pieces: Iterator[str], name: str, rounded: Callable[[str], None], convert: Callable[[Any], Any]
+        self, chunks: Iterator[str], name: str, rounded: Callable[[str], None], convert: Callable[[Any], Any]
     ) -> None:
-        self._pieces, self._name, self._convert = pieces, name, convert
+        self._chunks, self._name, self._convert = chunks, name, convert
         self._decode: Callable[[str, int], tuple[Any, int]] = json.JSONDecoder(
-            parse_constant=_constant, parse_float=_floats(rounded)
+            parse_constant=_constant, parse_float=_float_parser(rounded)
         ).raw_decode
         self._text, self._at = "", 0
-        self._line = 1  # that in which the text begins
+        self._line = 1  # line number at the start of the buffer
 
     def records(self, path: list[str]) -> Iterator[_Record]:
-        """All values; with a path, those of the array that it leads to."""
+        """Yield all top-level values or, given a path, the items of the array at that path."""
         for name in path:
             self._enter(name)
         if path:
             if self._next() != "[":
-                raise self._error(f"{'.'.join(path)} is no list")
+                raise self._error(f"{'.'.join(path)} is not an array")
             yield from self._items()
             return
-        while self._next() == "[":  # files that were joined have several
+        while self._next() == "[":  # concatenated files have several arrays
             yield from self._items()
         yield from self._sequence()
 
     def _items(self) -> Iterator[_Record]:
         """The values of the array that comes next."""
         self._at += 1
-        while self._next() != "]":  # also after a comma behind the last, as people leave it
+        while self._next() != "]":  # tolerates a trailing comma
             yield self._value()
             mark = self._next()
             self._at += 1
             if mark == "]":
                 return
             if mark != ",":
-                raise self._error("the list ends too early" if not mark else f"a comma is missing before {mark}")
+                raise self._error("the array is not closed" if not mark else f"a comma is missing before {mark}")
         self._at += 1
 
     def _sequence(self) -> Iterator[_Record]:
         while self._next():
             try:
                 yield self._value()
-            except Unreadable as error:
-                begun = self._at
-                # Where each line is a record of its own, the others can be read.
-                while (end := _NEXT_LINE.search(self._text, begun)) is None and self._fill():
-                    begun = 0
+            except FileError as error:
+                start = self._at
+                # With one record per line, parsing can resume at the next line.
+                while (end := _NEXT_LINE.search(self._text, start)) is None and self._fill():
+                    start = 0
                 self._at = end.end() if end else len(self._text)
                 yield _Record(
-                    self._text[begun : self._at].strip()[:1000], 0, str(error).removeprefix(f"{self._name}, ")
+                    self._text[start : self._at].strip()[:1000], 0, str(error).removeprefix(f"{self._name}, ")
                 )
 
     def _enter(self, name: str) -> None:
@@ -212,32 +227,32 @@ class _Reader:
     def _value(self) -> _Record:
         self._next()
         while True:
-            begun = self._at
+            start = self._at
             try:
-                value, end = self._decode(self._text, begun)
+                value, end = self._decode(self._text, start)
             except json.JSONDecodeError as error:
                 is_cut_off = error.msg.startswith("Unterminated") or error.pos >= len(self._text) - _CUT_OFF_CHARS
-                if len(self._text) - begun > _RECORD_CHARS_MAX:
+                if len(self._text) - start > _RECORD_CHARS_MAX:
                     raise self._error(
-                        "a record is too long; --records NAME says in which member the records are"
+                        "a record is too long; use --records NAME to select the member that holds the records"
                     ) from None
                 if is_cut_off and self._fill():
                     continue
-                raise self._error(error.msg, error.pos - begun + self._at) from None
+                raise self._error(error.msg, error.pos - start + self._at) from None
             except RecursionError:
-                raise self._error("it is nested too deeply") from None
+                raise self._error("the value is nested too deeply") from None
             except ValueError:
                 raise self._error("a number has thousands of digits") from None
-            # A number may go on in the next piece.
-            if end == len(self._text) and self._text[begun] not in '{["' and self._fill():
+            # A number may continue in the next chunk.
+            if end == len(self._text) and self._text[start] not in '{["' and self._fill():
                 continue
             self._at = end
-            if '"$' in self._text[begun:end]:
+            if '"$' in self._text[start:end]:
                 value = self._convert(value)
-            return _Record(value, end - begun)
+            return _Record(value, end - start)
 
     def _next(self) -> str:
-        """The next character that is no blank; empty at the end."""
+        """Peek at the next non-whitespace character; empty at the end of the input."""
         while True:
             found = _BLANKS.match(self._text, self._at)
             self._at = found.end() if found else self._at
@@ -247,30 +262,30 @@ class _Reader:
                 return ""
 
     def _fill(self) -> bool:
-        """Read on; what is done with is forgotten. With a long record, as much again as there is."""
+        """Drop consumed text and read more, at least doubling the buffer for a long record."""
         self._line += self._text.count("\n", 0, self._at)
-        kept = self._text[self._at :]
+        remainder = self._text[self._at :]
         found: list[str] = []
         size = 0
-        while size <= len(kept) and (piece := next(self._pieces, "")):
-            found.append(piece)
-            size += len(piece)
-        self._text, self._at = kept + "".join(found), 0
+        while size <= len(remainder) and (chunk := next(self._chunks, "")):
+            found.append(chunk)
+            size += len(chunk)
+        self._text, self._at = remainder + "".join(found), 0
         return size > 0
 
-    def _error(self, what: str, at: int | None = None) -> Unreadable:
+    def _error(self, message: str, at: int | None = None) -> FileError:
         at = self._at if at is None else at
         line = self._line + self._text.count("\n", 0, at)
         shown = self._text[max(at - 20, 0) : at + 20].strip()
-        return Unreadable(f"{self._name}, line {line}: {what}" + (f", near {shown!r}" if shown else ""))
+        return FileError(f"{self._name}, line {line}: {message}" + (f", near {shown!r}" if shown else ""))
 
 
 def _path(records: str | None) -> list[str]:
     return [] if records in (None, ".") else str(records).split(".")
 
 
-def _lists(value: Any) -> Question | None:
-    """Whether a single record may be a wrapping around many."""
+def _wrapper_ambiguity(value: Any) -> Ambiguity | None:
+    """Return an ambiguity if the file's only record may be a wrapper around a list of records."""
     if not is_object(value) or KEY in value:
         return None
     lists = {
@@ -279,10 +294,10 @@ def _lists(value: Any) -> Question | None:
     if len(lists) != 1:
         return None
     name, items = next(iter(lists.items()))
-    return Question(
+    return Ambiguity(
         f"The file has one object, with a list of objects in {name}.",
         [
-            Choice(f"each of those {len(items):,} is a document", "records", name),
-            Choice("all of it is one document", "records", "."),
+            Choice(f"import each of those {len(items):,} objects as a document", "records", name),
+            Choice("import the whole object as one document", "records", "."),
         ],
     )

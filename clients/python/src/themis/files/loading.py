@@ -1,4 +1,4 @@
-"""From pieces of a file to a collection: several batches are under way while the next is read."""
+"""The import loop: writes several batches concurrently while the next chunk of the file is read."""
 
 from __future__ import annotations
 
@@ -8,20 +8,20 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import astuple, dataclass
 from typing import Any, Final, NamedTuple
 
+from themis.files.batch_writer import BatchOutcome, BatchWriter
 from themis.files.checkpoint import Checkpoint
-from themis.files.keys import Ends, Keys, Nameless
-from themis.files.piece import KEY, Piece, Reject
-from themis.files.storing import Store, Stored
+from themis.files.keys import EdgeBuilder, KeyExtractor, MissingKeyError
+from themis.files.reader import KEY, RejectedRow, RowChunk
 
-__all__ = ["Batch", "Counts", "load", "named"]
+__all__ = ["Batch", "ImportCounts", "build_batch", "load"]
 
 _IN_FLIGHT_MAX: Final = 4
-"""While the server writes some batches, the next are read and encoded; more would only wait."""
+"""Enough to overlap reading and encoding with the server's writes; more batches would only queue."""
 
 
 @dataclass(slots=True)
-class Counts:
-    """What became of the rows of a file."""
+class ImportCounts:
+    """The number of rows of a file by outcome."""
 
     written: int = 0
     unchanged: int = 0
@@ -29,74 +29,75 @@ class Counts:
     rejected: int = 0
 
     def total(self) -> int:
-        """All rows."""
+        """The number of rows processed."""
         return self.written + self.unchanged + self.skipped + self.rejected
 
     def stored_nothing(self) -> bool:
-        """Whether no row is in the collection, or has left the place to one that is."""
+        """Whether no row was written, found unchanged or skipped as a duplicate."""
         return self.total() == self.rejected
 
 
 class Batch(NamedTuple):
-    """The documents of a piece with their rows and keys, and the rows that have none."""
+    """The keyed documents of a chunk with their row numbers, and the rows that were rejected."""
 
     rows: list[int]
     items: list[tuple[str, dict[str, Any]]]
-    rejects: list[Reject]
-    names: frozenset[str]
+    rejects: list[RejectedRow]
+    keys: frozenset[str]
     last_row: int
 
 
 def load(
-    pieces: Iterable[Piece],
-    keys: Keys,
-    ends: Ends | None,
-    store: Store,
+    chunks: Iterable[RowChunk],
+    keys: KeyExtractor,
+    edges: EdgeBuilder | None,
+    writer: BatchWriter,
     checkpoint: Checkpoint | None,
-    reject: Callable[[Reject], None],
-    progress: Callable[[Counts], None],
-) -> Counts:
-    """Store all documents that were not stored before an import broke off; returns what became of all rows."""
+    reject: Callable[[RejectedRow], None],
+    progress: Callable[[ImportCounts], None],
+) -> ImportCounts:
+    """Store all documents after the checkpoint. Returns the counts for the whole file."""
     done, counted = (0, list[int]()) if checkpoint is None else checkpoint.read()
-    counts = Counts(*counted)
-    under_way: deque[tuple[Batch, Future[Stored]]] = deque()
+    counts = ImportCounts(*counted)
+    in_flight: deque[tuple[Batch, Future[BatchOutcome]]] = deque()
 
-    def settle(most: int) -> None:
-        while len(under_way) > most:
-            batch, answer = under_way[0]
-            stored = answer.result()
-            under_way.popleft()
-            counts.written += stored.written
-            counts.unchanged += stored.unchanged
-            counts.skipped += stored.skipped
-            faults = [
-                Reject(batch.rows[place], reason, _record(*batch.items[place])) for place, reason in stored.rejected
+    def drain(limit: int) -> None:
+        while len(in_flight) > limit:
+            batch, future = in_flight[0]
+            result = future.result()
+            in_flight.popleft()
+            counts.written += result.written
+            counts.unchanged += result.unchanged
+            counts.skipped += result.skipped
+            failures = [
+                RejectedRow(batch.rows[index], reason, _record(*batch.items[index]))
+                for index, reason in result.rejected
             ]
-            for fault in sorted([*batch.rejects, *faults]):
+            for failure in sorted([*batch.rejects, *failures]):
                 counts.rejected += 1
-                reject(fault)
+                reject(failure)
             if checkpoint is not None:
                 checkpoint.write(batch.last_row, list(astuple(counts)))
             progress(counts)
 
     with ThreadPoolExecutor(_IN_FLIGHT_MAX) as pool:
         try:
-            for piece in pieces:
-                batch = named(piece, keys, ends)
+            for chunk in chunks:
+                batch = build_batch(chunk, keys, edges)
                 if batch.last_row <= done:
                     continue
-                # Documents of one name are written in the order of their rows.
-                if any(not batch.names.isdisjoint(other.names) for other, _ in under_way):
-                    settle(0)
-                under_way.append((batch, pool.submit(store.put, batch.items)))
-                settle(_IN_FLIGHT_MAX - 1)
-            settle(0)
+                # Writes to the same key must be applied in row order.
+                if any(not batch.keys.isdisjoint(other.keys) for other, _ in in_flight):
+                    drain(0)
+                in_flight.append((batch, pool.submit(writer.put, batch.items)))
+                drain(_IN_FLIGHT_MAX - 1)
+            drain(0)
         except BaseException:
-            store.stop()
+            writer.stop()
             if checkpoint is not None:
-                checkpoint.keep()
-            for _, answer in under_way:
-                answer.cancel()
+                checkpoint.flush()
+            for _, future in in_flight:
+                future.cancel()
             raise
     return counts
 
@@ -105,20 +106,20 @@ def _record(key: str, document: dict[str, Any]) -> dict[str, Any]:
     return {KEY: key, **document} if key else document
 
 
-def named(piece: Piece, keys: Keys, ends: Ends | None) -> Batch:
-    """Name the documents of a piece; what has no name is rejected."""
+def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None) -> Batch:
+    """Assign keys to the documents of a chunk, rejecting those without one."""
     rows: list[int] = []
     items: list[tuple[str, dict[str, Any]]] = []
-    rejects = list(piece.rejects)
-    for row, document in zip(piece.rows, piece.documents, strict=True):
+    rejects = list(chunk.rejects)
+    for row, document in zip(chunk.rows, chunk.documents, strict=True):
         try:
-            if ends is not None:
-                ends.add(document)
-            key = keys.take(document)
-        except Nameless as error:
-            rejects.append(Reject(row, str(error), document))
+            if edges is not None:
+                edges.add(document)
+            key = keys.extract(document)
+        except MissingKeyError as error:
+            rejects.append(RejectedRow(row, str(error), document))
             continue
         rows.append(row)
         items.append((key, document))
-    last_row = max([*piece.rows[-1:], *(reject.row for reject in piece.rejects)], default=0)
+    last_row = max([*chunk.rows[-1:], *(reject.row for reject in chunk.rejects)], default=0)
     return Batch(rows, items, rejects, frozenset(key for key, _ in items), last_row)

@@ -1,6 +1,6 @@
-"""Numbers as people and spreadsheets write them: 1,234.5 and 1.234,5, (12), 12-, $12, 12 kg.
+"""Parses localized and accounting number formats: 1,234.5 and 1.234,5, (12), 12-, $12, 12 kg.
 
-The decimal mark is what such a text does not always tell: 1.234 may be a little more than one, or more than a thousand.
+The decimal mark can be ambiguous: 1.234 is either slightly more than one or more than a thousand.
 """
 
 from __future__ import annotations
@@ -8,13 +8,13 @@ from __future__ import annotations
 import re
 from typing import Final, NamedTuple
 
-__all__ = ["UNITS", "Written", "unmistakable", "value", "written"]
+__all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse"]
 
 _PLAIN: Final = re.compile(r"-?(?:0|[1-9][0-9]{0,17})")
 _POINT: Final = re.compile(r"-?(?:(?:0|[1-9][0-9]*)\.(?:[0-9]{1,2}|[0-9]{4,})|0\.[0-9]+)")
 _INTEGER_MIN, _INTEGER_MAX = -(1 << 63), (1 << 64) - 1
-_DIALLED_DIGITS: Final = 7
-"""With a plus before it, a number of so many digits is dialled, not calculated with."""
+_PHONE_DIGITS_MIN: Final = 7
+"""A number with a leading plus and at least this many digits is a phone number."""
 _BLANK: Final = "\u00a0"
 
 _CURRENCIES: Final = "[$€£¥₹₽₺₩]|zł|kr|Kč|Ft|R\\$|USD|EUR|GBP|JPY|CHF|CNY|SEK|NOK|DKK|PLN|CZK|HUF|CAD|AUD|INR|BRL"
@@ -32,31 +32,31 @@ _PARTS: Final = re.compile(
 )
 _THREE_DECIMALS: Final = re.compile(r"-?[1-9][0-9]{0,2}\.[0-9]{3}")
 _MARKS: Final = re.compile(f"[.,' {_BLANK}]")
-# Digits and signs that are typed in other widths, and the blanks that stand between thousands.
-_TIDY: Final = str.maketrans(
+# Normalizes full-width digits and signs, and the spaces used as thousands separators.
+_NORMALIZE: Final = str.maketrans(
     "０１２３４５６７８９．，－−＋’\u202f\u2009\u2007\u3000", f"0123456789.,--+'{_BLANK}{_BLANK}{_BLANK}{_BLANK}"
 )
 
 
-class Written(NamedTuple):
-    """How a number is written.
+class NumberFormat(NamedTuple):
+    """The format of a number.
 
     Attributes:
-        mark: Its decimal mark; with a question mark behind it if it may as well part thousands, empty if it has none.
-            An `e` where it may be a code, too: 1e5.
-        unit: What stands beside it.
+        mark: The decimal mark, empty if there is none. A trailing "?" means that it may be a thousands separator.
+            "e" means that the value may be a code: 1e5.
+        unit: The currency or unit next to the number.
     """
 
     mark: str
     unit: str = ""
 
 
-_WITHOUT_MARK: Final = Written("")
-_WITH_POINT: Final = Written(".")
+_WITHOUT_MARK: Final = NumberFormat("")
+_WITH_POINT: Final = NumberFormat(".")
 
 
-def written(text: str) -> Written | None:
-    """How a number is written; None for what is none, such as a code with leading zeros."""
+def detect_format(text: str) -> NumberFormat | None:
+    """Detect the format of a number. Returns None for anything else, such as a code with leading zeros."""
     if _PLAIN.fullmatch(text):
         return _WITHOUT_MARK
     if _POINT.fullmatch(text):
@@ -70,26 +70,26 @@ def written(text: str) -> Written | None:
     digits = sum(map(str.isdigit, parts["body"]))
     if parts["power"]:
         if not mark and parts["power"][1] not in "+-":
-            if parts["power"].startswith("E"):  # 12E4 is an apartment, too
+            if parts["power"].startswith("E"):  # 12E4 may be an apartment number
                 return None
             mark = "e"
         mark = mark.rstrip("?")
     elif digits > 18 and not mark and not _INTEGER_MIN <= int(_MARKS.sub("", parts["body"])) <= _INTEGER_MAX:
         return None
-    if parts["sign"] == "+" and digits >= _DIALLED_DIGITS:
+    if parts["sign"] == "+" and digits >= _PHONE_DIGITS_MIN:
         return None
     unit = parts["before"] or parts["after"]
-    if len(unit) == 1 and unit.isalpha() and not parts["gap"]:  # 12a and 7b are houses, and so is 5m
+    if len(unit) == 1 and unit.isalpha() and not parts["gap"]:  # 12a, 7b and even 5m may be house numbers
         return None
-    return Written(mark, unit)
+    return NumberFormat(mark, unit)
 
 
-def value(text: str, mark: str) -> int | float:
-    """The number that a text is with this decimal mark; raises ValueError."""
+def parse(text: str, mark: str) -> int | float:
+    """Parse a number with the given decimal mark. Raises ValueError."""
     if _PLAIN.fullmatch(text):
         return int(text)
     if mark != "," and _POINT.fullmatch(text):
-        return _whole(float(text))
+        return _int_if_integral(float(text))
     parts = _parts(text)
     if parts is None:
         raise ValueError(text)
@@ -103,22 +103,22 @@ def value(text: str, mark: str) -> int | float:
     sign = "-" if is_negative else ""
     if not found and not parts["power"]:
         return int(sign + digits)
-    return _whole(float(f"{sign}{digits or 0}.{fraction or 0}{parts['power']}"))
+    return _int_if_integral(float(f"{sign}{digits or 0}.{fraction or 0}{parts['power']}"))
 
 
-def unmistakable(number: float) -> str:
-    """A number with a decimal point that nobody takes for thousands: 1.2340, not 1.234."""
+def format_unambiguously(number: float) -> str:
+    """Format a float so that its decimal point cannot be read as a thousands separator: 1.2340, not 1.234."""
     text = repr(number)
     return f"{text}0" if _THREE_DECIMALS.fullmatch(text) else text
 
 
-def _whole(number: float) -> int | float:
-    """12.0 is 12, as in every spreadsheet."""
+def _int_if_integral(number: float) -> int | float:
+    """Convert 12.0 to 12, as spreadsheets do."""
     return int(number) if number.is_integer() and abs(number) < 1 << 53 else number
 
 
 def _parts(text: str) -> dict[str, str] | None:
-    found = _PARTS.fullmatch(text if text.isascii() else text.translate(_TIDY))
+    found = _PARTS.fullmatch(text if text.isascii() else text.translate(_NORMALIZE))
     if found is None or bool(found["open"] or found["late"]) != bool(found["close"]):
         return None
     signs = [found["open"], found["late"], found["sign"], found["inner"], found["behind"]]
@@ -126,7 +126,7 @@ def _parts(text: str) -> dict[str, str] | None:
 
 
 def _mark(body: str) -> str | None:
-    """The decimal mark of digits, as in `Written`; None if they are no number."""
+    """Return the decimal mark as in `NumberFormat`, or None if the digits are not a number."""
     marks, groups = _MARKS.findall(body), _MARKS.split(body)
     if groups[0].startswith("0") and len(groups[0]) > 1:
         return None
@@ -144,12 +144,12 @@ def _mark(body: str) -> str | None:
         return None
     if last not in ".,":
         return ""
-    # The same mark several times parts thousands, so the other one is the decimal mark: but not in 192.168.100.200.
+    # A repeated mark separates thousands, so the other one is the decimal mark. Exception: 192.168.100.200.
     is_address = last == "." and len(groups) == 4 and all(int(group) < 256 for group in groups)
     return None if is_address else ".,"[last == "."]
 
 
 def _are_thousands(groups: list[str]) -> bool:
-    """Whether marks stand where they part thousands (or, in India, lakhs)."""
+    """Whether the digit groups are valid thousands (or Indian lakh) groups."""
     first, *middle, last = groups
     return 0 < len(first) <= 3 and first != "0" and len(last) == 3 and all(len(group) in (2, 3) for group in middle)

@@ -1,4 +1,4 @@
-"""Parquet files."""
+"""Reads Parquet files with pyarrow."""
 
 from __future__ import annotations
 
@@ -13,50 +13,50 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.files.arrow import documents_of
+from themis.files.arrow import batch_to_documents
 from themis.files.column_types import JSON, flags_of
-from themis.files.opening import Input
-from themis.files.piece import ROWS, Member, Piece, is_list, is_object
-from themis.files.trouble import Unreadable, needed
-from themis.files.wishes import Wishes, column_called
+from themis.files.errors import FileError, import_optional
+from themis.files.import_options import ImportOptions, find_column
+from themis.files.reader import CHUNK_ROWS, ColumnPreview, RowChunk, is_list, is_object
+from themis.files.source import InputFile
 
-__all__ = ["Parquet"]
+__all__ = ["ParquetReader"]
 
 _EXAMPLES: Final = 3
 _MAGIC: Final = b"PAR1"
 
 
-class Parquet:
-    """A Parquet file, understood: see `Rows`."""
+class ParquetReader:
+    """A `RowReader` for Parquet files."""
 
-    def __init__(self, source: Input, wishes: Wishes) -> None:
-        self._pyarrow = needed("pyarrow", "parquet", f"{source.name} is a Parquet file, which")
-        self._reader = needed("pyarrow.parquet", "parquet", "Parquet")
-        self._source, self.about = source, "Parquet"
+    def __init__(self, source: InputFile, options: ImportOptions) -> None:
+        self._pyarrow = import_optional("pyarrow", "parquet", f"{source.name} is a Parquet file, which")
+        self._reader = import_optional("pyarrow.parquet", "parquet", "Parquet")
+        self._source, self.description = source, "Parquet"
         self.notes: list[str] = []
         self._reported: set[str] = set()
-        with self._opened("us") as file:
+        with self._open("us") as file:
             self.count: int | None = file.metadata.num_rows
             fields = list(file.schema_arrow)
             self._has_int96 = any(column.physical_type == "INT96" for column in file.schema)
             self._intervals = [column.path for column in file.schema if column.converted_type == "INTERVAL"]
         names = [field.name for field in fields]
-        if twice := [name for name, count in Counter(names).items() if count > 1]:
-            raise Unreadable(f"{source.name} has two columns called {twice[0]}: rename one")
-        as_text = {column_called(name, names) for name, type_ in wishes.types.items() if type_ == "text"}
+        if duplicates := [name for name, count in Counter(names).items() if count > 1]:
+            raise FileError(f"{source.name} has two columns named {duplicates[0]}: rename one")
+        as_text = {find_column(name, names) for name, type_ in options.types.items() if type_ == "text"}
         self._as_text = [field.name for field in fields if field.name in as_text and self._is_number(field.type)]
-        self.notes += [note for field in fields if (note := _opaque(field))]
-        first = next(self.pieces(), Piece([], [], [])).documents
-        self.members = [
-            Member(field.name, self._type(field), list(islice(_examples(first, field.name), _EXAMPLES)))
+        self.notes += [note for field in fields if (note := _extension_type_note(field))]
+        first = next(self.chunks(), RowChunk([], [], [])).documents
+        self.columns = [
+            ColumnPreview(field.name, self._type(field), list(islice(_examples(first, field.name), _EXAMPLES)))
             for field in fields
         ]
 
-    def pieces(self) -> Iterator[Piece]:
-        """See `Rows`."""
+    def chunks(self) -> Iterator[RowChunk]:
+        """See `RowReader`."""
         at = 1
         for documents in self._documents():
-            yield Piece(list(range(at, at + len(documents))), documents, [])
+            yield RowChunk(list(range(at, at + len(documents))), documents, [])
             at += len(documents)
 
     def _documents(self) -> Iterator[list[dict[str, Any]]]:
@@ -64,26 +64,26 @@ class Parquet:
         if not self._has_int96:
             yield from coarse
             return
-        # INT96 has nanoseconds and all years; Arrow reads either, and wraps around silently.
+        # INT96 has nanosecond precision and an unlimited range. Arrow reads only one of the two and overflows silently.
         for wide, exact in zip(coarse, self._batches("ns"), strict=True):
-            yield _finest(wide, exact)
+            yield _merge_precisions(wide, exact)
 
     def _batches(self, int96_unit: str) -> Iterator[list[dict[str, Any]]]:
-        with self._opened(int96_unit) as file:
-            for batch in file.iter_batches(ROWS):
+        with self._open(int96_unit) as file:
+            for batch in file.iter_batches(CHUNK_ROWS):
                 converted = batch
                 for name in self._as_text:
-                    place = batch.schema.get_field_index(name)
-                    converted = converted.set_column(place, name, batch.column(place).cast(self._pyarrow.string()))
+                    index = batch.schema.get_field_index(name)
+                    converted = converted.set_column(index, name, batch.column(index).cast(self._pyarrow.string()))
                 for name in set(self._intervals).intersection(batch.schema.names):
                     durations = self._pyarrow.array(
                         map(_duration, batch.column(name).to_pylist()), self._pyarrow.string()
                     )
                     converted = converted.set_column(batch.schema.get_field_index(name), name, durations)
-                yield documents_of(self._pyarrow, converted, self._report)
+                yield batch_to_documents(self._pyarrow, converted, self._report)
 
     @contextmanager
-    def _opened(self, int96_unit: str) -> Generator[Any]:
+    def _open(self, int96_unit: str) -> Generator[Any]:
         try:
             with (
                 self._seekable() as data,
@@ -93,11 +93,11 @@ class Parquet:
         except MemoryError:
             raise
         except (self._pyarrow.ArrowException, OSError, UnicodeDecodeError, msgspec.DecodeError) as error:
-            raise Unreadable(f"{self._source.name} is no Parquet file that can be read: {error}") from None
+            raise FileError(f"{self._source.name} is not a readable Parquet file: {error}") from None
 
     @contextmanager
     def _seekable(self) -> Generator[Any]:
-        """The file; Parquet is read from its end, so a compressed one is unpacked first."""
+        """Yield a seekable file. Parquet is read from the end, so a compressed file is decompressed first."""
         with self._source.path.open("rb") as file:
             is_compressed = file.read(len(_MAGIC)) != _MAGIC
         if not is_compressed:
@@ -114,14 +114,14 @@ class Parquet:
     def _type(self, field: Any) -> str:
         return "string" if field.name in self._as_text else JSON if JSON in flags_of(field) else str(field.type)
 
-    def _report(self, kind: str, sentence: str) -> None:
+    def _report(self, kind: str, message: str) -> None:
         if kind not in self._reported:
             self._reported.add(kind)
-            self.notes.append(f"{sentence} (--type COLUMN=text)" if kind.endswith("rounded") else sentence)
+            self.notes.append(f"{message} (--type COLUMN=text)" if kind.endswith("rounded") else message)
 
 
-def _opaque(field: Any) -> str:
-    """A note on a column whose type means something to the library that wrote it alone; else empty."""
+def _extension_type_note(field: Any) -> str:
+    """Return a note if the column has an extension type that only its writer understands; else empty."""
     metadata: dict[bytes, bytes] = field.metadata or {}
     stated = metadata.get(b"ARROW:extension:name", b"").decode(errors="replace")
     name = getattr(field.type, "extension_name", stated)
@@ -138,14 +138,14 @@ def _duration(interval: bytes | None) -> str | None:
     return f"P{months}M{days}DT{milliseconds // 1000}.{milliseconds % 1000:03}S"
 
 
-def _finest(wide: Any, exact: Any) -> Any:
-    """Of two readings of the same values, the one in nanoseconds wherever it agrees with that in microseconds."""
+def _merge_precisions(wide: Any, exact: Any) -> Any:
+    """Merge two readings of the same values, using nanoseconds wherever they agree with the microsecond reading."""
     if wide == exact:
         return wide
     if is_list(wide):
-        return [_finest(one, other) for one, other in zip(wide, exact, strict=True)]
+        return [_merge_precisions(one, other) for one, other in zip(wide, exact, strict=True)]
     if is_object(wide):
-        return dict(zip(wide, _finest(list(wide.values()), list(exact.values())), strict=True))
+        return dict(zip(wide, _merge_precisions(list(wide.values()), list(exact.values())), strict=True))
     return exact if wide.partition("T")[0] == exact.partition("T")[0] else wide
 
 

@@ -1,4 +1,4 @@
-"""Records whose values have types already, so that nothing is inferred: JSON, and tables written by `themis export`."""
+"""Support for records that are already typed and need no inference: JSON, and tables written by `themis export`."""
 
 from __future__ import annotations
 
@@ -7,45 +7,47 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Final
 
-from themis.files.piece import Member, Piece, Reject, chunks
+from themis.files.reader import ColumnPreview, RejectedRow, RowChunk, batched
 
-__all__ = ["TypedTable", "members_of"]
+__all__ = ["TypedTableReader", "preview_columns"]
 
 _EXAMPLES: Final = 3
 _TYPES: Final[dict[type, str]] = {int: "number", float: "number", bool: "boolean", dict: "object", list: "list"}
 
 
-class TypedTable:
-    """A table whose cells state their types: see `Rows`.
+class TypedTableReader:
+    """A `RowReader` for a table whose cells carry their types.
 
     Args:
-        about: What it is, in a few words.
-        records: Reads it from the beginning: each row's number with its document, or why it has none.
+        description: The format, in a few words.
+        records: Reads from the beginning, yielding (row number, document) or a rejected row.
     """
 
-    def __init__(self, about: str, records: Callable[[], Iterator[tuple[int, dict[str, Any]] | Reject]]) -> None:
+    def __init__(
+        self, description: str, records: Callable[[], Iterator[tuple[int, dict[str, Any]] | RejectedRow]]
+    ) -> None:
         self._records = records
-        self.about = f"{about}, as written by themis export"
+        self.description = f"{description}, as written by themis export"
         self.notes: list[str] = []
         self.count: int | None = 0
-        self.members = members_of(self._counted())
+        self.columns = preview_columns(self._counted())
 
-    def pieces(self) -> Iterator[Piece]:
-        """See `Rows`."""
-        for chunk in chunks(self._records()):
-            sound = [record for record in chunk if not isinstance(record, Reject)]
-            rejects = [record for record in chunk if isinstance(record, Reject)]
-            yield Piece([row for row, _ in sound], [document for _, document in sound], rejects)
+    def chunks(self) -> Iterator[RowChunk]:
+        """See `RowReader`."""
+        for chunk in batched(self._records()):
+            valid = [record for record in chunk if not isinstance(record, RejectedRow)]
+            rejects = [record for record in chunk if isinstance(record, RejectedRow)]
+            yield RowChunk([row for row, _ in valid], [document for _, document in valid], rejects)
 
     def _counted(self) -> Iterator[dict[str, Any]]:
         for count, record in enumerate(self._records(), start=1):
             self.count = count
-            if not isinstance(record, Reject):
+            if not isinstance(record, RejectedRow):
                 yield record[1]
 
 
-def members_of(records: Iterable[dict[str, Any]]) -> list[Member]:
-    """The members of records, each with its types and its first values."""
+def preview_columns(records: Iterable[dict[str, Any]]) -> list[ColumnPreview]:
+    """Summarize the attributes of records, each with its types and first values."""
     types: defaultdict[str, set[str]] = defaultdict(set)
     examples: defaultdict[str, list[tuple[str, Any]]] = defaultdict(list)
     for record in records:
@@ -54,7 +56,9 @@ def members_of(records: Iterable[dict[str, Any]]) -> list[Member]:
                 types[name].add(_type(value))
             if len(examples[name]) < _EXAMPLES:
                 examples[name].append((json.dumps(value, ensure_ascii=False), value))
-    return [Member(name, " or ".join(sorted(types[name])) or "null", some) for name, some in examples.items()]
+    return [
+        ColumnPreview(name, " or ".join(sorted(types[name])) or "null", values) for name, values in examples.items()
+    ]
 
 
 def _type(value: object) -> str:

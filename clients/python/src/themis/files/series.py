@@ -1,7 +1,7 @@
-"""Time series as rows, and back.
+"""Converts between time series and flat rows, for export and import.
 
 A point is the row `{"_time": ISO 8601, "tags.NAME": ..., "fields.NAME": ...}`; the prefixes keep tags and fields apart
-in every format. The document of a series is a row of its own, with `_key`, only if its points do not imply it.
+in every format. A series' document gets its own row, with `_key`, only if its points do not imply it.
 """
 
 from __future__ import annotations
@@ -18,10 +18,10 @@ import msgspec
 from themis import ErrorCode, QueryError, ThemisClient
 from themis._generated.models import SeriesFound
 from themis.files.dates import from_nanoseconds
-from themis.files.piece import FIELD, KEY, TAG, TIME, is_object
+from themis.files.reader import FIELD, KEY, TAG, TIME, is_object
 from themis.names import uuid_of_name
 
-__all__ = ["is_point", "series_of", "series_rows"]
+__all__ = ["is_point", "points_to_series", "series_rows"]
 
 _POINTS_PER_READ: Final = 200_000
 _ALL_TIME: Final = (-(1 << 63), (1 << 63) - 1)
@@ -32,7 +32,7 @@ _SPECIAL: Final = re.compile(r"[,=\\]")
 _ESCAPED: Final = re.compile(r"\\(.)")
 _TAG_IN_KEY: Final = re.compile(r"((?:\\.|[^,=\\])+)=((?:\\.|[^,=\\])*)")
 _INFINITIES: Final = {math.inf: {"float": "Infinity"}, -math.inf: {"float": "-Infinity"}}
-"""JSON has no numbers for them, and no field holds objects."""
+"""JSON has no infinity. An object is an unambiguous stand-in because fields never hold objects."""
 _canonical: Final = msgspec.json.Encoder(order="sorted").encode
 
 
@@ -50,8 +50,8 @@ def is_point(row: dict[str, Any]) -> bool:
     return TIME in row and all(name == TIME or name.startswith((TAG, FIELD)) for name in row)
 
 
-def series_of(points: Sequence[dict[str, Any]]) -> list[SeriesFound]:
-    """Rows that are points as columns: a series for each set of tags and of field types."""
+def points_to_series(points: Sequence[dict[str, Any]]) -> list[SeriesFound]:
+    """Group point rows into columnar series, one for each combination of tags and field types."""
     groups: dict[bytes, SeriesFound] = {}
     for point in points:
         tags = {name.removeprefix(TAG): _tag(value) for name, value in _prefixed(point, TAG)}
@@ -81,32 +81,32 @@ def _field(value: Any) -> Any:
 
 
 def series_rows(client: ThemisClient, collection: str, losses: list[str]) -> Iterator[dict[str, Any]]:
-    """All points and series of a collection; what they do not keep is added to `losses`."""
-    # Points are answered with the document of their series, not with its key.
+    """Yield all points and series of a collection. Appends to `losses` whatever the rows cannot preserve."""
+    # A points query returns each series' document, not its key.
     unseen: dict[bytes, list[_Series]] = {}
     for entity in client.iterate(collection, page_size=_PAGE):
         series = _Series(entity.name or entity.urn.uuid, entity.urn.uuid, entity.doc or {})
         unseen.setdefault(_canonical(series.document), []).append(series)
     tags_of: dict[bytes, dict[str, str]] = {}
-    unsure: list[str] = []
+    unrecovered: list[str] = []
     for start, end in _ranges(client, collection, *_ALL_TIME, list(_WINDOWS)):
         for found in client.query_points(collection, start=start, end=end, unit="ns"):
             document = _canonical(found.tags)
             if document not in tags_of:
                 owners = unseen.pop(document, [])
-                tags = _identity(owners[0]) if len(owners) == 1 else None
+                tags = _recover_tags(owners[0]) if len(owners) == 1 else None
                 if tags != found.tags:
                     yield from (owner.row() for owner in owners)
                 if tags is None:
                     tags = {name: value for name, value in found.tags.items() if isinstance(value, str)}
-                    unsure += [owner.key for owner in owners]
+                    unrecovered += [owner.key for owner in owners]
                 tags_of[document] = tags
             yield from _points(tags_of[document], found)
     yield from (series.row() for series in chain.from_iterable(unseen.values()))
-    if unsure:
+    if unrecovered:
         losses.append(
-            f"the documents of {len(unsure):,} series, {unsure[0]} first, do not tell their original tags: their "
-            "points are written with the tags that the documents have now, and series with equal tags become one"
+            f"the original tags of {len(unrecovered):,} series (first: {unrecovered[0]}) cannot be recovered from "
+            "their documents: points are written with the documents' current tags, and series with equal tags merge"
         )
 
 
@@ -121,7 +121,7 @@ def _points(tags: dict[str, str], found: SeriesFound) -> Iterator[dict[str, Any]
 def _ranges(
     client: ThemisClient, collection: str, start: int, end: int, windows: list[str]
 ) -> Iterator[tuple[int, int]]:
-    """Successive ranges that cover a time, each with few enough points for one answer."""
+    """Split a time range into consecutive ranges with few enough points for one response each."""
     if not windows:
         yield start, end
         return
@@ -133,30 +133,28 @@ def _ranges(
             start, points = begin, 0
         points += count
         if count > _POINTS_PER_READ:
-            behind = min(begin + _WINDOWS[every], end)
-            yield from _ranges(client, collection, start, behind, finer)
-            start, points = behind, 0
+            stop = min(begin + _WINDOWS[every], end)
+            yield from _ranges(client, collection, start, stop, finer)
+            start, points = stop, 0
     if start < end:
         yield start, end
 
 
 def _counts(client: ThemisClient, collection: str, start: int, end: int, every: str) -> list[tuple[int, int]]:
-    """The windows that have points, each with about how many."""
+    """Return the non-empty windows, each with its approximate point count."""
     counts: dict[int, int] = {}
-    # The days at both ends of time are no whole windows; they are read without being counted.
+    # The first and last day of the timestamp range are partial windows; they are read without being counted.
     spans = [(max(start, _ALL_TIME[0] + _WINDOWS["1d"]), min(end, _ALL_TIME[1] - _WINDOWS["1d"]))]
     while spans:
-        first, behind = spans.pop()
-        if first >= behind:
+        first, stop = spans.pop()
+        if first >= stop:
             continue
         try:
-            found = client.query_points(
-                collection, start=first, end=behind, every=every, aggregates=["count"], unit="ns"
-            )
+            found = client.query_points(collection, start=first, end=stop, every=every, aggregates=["count"], unit="ns")
         except QueryError as error:
-            if error.code != ErrorCode.QUERY_LIMIT or behind - first <= _WINDOWS["1d"]:
+            if error.code != ErrorCode.QUERY_LIMIT or stop - first <= _WINDOWS["1d"]:
                 raise
-            spans += [(first, (first + behind) // 2), ((first + behind) // 2, behind)]
+            spans += [(first, (first + stop) // 2), ((first + stop) // 2, stop)]
             continue
         for series in found:
             for time, *of_fields in zip(series.time, *series.values.values(), strict=True):
@@ -164,12 +162,12 @@ def _counts(client: ThemisClient, collection: str, start: int, end: int, every: 
     return sorted(counts.items())
 
 
-def _identity(series: _Series) -> dict[str, str] | None:
-    """The tags that the key of a series was made of; its document may have been changed since."""
+def _recover_tags(series: _Series) -> dict[str, str] | None:
+    """Recover the tags from which a series' key was derived; its document may have changed since."""
     named = {_unescaped(name): _unescaped(value) for name, value in _TAG_IN_KEY.findall(series.key)}
     if _key_of(named) == series.key:
         return named
-    # A key that could be no name is a hash: of the texts in the document, or of some of them.
+    # A key that is not a valid name was hashed. Try the document's string attributes, and subsets of them.
     texts = [(name, value) for name, value in series.document.items() if isinstance(value, str)]
     prefixes = (texts[:count] for count in range(len(texts), -1, -1))
     subsets = chain.from_iterable(combinations(texts, count) for count in range(len(texts), 0, -1))

@@ -16,9 +16,9 @@ from typing import IO, Any, Final, NamedTuple
 from urllib.parse import unquote
 from xml.etree.ElementTree import Element, iterparse
 
-from themis.files.trouble import Unreadable, needed
+from themis.files.errors import FileError, import_optional
 
-__all__ = ["COLUMNS_MAX", "ROWS_MAX", "Cell", "Package", "Worksheet", "escaped", "is_workbook"]
+__all__ = ["COLUMNS_MAX", "ROWS_MAX", "Cell", "Package", "Worksheet", "escape_xstring", "is_workbook"]
 
 ROWS_MAX: Final = 1_048_576
 COLUMNS_MAX: Final = 16_384
@@ -58,7 +58,7 @@ def is_workbook(archive: zipfile.ZipFile) -> bool:
     return any(_WORKBOOK.fullmatch(_part_name(name)) for name in archive.namelist())
 
 
-def escaped(text: str) -> str:
+def escape_xstring(text: str) -> str:
     """A text as ST_Xstring: characters that XML cannot hold become _xHHHH_."""
     return _TO_ESCAPE.sub(lambda found: f"_x{ord(found[0]):04X}_", text)
 
@@ -72,8 +72,8 @@ class Package:
     """
 
     def __init__(self, stream: IO[bytes], name: str) -> None:
-        self._numbers = needed("openpyxl.styles.numbers", "xlsx", f"{name} is a workbook, which")
-        self._dates = needed("openpyxl.utils.datetime", "xlsx", name)
+        self._numbers = import_optional("openpyxl.styles.numbers", "xlsx", f"{name} is a workbook, which")
+        self._dates = import_optional("openpyxl.utils.datetime", "xlsx", name)
         self._archive, self._name = zipfile.ZipFile(stream), name
         self._parts = {_part_name(part): part for part in self._archive.namelist()}
         book = min(part for part in self._parts if _WORKBOOK.fullmatch(part))
@@ -84,9 +84,9 @@ class Package:
             id_ = next((value for key, value in sheet.items() if _local(key) == "id"), "")
             type_, part = related.get(id_, ("", ""))
             if type_ == "worksheet":
-                title = _unescaped(sheet.attrib["name"])
+                title = _unescape_xstring(sheet.attrib["name"])
                 self.sheets.append(Worksheet(title, sheet.get("state", "visible") == "visible", part))
-        is_1904 = any(one.get("date1904") in ("1", "true") for one in self._elements(book, "workbookPr"))
+        is_1904 = any(element.get("date1904") in ("1", "true") for element in self._elements(book, "workbookPr"))
         self._epoch = _EPOCHS[is_1904]
         self._strings = [_string(item) for item in self._elements(by_type.get("sharedStrings", ""), "si")]
         self._formats = self._number_formats(by_type.get("styles", ""))
@@ -97,12 +97,12 @@ class Package:
     def rows(
         self, sheet: Worksheet, merged: list[tuple[int, int, int]] | None = None, *, strict: bool = True
     ) -> Iterator[list[Cell]]:
-        """All rows of a sheet, empty ones included.
+        """Yield all rows of a sheet, including empty ones.
 
         Args:
-            sheet: Which.
-            merged: Receives the column (from 0), first and last row of each merged range; they follow the rows.
-            strict: Whether a formula that was never calculated raises Unreadable.
+            sheet: The sheet to read.
+            merged: Receives (0-based column, first row, last row) of each merged range, after the last row.
+            strict: Whether a formula that was never calculated raises FileError.
         """
         if sheet.part not in self._parts:
             raise ValueError(f"the cells of sheet {sheet.title} are missing")
@@ -111,7 +111,7 @@ class Package:
             if _local(element.tag) == "mergeCell":
                 corners = _REFERENCE.findall(element.attrib["ref"])
                 if merged is not None:
-                    merged.append((_place(corners[0][0]), int(corners[0][1]), int(corners[-1][1])))
+                    merged.append((_column_index(corners[0][0]), int(corners[0][1]), int(corners[-1][1])))
                 continue
             number = int(element.get("r", count + 1))
             if not count < number <= ROWS_MAX:
@@ -123,21 +123,21 @@ class Package:
 
     def _row(self, row: Element, number: int, *, strict: bool) -> list[Cell]:
         cells: list[Cell] = []
-        place = -1
+        index = -1
         for element in row:
             if _local(element.tag) != "c":
                 continue
             reference = element.get("r")
-            place = _place(reference.rstrip("0123456789")) if reference else place + 1
+            index = _column_index(reference.rstrip("0123456789")) if reference else index + 1
             cell = self._cell(element)
             if cell is _NOT_CALCULATED and strict:
-                raise Unreadable(
-                    f"{self._name}: cell {reference or f'{place + 1} of row {number}'} has a formula without a result. "
-                    "Open the workbook in a spreadsheet program, and save it there"
+                raise FileError(
+                    f"{self._name}: cell {reference or f'{index + 1} of row {number}'} has a formula without a result. "
+                    "Open the workbook in a spreadsheet program and save it again"
                 )
             if cell.value is not None:
-                cells += [_EMPTY] * (place + 1 - len(cells))
-                cells[place] = cell
+                cells += [_EMPTY] * (index + 1 - len(cells))
+                cells[index] = cell
         return cells
 
     def _cell(self, element: Element) -> Cell:
@@ -148,7 +148,7 @@ class Package:
             return Cell(_string(children["is"]) if "is" in children else "", form)
         text = children["v"].text or "" if "v" in children else None
         if type_ in ("str", "inlineStr") and text is not None:
-            return Cell(_unescaped(text), form)
+            return Cell(_unescape_xstring(text), form)
         if text and text.strip():
             return Cell(self._value(text.strip(), type_, form), form)
         return _NOT_CALCULATED if "f" in children else _EMPTY
@@ -167,7 +167,7 @@ class Package:
             return number
         try:
             return self._dates.from_excel(number, self._epoch, timedelta=self._numbers.is_timedelta_format(form))
-        except (OverflowError, ValueError):  # beyond the calendar, whatever its format says
+        except (OverflowError, ValueError):  # out of range for a date, despite its format
             return number
 
     def _number_formats(self, part: str) -> list[str]:
@@ -176,20 +176,20 @@ class Package:
         ids: list[int] = []
         for group in self._elements(part, "numFmts", "cellXfs"):
             if _local(group.tag) == "numFmts":
-                codes |= {int(one.attrib["numFmtId"]): one.get("formatCode", "") for one in group}
+                codes |= {int(element.attrib["numFmtId"]): element.get("formatCode", "") for element in group}
             else:
                 ids = [int(style.get("numFmtId", 0)) for style in group]
         return [codes.get(id_, _EMPTY.format) for id_ in ids]
 
     def _relationships(self, part: str) -> dict[str, tuple[str, str]]:
-        """By their ids, the type and the name of the parts that one refers to."""
+        """Map each relationship ID of a part to the type and name of its target."""
         folder, name = posixpath.split(part)
         return {
-            one.attrib["Id"]: (
-                one.attrib["Type"].rpartition("/")[2],
-                _part_name(posixpath.join(folder, _slashed(one.attrib["Target"]))),
+            element.attrib["Id"]: (
+                element.attrib["Type"].rpartition("/")[2],
+                _part_name(posixpath.join(folder, _slashed(element.attrib["Target"]))),
             )
-            for one in self._elements(f"{folder}/_rels/{name}.rels", "Relationship")
+            for element in self._elements(f"{folder}/_rels/{name}.rels", "Relationship")
         }
 
     def _elements(self, part: str, *names: str) -> Iterator[Element]:
@@ -224,8 +224,8 @@ def _local(tag: str) -> str:
 
 
 @lru_cache(maxsize=COLUMNS_MAX)
-def _place(letters: str) -> int:
-    """The column with these letters, from 0."""
+def _column_index(letters: str) -> int:
+    """Convert column letters to a 0-based index."""
     number = 0
     for letter in letters.strip("$").upper():
         number = number * 26 + ord(letter) - ord("A") + 1
@@ -237,10 +237,10 @@ def _place(letters: str) -> int:
 def _string(item: Element) -> str:
     """The text of a string item: plain or in runs, without its phonetic guide."""
     pieces = [piece for child in item for piece in (child if _local(child.tag) == "r" else [child])]
-    return "".join(_unescaped(piece.text or "") for piece in pieces if _local(piece.tag) == "t")
+    return "".join(_unescape_xstring(piece.text or "") for piece in pieces if _local(piece.tag) == "t")
 
 
-def _unescaped(text: str) -> str:
+def _unescape_xstring(text: str) -> str:
     if "_x" not in text:
         return text
     units = _ESCAPE.sub(lambda found: chr(int(found[1], 16)), text)

@@ -1,9 +1,9 @@
-"""CSV that keeps the types of its values and is ordinary RFC 4180 to every other reader.
+"""Typed CSV: preserves value types while remaining ordinary RFC 4180 for other readers.
 
-A bare cell is a number, true, false or else a text; a quoted cell is a text, or an array or object in JSON. A text that
-would be taken for JSON or a formula has an apostrophe before it. Such a file begins with `"_key"` or `"_time"`, in
-quotes that it does not need, while the other names have quotes only if they need them. A spreadsheet that saves the
-file drops this signature together with the quotes that carry the types.
+An unquoted cell is a number, true, false, or else a string; a quoted cell is a string, or a JSON array or object. A
+string that would be mistaken for JSON or a formula is prefixed with an apostrophe. The file's signature is a needlessly
+quoted `"_key"` or `"_time"` as the first name, while other names are quoted only when needed. Saving the file in a
+spreadsheet drops the signature along with the quotes that carry the types.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.files.formulas import defused, restored
-from themis.files.looks import look
-from themis.files.numbers import unmistakable
-from themis.files.opening import Input
-from themis.files.piece import FIELD, KEY, TIME, Reject
-from themis.files.records import TypedTable
-from themis.files.trouble import Unreadable
+from themis.files.cells import classify_cell
+from themis.files.errors import FileError
+from themis.files.formulas import escape_formula, unescape_formula
+from themis.files.numbers import format_unambiguously
+from themis.files.reader import FIELD, KEY, TIME, RejectedRow
+from themis.files.records import TypedTableReader
+from themis.files.source import InputFile
 
-__all__ = ["Dialect", "typed_csv"]
+__all__ = ["Dialect", "open_typed_csv"]
 
 _SIGNATURE: Final = re.compile(rf'(?:\xef\xbb\xbf)?"(?:{KEY}|{TIME})"([\x00-\x7f]|$)'.encode())
 _HEAD_BYTES: Final = 16
@@ -45,22 +45,22 @@ class Dialect:
         self._cell = re.compile(f'("[^"]*+(?:""[^"]*+)*+"|[^{mark}"]*+)(?:{mark}|(\\Z))')
 
     def keeps_types(self, names: Sequence[str]) -> bool:
-        """Whether a table with these columns has the signature; a number that needs quotes would be a text."""
+        """Whether a table with these columns can be typed. It cannot if the separator may occur in a number."""
         in_numbers = self._separator.isalnum() or self._separator in f"+-{self._decimal}"
         first = names[0] if names else None
         is_marked = first == KEY or (first == TIME and any(name.startswith(FIELD) for name in names))
         return is_marked and self._separator.isascii() and not in_numbers
 
     def header(self, names: Sequence[str]) -> str:
-        """The first line."""
-        cells = [self._quoted_if_needed(defused(name)) for name in names]
+        """Format the header line."""
+        cells = [self._quoted_if_needed(escape_formula(name)) for name in names]
         if self.keeps_types(names):
             cells[0] = _quoted(names[0])
         return self._line(cells)
 
     def row(self, values: Iterable[Any], *, typed: bool) -> str:
         """A line of values; None is an empty cell."""
-        return self._line([self._written(value, typed) for value in values])
+        return self._line([self._format_cell(value, typed) for value in values])
 
     def split(self, line: str) -> list[str] | None:
         """The cells of a line, with their quotes; None if a quote is out of place."""
@@ -78,24 +78,24 @@ class Dialect:
     def _line(self, cells: list[str]) -> str:
         return (self._separator.join(cells) or '""') + "\r\n"
 
-    def _written(self, value: Any, typed: bool) -> str:
+    def _format_cell(self, value: Any, typed: bool) -> str:
         if value is None:
             return ""
         if isinstance(value, float):
-            return self._quoted_if_needed(unmistakable(value).replace(".", self._decimal))
+            return self._quoted_if_needed(format_unambiguously(value).replace(".", self._decimal))
         if not isinstance(value, str):
             return self._quoted_if_needed(_encode(value).decode())
         if typed and _is_json(value.lstrip("'")):
             return self._quoted_if_needed(f"'{value}")
-        text = defused(value)
+        text = escape_formula(value)
         return _quoted(text) if not text or (typed and _literal(text) is not None) else self._quoted_if_needed(text)
 
     def _quoted_if_needed(self, text: str) -> str:
         return _quoted(text) if self._special.search(text) else text
 
 
-def typed_csv(source: Input, separator: str | None) -> TypedTable | None:
-    """The table of a file with the signature; None if it has none, or another separator than the one given."""
+def open_typed_csv(source: InputFile, separator: str | None) -> TypedTableReader | None:
+    """Open a typed CSV file. Returns None if it lacks the signature or uses a different separator."""
     with source.open() as stream:
         signature = _SIGNATURE.match(stream.read(_HEAD_BYTES))
     if signature is None:
@@ -106,29 +106,31 @@ def typed_csv(source: Input, separator: str | None) -> TypedTable | None:
     dialect = Dialect(found)
     try:
         header = next(_lines(source))
-        names = [restored(_unquoted(cell)) for cell in dialect.split(header) or ()]
+        names = [unescape_formula(_unquoted(cell)) for cell in dialect.split(header) or ()]
         if not dialect.keeps_types(names) or dialect.header(names) != f"{header}\r\n" or len(set(names)) < len(names):
             return None
-        return TypedTable("CSV", lambda: _records(source, dialect, names))
+        return TypedTableReader("CSV", lambda: _records(source, dialect, names))
     except UnicodeDecodeError:  # an editor has saved it in another encoding
         return None
 
 
-def _records(source: Input, dialect: Dialect, names: list[str]) -> Iterator[tuple[int, dict[str, Any]] | Reject]:
+def _records(
+    source: InputFile, dialect: Dialect, names: list[str]
+) -> Iterator[tuple[int, dict[str, Any]] | RejectedRow]:
     lines = _lines(source)
     next(lines)
     for number, line in enumerate(lines, start=2):
         cells = dialect.split(line)
         if cells is None:
-            yield Reject(number, 'a quote is out of place; quotes inside a text are doubled ("")', line)
+            yield RejectedRow(number, 'misplaced quote; double quotes inside a cell ("")', line)
         elif len(cells) == len(names) and any(cells):
             yield number, {name: _value(cell) for name, cell in zip(names, cells, strict=True) if cell}
         elif any(cells):
-            yield Reject(number, f"it has {len(cells)} cells, and there are {len(names)} columns", line)
+            yield RejectedRow(number, f"the row has {len(cells)} cells, but there are {len(names)} columns", line)
 
 
-def _lines(source: Input) -> Iterator[str]:
-    """The rows of a file without their line ends; a line break inside quotes ends none."""
+def _lines(source: InputFile) -> Iterator[str]:
+    """Yield the records without line endings; a quoted line break does not end a record."""
     parts: list[str] = []
     quotes = chars = 0
     with io.TextIOWrapper(source.open(), encoding="utf-8-sig", newline="") as text:
@@ -141,7 +143,7 @@ def _lines(source: Input) -> Iterator[str]:
             elif chars > _RECORD_CHARS_MAX:
                 break
     if parts:
-        raise Unreadable(f"{source.name}: a quote opens a text that does not end, near {parts[0][:40]!r}")
+        raise FileError(f"{source.name}: unterminated quoted cell near {parts[0][:40]!r}")
 
 
 def _value(cell: str) -> Any:
@@ -150,11 +152,11 @@ def _value(cell: str) -> Any:
     text = _unquoted(cell)
     if _is_json(text.lstrip("'")):
         return text[1:] if text.startswith("'") else msgspec.json.decode(text)
-    return restored(text)
+    return unescape_formula(text)
 
 
 def _literal(cell: str) -> bool | int | float | None:
-    """The number or boolean that a bare cell is."""
+    """Parse an unquoted cell as a number or boolean, if it is one."""
     if _INTEGER.fullmatch(cell):
         return int(cell)
     if _FRACTION.fullmatch(cell) and math.isfinite(number := float(cell.replace(",", "."))):
@@ -163,7 +165,7 @@ def _literal(cell: str) -> bool | int | float | None:
 
 
 def _is_json(text: str) -> bool:
-    return text.startswith(("[", "{")) and look(text).kind == "json"
+    return text.startswith(("[", "{")) and classify_cell(text).kind == "json"
 
 
 def _quoted(text: str) -> str:

@@ -1,7 +1,7 @@
-"""Workbooks (.xlsx) as rows of cells, written as a careful typist would: what a cell shows, where that says more.
+"""Reads .xlsx workbooks as rows of string cells, using the displayed form where it carries more information.
 
-A workbook that `themis export` wrote, and no other program has saved since, is taken by the types of its cells. A
-workbook is read once and kept packed in memory: a sheet has a million rows at most.
+A workbook written by `themis export`, and not saved by another program since, is read by its cell types instead. The
+sheet is read once and held compressed in memory; it has at most about a million rows.
 """
 
 from __future__ import annotations
@@ -18,50 +18,50 @@ from xml.etree.ElementTree import ParseError
 
 import msgspec
 
-from themis.files.formulas import defused
-from themis.files.numbers import unmistakable
-from themis.files.opening import Input
-from themis.files.piece import Rows, chunks
-from themis.files.records import TypedTable
+from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.formulas import escape_formula
+from themis.files.import_options import ImportOptions
+from themis.files.numbers import format_unambiguously
+from themis.files.reader import RowReader, batched
+from themis.files.records import TypedTableReader
+from themis.files.source import InputFile
 from themis.files.spreadsheetml import Cell, Package, Worksheet
-from themis.files.table import Table
-from themis.files.trouble import Ask, Choice, Question, Unclear, Unreadable
-from themis.files.wishes import Wishes
+from themis.files.table import TableReader
 
-__all__ = ["CREATOR", "JSON_FORMAT", "workbook"]
+__all__ = ["CREATOR", "JSON_FORMAT", "open_workbook"]
 
 CREATOR: Final = "themis export"
 """The author of exported workbooks."""
 JSON_FORMAT: Final = "General;-General;General;@"
-"""The number format, which shows a text as it is, of exported cells that hold a value as JSON."""
+"""The number format that marks JSON-encoded cells in an export. It displays text unchanged."""
 
 _SAMPLE_ROWS: Final = 50
 _LEADING_ZEROS: Final = re.compile(r"0{2,}")
 
 
-def workbook(source: Input, wishes: Wishes, ask: Ask) -> Rows:
-    """The table of a workbook; raises Unclear if several sheets may be meant, and Unreadable."""
+def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
+    """Open a workbook's table. Raises AmbiguousInputError if several sheets qualify, and FileError."""
     merged: list[tuple[int, int, int]] = []
     try:
         with source.open() as stream:
             package = Package(stream, source.name)
-            sheet = _chosen(package, source.name, wishes.sheet, ask)
-            about, rows = f"workbook, sheet {sheet.title}", package.rows(sheet, merged)
+            sheet = _select_sheet(package, source.name, options.sheet, resolve)
+            description, rows = f"workbook, sheet {sheet.title}", package.rows(sheet, merged)
             is_exported = package.properties.get("creator") == CREATOR and not package.properties.get("lastModifiedBy")
-            if is_exported and not wishes.overrides_types:
-                records = _Packed(_records(rows))
-                return TypedTable(about, lambda: ((number, document) for number, document in records))
-            texts = _Packed([_text(cell) for cell in row] for row in rows)
+            if is_exported and not options.overrides_types:
+                records = _CompressedRows(_records(rows))
+                return TypedTableReader(description, lambda: ((number, document) for number, document in records))
+            texts = _CompressedRows([_format_cell(cell) for cell in row] for row in rows)
     except (ParseError, LookupError, ValueError, OverflowError) as error:
-        raise Unreadable(f"{source.name} is a damaged workbook: {error}") from None
-    return Table(_Sheet(about, texts, merged), source.name, wishes, ask)
+        raise FileError(f"{source.name} is a corrupt workbook: {error}") from None
+    return TableReader(_Sheet(description, texts, merged), source.name, options, resolve)
 
 
-class _Packed:
+class _CompressedRows:
     """Rows, compressed in memory."""
 
     def __init__(self, rows: Iterable[Any]) -> None:
-        self._chunks = [zlib.compress(msgspec.json.encode(chunk), 1) for chunk in chunks(rows)]
+        self._chunks = [zlib.compress(msgspec.json.encode(chunk), 1) for chunk in batched(rows)]
 
     def __iter__(self) -> Iterator[Any]:
         for chunk in self._chunks:
@@ -69,53 +69,54 @@ class _Packed:
 
 
 class _Sheet:
-    """See `Sheet`. The value of a merged range stands in each of its rows."""
+    """A `Sheet` backed by a worksheet. The value of a merged range is repeated in each of its rows."""
 
     is_grid = True
 
-    def __init__(self, about: str, texts: _Packed, merged: list[tuple[int, int, int]]) -> None:
-        self.about, self._texts = about, texts
+    def __init__(self, description: str, texts: _CompressedRows, merged: list[tuple[int, int, int]]) -> None:
+        self.description, self._texts = description, texts
         self._merged: dict[int, list[tuple[int, int]]] = {}
-        for place, first, last in merged:
-            self._merged.setdefault(first, []).append((place, last))
+        for index, first, last in merged:
+            self._merged.setdefault(first, []).append((index, last))
 
     def rows(self) -> Iterator[list[str]]:
         below: dict[int, tuple[int, str]] = {}
         for number, cells in enumerate(self._texts, start=1):
-            below = {place: found for place, found in below.items() if number <= found[0]}
-            for place, (_, text) in below.items():
-                cells.extend([""] * (place + 1 - len(cells)))
-                cells[place] = text
-            for place, last in self._merged.get(number, ()):
-                if place < len(cells):
-                    below[place] = (last, cells[place])
+            below = {index: found for index, found in below.items() if number <= found[0]}
+            for index, (_, text) in below.items():
+                cells.extend([""] * (index + 1 - len(cells)))
+                cells[index] = text
+            for index, last in self._merged.get(number, ()):
+                if index < len(cells):
+                    below[index] = (last, cells[index])
             yield cells
 
 
-def _chosen(package: Package, name: str, wished: str | None, ask: Ask) -> Worksheet:
-    """The sheet that has the table."""
+def _select_sheet(package: Package, name: str, requested: str | None, resolve: AmbiguityResolver) -> Worksheet:
+    """Select the sheet to import."""
     sheets = {sheet.title: sheet for sheet in package.sheets}
-    if wished is not None:
-        if wished not in sheets:
-            raise Unreadable(f"{name} has no sheet {wished}. There are: {', '.join(sheets)}")
-        return sheets[wished]
+    if requested is not None:
+        if requested not in sheets:
+            raise FileError(f"{name} has no sheet {requested}. Available: {', '.join(sheets)}")
+        return sheets[requested]
     tables = [title for title, sheet in sheets.items() if sheet.is_visible]
     if len(tables) > 1:
         sizes = {title: _size(package, sheets[title]) for title in tables}
         tables = [title for title, (rows, width) in sizes.items() if rows > 1 and width > 1]
         tables = tables or [title for title, (rows, _) in sizes.items() if rows]
     if not tables:
-        raise Unreadable(f"{name} is empty")
+        raise FileError(f"{name} is empty")
     if len(tables) == 1:
         return sheets[tables[0]]
-    question = Question(
-        f"{name} has {len(tables)} sheets with tables.", [Choice("this one", "sheet", title) for title in tables]
+    ambiguity = Ambiguity(
+        f"{name} has {len(tables)} sheets with tables.",
+        [Choice("import this sheet", "sheet", title) for title in tables],
     )
-    return sheets[ask(Unclear(question)).value]
+    return sheets[resolve(AmbiguousInputError(ambiguity)).value]
 
 
 def _size(package: Package, sheet: Worksheet) -> tuple[int, int]:
-    """How many of the first rows have cells, and how many cells at most."""
+    """Return the number of non-empty rows in a sample of the sheet, and their maximum width."""
     rows = islice(filter(None, package.rows(sheet, strict=False)), _SAMPLE_ROWS)
     counts = [sum(cell.value not in (None, "") for cell in row) for row in rows]
     return sum(map(bool, counts)), max(counts, default=0)
@@ -126,42 +127,42 @@ def _records(rows: Iterator[list[Cell]]) -> Iterator[tuple[int, dict[str, Any]]]
     names = [str(cell.value) for cell in next(rows, list[Cell]())]
     for number, row in enumerate(rows, start=2):
         document = {
-            names[place]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value
-            for place, cell in enumerate(row)
+            names[index]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value
+            for index, cell in enumerate(row)
             if cell.value is not None
         }
         yield number, document
 
 
-def _text(cell: Cell) -> str:
+def _format_cell(cell: Cell) -> str:
     value = cell.value
     if value is None:
         return ""
     if isinstance(value, str):
         text = value if value.isascii() else normalize("NFC", value)
-        # Here an apostrophe is one: no other stands for it.
-        return defused(text) if text.startswith("'") else text
+        # A leading apostrophe is literal in a workbook; escape it so that it survives unescaping.
+        return escape_formula(text) if text.startswith("'") else text
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, int | float):
-        return _number(value, cell.format)
+        return _format_number(value, cell.format)
     if isinstance(value, datetime):
-        return _moment(value, has_time="h" in cell.format.lower())
+        return _format_datetime(value, has_time="h" in cell.format.lower())
     return value.isoformat() if isinstance(value, date) else str(value)
 
 
-def _number(value: float, form: str) -> str:
+def _format_number(value: float, form: str) -> str:
     if not math.isfinite(value):
         return "#NUM!"
     if isinstance(value, int) or (value.is_integer() and abs(value) < 1 << 63):
         text = str(int(value))
-        # A postcode that is stored as a number is shown with its zeros.
+        # Keep the leading zeros that the format displays, as for a postal code stored as a number.
         return text.zfill(len(form)) if _LEADING_ZEROS.fullmatch(form) else text
-    return unmistakable(value)
+    return format_unambiguously(value)
 
 
-def _moment(value: datetime, *, has_time: bool) -> str:
-    # Days are stored as fractions, which miss a second by a little.
+def _format_datetime(value: datetime, *, has_time: bool) -> str:
+    # Times are stored as fractions of a day, with a small rounding error.
     value = (value + timedelta(microseconds=500)).replace(microsecond=0) if value.microsecond % 1000 else value
     if not has_time and not (value.hour or value.minute or value.second):
         return value.date().isoformat()

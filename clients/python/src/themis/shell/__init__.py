@@ -1,10 +1,11 @@
-"""`themis shell`: AQL at a prompt, from a file or a pipe.
+"""`themis shell`: runs AQL from a prompt, a file or a pipe.
 
-`command` is the verb and chooses who is served: `interactive` a person at a prompt, `batch` a machine. Both take
-`statements` out of what they are given, put a `question` to the server and write its rows: `layout` fits them to a
-screen, `records` writes them for machines. `dotted` has the commands that begin with a dot. `prompt` is the prompt of
-prompt_toolkit, with the suggestions of `completion`; `plain` is the one without it.
+`command` is the entry point and selects the mode: `interactive` or `batch`. Both split their input with `statements`,
+run each query through a `cursor`, and output its rows: `layout` and `documents` fit them to the terminal, `writers`
+produce JSON and CSV. `dot_commands` implements `.help` (with `manual`) and the other dot commands. `prompt` is the
+prompt_toolkit prompt, with `completion` and `history`; `plain` is the fallback without that library. `errors` and
+`summary` format messages, and `session` holds the state between queries.
 
-Invariant: what users have stored reaches a terminal only through `text.visible`. The shell knows the client's public
-methods and nothing of how they work.
+Invariant: stored data reaches a terminal only through `text.escape_controls`. The shell uses only the client's public
+methods.
 """

@@ -1,4 +1,4 @@
-"""Queries from a file, a pipe or the command line: rows to standard output, everything else to standard error."""
+"""Non-interactive mode: rows go to standard output, all other messages to standard error."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from itertools import islice
 from typing import Any, Final, TextIO
 
 from themis import ThemisError
-from themis.shell.complaint import complaint
-from themis.shell.dotted import Misused, Quit, carry_out
-from themis.shell.layout import ENDLESS, Screen, as_table
-from themis.shell.question import Question, Stopped
-from themis.shell.records import WRITERS
+from themis.shell.cursor import QueryCursor, QueryInterrupted
+from themis.shell.dot_commands import Quit, UsageError, execute_command
+from themis.shell.errors import format_error
+from themis.shell.layout import UNLIMITED_LINES, Screen, as_table
 from themis.shell.session import Session
 from themis.shell.statements import split
-from themis.shell.summary import summary, warned
-from themis.shell.text import visible
+from themis.shell.summary import format_summary, format_warnings
+from themis.shell.text import escape_controls
+from themis.shell.writers import WRITERS
 
 __all__ = ["run"]
 
@@ -27,52 +27,52 @@ _ROWS_IN_A_TABLE: Final = 1000
 
 
 def run(session: Session, text: str) -> int:
-    """Carry out what a text says, up to the first failure; returns the exit status."""
+    """Run the statements up to the first failure. Returns the exit status."""
     try:
         for statement in split(text):
-            _carry_out(session, statement)
+            _execute(session, statement)
     except Quit:
         pass
-    except (Stopped, KeyboardInterrupt) as error:
-        _say(str(error) or "Interrupted.")
+    except (QueryInterrupted, KeyboardInterrupt) as error:
+        _print_stderr(str(error) or "Interrupted.")
         return _INTERRUPTED
-    except Misused as error:
-        _say(str(error))
+    except UsageError as error:
+        _print_stderr(str(error))
         return _FAILED
     except ThemisError as error:
-        _say(complaint(error))
+        _print_stderr(format_error(error))
         return _FAILED
     return 0
 
 
-def _carry_out(session: Session, statement: str) -> None:
+def _execute(session: Session, statement: str) -> None:
     if not statement.startswith("."):
         session.latest = statement
-        with Question(session.client, statement, session.params_of(statement)) as question:
-            _write(session.format, question, sys.stdout)
-            in_person = session.format == "table" and sys.stdout.isatty()
-            for line in [summary(question)] if in_person else warned(question):
-                _say(line)
+        with QueryCursor(session.client, statement, session.params_of(statement)) as cursor:
+            _write(session.format, cursor, sys.stdout)
+            is_terminal = session.format == "table" and sys.stdout.isatty()
+            for line in [format_summary(cursor)] if is_terminal else format_warnings(cursor):
+                _print_stderr(line)
         return
-    answer = carry_out(session, statement)
-    if isinstance(answer, list):
-        _write(session.format, answer, sys.stdout)
-    elif answer:
-        print(visible(answer, keep="\n"))
+    output = execute_command(session, statement)
+    if isinstance(output, list):
+        _write(session.format, output, sys.stdout)
+    elif output:
+        print(escape_controls(output, keep="\n"))
 
 
-def _write(form: str, rows: Iterable[Any], out: TextIO) -> None:
-    if form != "table":
-        WRITERS[form](rows, out)
+def _write(output_format: str, rows: Iterable[Any], out: TextIO) -> None:
+    if output_format != "table":
+        WRITERS[output_format](rows, out)
         return
-    screen = Screen(shutil.get_terminal_size().columns, ENDLESS)
-    left, shown = iter(rows), 0
-    while found := list(islice(left, _ROWS_IN_A_TABLE)):
-        lines = as_table(found, screen, shown + 1).lines
+    screen = Screen(shutil.get_terminal_size().columns, UNLIMITED_LINES)
+    remaining, shown = iter(rows), 0
+    while page := list(islice(remaining, _ROWS_IN_A_TABLE)):
+        lines = as_table(page, screen, shown + 1).lines
         out.write("\n".join([*([""] if shown else []), *lines, ""]))
-        shown += len(found)
+        shown += len(page)
 
 
-def _say(text: str) -> None:
+def _print_stderr(text: str) -> None:
     sys.stdout.flush()
     print(text, file=sys.stderr)

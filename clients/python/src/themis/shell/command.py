@@ -1,4 +1,4 @@
-"""The verb `themis shell`: its flags, and who is served."""
+"""The `themis shell` command: its flags, and the choice between interactive and batch mode."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ from typing import Any, Final
 from themis import QueryWarning, ThemisClient, ThemisError
 from themis.flags import add_connection_flags, connected
 from themis.shell import batch, interactive
-from themis.shell.complaint import complaint
+from themis.shell.errors import format_error
 from themis.shell.history import HistoryFile
 from themis.shell.plain import PlainPrompt
-from themis.shell.session import Session, parameter
-from themis.shell.text import visible
+from themis.shell.session import Session, parse_parameter
+from themis.shell.text import escape_controls
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
 DESCRIPTION: Final = """\
-Ask in AQL. At a terminal it is a prompt, where .help says more. Queries also come from standard input, separated by ;
-(`themis shell < file`), or from --command; the first that fails ends the program with status 1."""
+Run AQL queries. On a terminal this opens a prompt; type .help there. Queries can also come from --command or from
+standard input (`themis shell < file`), separated by ; in which case the first failure exits with status 1."""
 
 _FORMATS: Final = ("table", "json", "jsonl", "csv")
 _GREETING_S: Final = 5
@@ -30,10 +30,10 @@ _NAMES_SHOWN: Final = 12
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
-    """Add the flags of the verb."""
-    parser.add_argument("-c", "--command", metavar="QUERY", help="run this, and exit")
+    """Add the command's flags to the parser."""
+    parser.add_argument("-c", "--command", metavar="QUERY", help="run this query and exit")
     parser.add_argument(
-        "--format", choices=_FORMATS, help="how rows are written (default: a table for people, JSON lines for programs)"
+        "--format", choices=_FORMATS, help="output format (default: table on a terminal, otherwise jsonl)"
     )
     parser.add_argument(
         "--param",
@@ -41,74 +41,76 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         type=_parameter,
         action="append",
         default=[],
-        help="the value of @NAME in queries, such as 'to=\"LAX\"'; may be repeated",
+        help="value of the bind parameter @NAME, such as 'to=\"LAX\"'; may be repeated",
     )
     add_connection_flags(parser)
 
 
 def _parameter(text: str) -> tuple[str, Any]:
     try:
-        return parameter(_decoded(text))
+        return parse_parameter(_decode_argument(text))
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
 
 
 def run(options: argparse.Namespace) -> int:
-    """Serve whoever asks; returns the exit status."""
-    warnings.simplefilter("ignore", QueryWarning)  # they are shown behind the rows
+    """Run the shell. Returns the exit status."""
+    warnings.simplefilter("ignore", QueryWarning)  # printed after the rows instead
     out: object = sys.stdout
-    if isinstance(out, TextIOWrapper):  # a terminal may know few characters
+    if isinstance(out, TextIOWrapper):  # the terminal's encoding may lack characters
         out.reconfigure(errors="backslashreplace")
-    in_person = options.command is None and sys.stdin.isatty() and sys.stdout.isatty()
-    form = options.format or ("table" if sys.stdout.isatty() else "jsonl")
+    is_interactive = options.command is None and sys.stdin.isatty() and sys.stdout.isatty()
+    output_format = options.format or ("table" if sys.stdout.isatty() else "jsonl")
     try:
         with connected(options) as client:
-            session = Session(client, form, dict(options.param))
-            if not in_person:
-                return batch.run(session, _text(options.command))
+            session = Session(client, output_format, dict(options.param))
+            if not is_interactive:
+                return batch.run(session, _read_input(options.command))
             print(_greeting(client))
-            interactive.converse(session, _prompt(session))
+            interactive.run_repl(session, _prompt(session))
     except ThemisError as error:
-        print(complaint(error), file=sys.stderr)
+        print(format_error(error), file=sys.stderr)
         return 1
     except UnicodeDecodeError as error:
-        print(f"The input is no UTF-8: {error}", file=sys.stderr)
+        print(f"The input is not valid UTF-8: {error}", file=sys.stderr)
         return 1
     return 0
 
 
-def _text(command: str | None) -> str:
-    return sys.stdin.buffer.read().decode("utf-8-sig") if command is None else _decoded(command)
+def _read_input(command: str | None) -> str:
+    return sys.stdin.buffer.read().decode("utf-8-sig") if command is None else _decode_argument(command)
 
 
-def _decoded(argument: str) -> str:
-    """An argument as UTF-8, whatever the system's settings say it is."""
+def _decode_argument(argument: str) -> str:
+    """Decode an argument as UTF-8, regardless of the locale."""
     return os.fsencode(argument).decode()
 
 
 def _greeting(client: ThemisClient) -> str:
-    """Who answers, and what there is to ask for; raises ThemisError if nobody does."""
-    asking = client.with_options(timeout=_GREETING_S)
-    lines = [f"ThemisDB {asking.version().server} at {client.endpoints[0]}. .help says what can be typed here."]
-    namespaces = [namespace.name for namespace in asking.list_namespaces()]
-    names = [c.name for c in asking.list_collections()] if client.namespace in namespaces else []
+    """Return the banner: server version and collections. Raises ThemisError if no node responds."""
+    quick_client = client.with_options(timeout=_GREETING_S)
+    lines = [f"ThemisDB {quick_client.version().server} at {client.endpoints[0]}. Type .help for help."]
+    namespaces = [namespace.name for namespace in quick_client.list_namespaces()]
+    names = [c.name for c in quick_client.list_collections()] if client.namespace in namespaces else []
     if names:
-        lines.append(f"Collections of {client.namespace}: {_some(names)}")
+        lines.append(f"Collections of {client.namespace}: {_abbreviate(names)}")
     elif others := [name for name in namespaces if name != client.namespace]:
-        lines.append(f"The namespace {client.namespace} is empty; others: {_some(others)} (.namespace {others[0]})")
-    return visible("\n".join(lines), keep="\n")
+        lines.append(
+            f"The namespace {client.namespace} is empty; others: {_abbreviate(others)} (.namespace {others[0]})"
+        )
+    return escape_controls("\n".join(lines), keep="\n")
 
 
-def _some(names: list[str]) -> str:
+def _abbreviate(names: list[str]) -> str:
     return ", ".join([*names[:_NAMES_SHOWN], *(["..."] if len(names) > _NAMES_SHOWN else [])])
 
 
 def _prompt(session: Session) -> interactive.Prompt:
     history = HistoryFile()
     try:
-        # Imported only for those who type: it takes a quarter of a second.
+        # Imported lazily: it takes a quarter of a second, and batch mode does not need it.
         from themis.shell.prompt import RichPrompt
     except ImportError:
-        print("For suggestions, colours and a better history: pip install 'themis-python[shell]'")
+        print("For completion, highlighting and better history: pip install 'themis-python[shell]'")
         return PlainPrompt(session, history)
     return RichPrompt(session, history)

@@ -1,4 +1,4 @@
-"""What may come next: keywords, functions, collections, variables, and attributes that some documents have."""
+"""Tab completion of keywords, functions, collections, variables and attributes sampled from documents."""
 
 from __future__ import annotations
 
@@ -11,27 +11,27 @@ from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
 from themis import ThemisClient, ThemisError
 from themis.hooks import logger
-from themis.shell.dotted import COMMANDS
+from themis.shell.dot_commands import COMMANDS
 from themis.shell.manual import signature
-from themis.shell.records import is_object
 from themis.shell.session import Session
-from themis.shell.statements import Token, tokens
+from themis.shell.statements import Token, tokenize
+from themis.shell.writers import is_object
 
-__all__ = ["Suggestion", "Words"]
+__all__ = ["CompletionSource", "Suggestion"]
 
 _T = TypeVar("_T")
-_Word: TypeAlias = tuple[str, str]
-"""A word, and a few others on it."""
+_Candidate: TypeAlias = tuple[str, str]
+"""A completion candidate and its description."""
 
-_ASK_S: Final = 2
-_FRESH_S: Final = 15.0
-"""How long what the server has said is taken as it was."""
+_FETCH_TIMEOUT_S: Final = 2
+_CACHE_TTL_S: Final = 15.0
+"""How long metadata from the server is cached."""
 _SAMPLE: Final = "FOR d IN @@collection LIMIT 20 RETURN d"
 _PREFIX_MIN: Final = 2
 _PLAIN_NAME: Final = re.compile(r"[A-Za-z_]\w*", re.ASCII)
-# A collection stands behind these.
+# Keywords that are followed by a collection name.
 _BEFORE_COLLECTIONS: Final = frozenset(("IN", "INTO"))
-_MAKE_VARIABLES: Final = frozenset(("FOR", "LET", "COLLECT", "INTO"))
+_DECLARING_KEYWORDS: Final = frozenset(("FOR", "LET", "COLLECT", "INTO"))
 _TYPES: Final = {
     "dict": "object",
     "list": "array",
@@ -43,63 +43,63 @@ _TYPES: Final = {
 
 
 class Suggestion(NamedTuple):
-    """What may stand in place of the last characters.
+    """A completion for the text before the cursor.
 
     Attributes:
-        text: What it is.
-        replaces: How many characters before the cursor it replaces.
-        about: A few words on it.
+        text: The text to insert.
+        replaces: The number of characters before the cursor that it replaces.
+        description: A short description.
     """
 
     text: str
     replaces: int
-    about: str = ""
+    description: str = ""
 
 
-class Words:
-    """Knows what the server knows, as far as it answers at once. Called from any thread.
+class CompletionSource:
+    """Suggests completions from cached server metadata, fetched with a short timeout. Called from any thread.
 
     Attributes:
-        keywords: The reserved words, in upper case, once they were learned.
+        keywords: The reserved words in upper case; empty until `load_keywords` has run.
     """
 
     def __init__(self, session: Session) -> None:
         self._session = session
         self.keywords: frozenset[str] = frozenset()
-        self._known: dict[tuple[str, ...], tuple[float, Any]] = {}
+        self._cache: dict[tuple[str, ...], tuple[float, Any]] = {}
 
-    def learn(self) -> None:
-        """Ask for the words of the language."""
+    def load_keywords(self) -> None:
+        """Fetch the language's keywords from the server."""
         self.keywords = frozenset(word for word, _ in self._keywords())
 
     def suggest(self, before: str) -> Iterator[Suggestion]:
-        """What may come behind a text."""
-        found = list(tokens(before))
+        """Yield the completions for the text before the cursor."""
+        found = list(tokenize(before))
         if not found or found[-1].is_open or found[-1].kind == "comment":
             return
         prefix = found.pop().text if found[-1].kind == "word" else ""
-        said = [token.text for token in found if token.kind not in ("space", "comment")]
-        if said == ["."]:
-            yield from _matching(f".{prefix}", [(name, command.about) for name, command in COMMANDS.items()])
-        elif said == [".", "help"]:
+        terms = [token.text for token in found if token.kind not in ("space", "comment")]
+        if terms == ["."]:
+            yield from _matching(f".{prefix}", [(name, command.description) for name, command in COMMANDS.items()])
+        elif terms == [".", "help"]:
             yield from _matching(prefix, [*self._keywords(), *self._functions()])
-        elif said == [".", "namespace"]:
+        elif terms == [".", "namespace"]:
             yield from _matching(prefix, self._namespaces())
         elif path := _path(found):
-            yield from _matching(prefix, self._attributes(said, path))
-        elif said and said[-1].upper() in _BEFORE_COLLECTIONS:
-            yield from _matching(prefix, [*self._collections(), *_variables(said)])
+            yield from _matching(prefix, self._attributes(terms, path))
+        elif terms and terms[-1].upper() in _BEFORE_COLLECTIONS:
+            yield from _matching(prefix, [*self._collections(), *_variables(terms)])
         elif len(prefix) >= _PREFIX_MIN:
-            calls = [(f"{name}(", about) for name, about in self._functions()]
-            yield from _matching(prefix, [*_variables(said), *self._keywords(), *calls])
+            calls = [(f"{name}(", description) for name, description in self._functions()]
+            yield from _matching(prefix, [*_variables(terms), *self._keywords(), *calls])
 
-    # What the server says
+    # Server metadata
 
-    def _keywords(self) -> list[_Word]:
-        return self._ask(("keywords",), lambda _: [(word, "") for word in self._session.language().keywords])
+    def _keywords(self) -> list[_Candidate]:
+        return self._cached(("keywords",), lambda _: [(word, "") for word in self._session.language().keywords])
 
-    def _functions(self) -> list[_Word]:
-        return self._ask(
+    def _functions(self) -> list[_Candidate]:
+        return self._cached(
             ("functions",),
             lambda _: [
                 (name, f"{signature(function)}  {function.summary}")
@@ -108,22 +108,22 @@ class Words:
             ],
         )
 
-    def _namespaces(self) -> list[_Word]:
-        return self._ask(("namespaces",), lambda client: [(each.name, "") for each in client.list_namespaces()])
+    def _namespaces(self) -> list[_Candidate]:
+        return self._cached(("namespaces",), lambda client: [(item.name, "") for item in client.list_namespaces()])
 
-    def _collections(self) -> list[_Word]:
+    def _collections(self) -> list[_Candidate]:
         namespace = self._session.client.namespace
-        return self._ask(
+        return self._cached(
             ("collections", namespace),
-            lambda client: [(_name(each.name), each.model) for each in client.list_collections()],
+            lambda client: [(_name(item.name), item.model) for item in client.list_collections()],
         )
 
-    def _attributes(self, said: Sequence[str], path: Sequence[str]) -> list[_Word]:
-        """The attributes of what a path leads to, in some documents of the collection of its variable."""
-        collection = _collection_of(path[0], said)
+    def _attributes(self, terms: Sequence[str], path: Sequence[str]) -> list[_Candidate]:
+        """Return the attributes under a path, sampled from the collection that its variable iterates over."""
+        collection = _collection_of(path[0], terms)
         if not collection:
             return []
-        sample = self._ask(
+        sample = self._cached(
             ("sample", self._session.client.namespace, collection),
             lambda client: list(client.query(_SAMPLE, {"@collection": collection})),
         )
@@ -138,26 +138,26 @@ class Words:
                     found[_name(name)] = kind or found.get(_name(name), "")
         return list(found.items())
 
-    def _ask(self, what: tuple[str, ...], ask: Callable[[ThemisClient], list[_T]]) -> list[_T]:
-        """Ask the server, or remember what it said a moment ago."""
-        asked_at, known = self._known.get(what, (-math.inf, []))
-        answer: list[_T] = known
-        if time.monotonic() - asked_at > _FRESH_S:
+    def _cached(self, key: tuple[str, ...], fetch: Callable[[ThemisClient], list[_T]]) -> list[_T]:
+        """Fetch from the server, or return the cached result while it is fresh."""
+        fetched_at, cached = self._cache.get(key, (-math.inf, []))
+        result: list[_T] = cached
+        if time.monotonic() - fetched_at > _CACHE_TTL_S:
             try:
-                answer = ask(self._session.client.with_options(timeout=_ASK_S))
+                result = fetch(self._session.client.with_options(timeout=_FETCH_TIMEOUT_S))
             except ThemisError as error:
-                # Suggestions are a comfort: whoever runs the query hears what is wrong.
+                # Completion is best effort; running the query reports the error.
                 logger.debug("no suggestions: %s", error)
-                answer = []
-            self._known[what] = time.monotonic(), answer
-        return answer
+                result = []
+            self._cache[key] = time.monotonic(), result
+        return result
 
 
-def _matching(prefix: str, words: Iterable[_Word]) -> Iterator[Suggestion]:
+def _matching(prefix: str, words: Iterable[_Candidate]) -> Iterator[Suggestion]:
     wanted = prefix.lower()
-    for word, about in words:
+    for word, description in words:
         if word.lower().startswith(wanted):
-            yield Suggestion(word, len(prefix), about)
+            yield Suggestion(word, len(prefix), description)
 
 
 def _name(name: str) -> str:
@@ -165,26 +165,28 @@ def _name(name: str) -> str:
 
 
 def _path(found: Sequence[Token]) -> list[str]:
-    """The names before the last dot: `a.b.` is a, b; nothing if there is no dot."""
+    """Return the names before the last dot: `a.b.` gives a, b. Empty if there is no dot."""
     path: list[str] = []
-    place = len(found) - 1
-    while place > 0 and found[place].text == "." and found[place - 1].kind == "word":
-        path.insert(0, found[place - 1].text)
-        place -= 2
+    index = len(found) - 1
+    while index > 0 and found[index].text == "." and found[index - 1].kind == "word":
+        path.insert(0, found[index - 1].text)
+        index -= 2
     return path
 
 
-def _variables(said: Sequence[str]) -> list[_Word]:
-    made = [
-        name for before, name in pairwise(said) if before.upper() in _MAKE_VARIABLES and _PLAIN_NAME.fullmatch(name)
+def _variables(terms: Sequence[str]) -> list[_Candidate]:
+    declared = [
+        name
+        for before, name in pairwise(terms)
+        if before.upper() in _DECLARING_KEYWORDS and _PLAIN_NAME.fullmatch(name)
     ]
-    return [(name, "variable") for name in dict.fromkeys(made)]
+    return [(name, "variable") for name in dict.fromkeys(declared)]
 
 
-def _collection_of(variable: str, said: Sequence[str]) -> str:
-    """The collection that a variable goes through: `FOR variable IN collection`."""
-    for place in range(len(said) - 4, -1, -1):
-        first, name, between, collection = said[place : place + 4]
+def _collection_of(variable: str, terms: Sequence[str]) -> str:
+    """Return the collection that a variable iterates over: `FOR variable IN collection`."""
+    for index in range(len(terms) - 4, -1, -1):
+        first, name, between, collection = terms[index : index + 4]
         if (first.upper(), name, between.upper()) == ("FOR", variable, "IN"):
             return collection.strip("`´")
     return ""

@@ -1,6 +1,7 @@
-"""What was typed, kept for the next time: a file of the user's own, a JSON text a line.
+"""Persistent command history: a private file with one JSON string per line.
 
-What may hold a password is not kept: values of parameters, lines that speak of one, and lines that begin with a blank.
+Entries that may contain secrets are not saved: parameter values, lines that mention a password or token, and lines that
+start with a space.
 """
 
 from __future__ import annotations
@@ -23,19 +24,19 @@ _SECRETS: Final = re.compile(
 
 
 class HistoryFile:
-    """The file; it begins to exist with its first entry. One that cannot be used keeps nobody from typing.
+    """The history file, created with its first entry. I/O errors disable the history but never the shell.
 
     Args:
-        path: Where it is; by default in the folder that the system has for what programs remember.
+        path: The location; by default in the XDG state directory.
     """
 
     def __init__(self, path: Path | None = None) -> None:
         self._path = path if path is not None else _folder() / "shell_history"
-        self._trouble = ""
+        self._warning = ""
         self._is_usable = True
 
     def read(self) -> list[str]:
-        """All entries, the oldest first."""
+        """Return all entries, oldest first."""
         try:
             lines = self._path.read_bytes().splitlines()
             if len(lines) > 2 * _ENTRIES_MAX:
@@ -46,28 +47,28 @@ class HistoryFile:
         except FileNotFoundError:
             return []
         except OSError as error:
-            self._give_up(error)
+            self._disable(error)
             return []
         return [entry for line in lines[-_ENTRIES_MAX:] if (entry := _entry(line))]
 
     def add(self, text: str) -> None:
-        """Keep what was typed, unless it may hold a secret."""
+        """Append an entry, unless it may contain a secret."""
         if not self._is_usable or not text.strip() or len(text) > _ENTRY_CHARS_MAX or _SECRETS.match(text):
             return
         try:
             self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             _append(self._path, msgspec.json.encode(text) + b"\n")
         except OSError as error:
-            self._give_up(error)
+            self._disable(error)
 
-    def trouble(self) -> str:
-        """Why nothing is kept, told once; empty if all is well."""
-        trouble, self._trouble = self._trouble, ""
-        return trouble
+    def take_warning(self) -> str:
+        """Return, once, the warning that history is disabled; otherwise empty."""
+        warning, self._warning = self._warning, ""
+        return warning
 
-    def _give_up(self, error: OSError) -> None:
+    def _disable(self, error: OSError) -> None:
         self._is_usable = False
-        self._trouble = f"What is typed is not kept for the next time: {error}"
+        self._warning = f"History is not saved: {error}"
 
 
 def _append(path: Path, data: bytes) -> None:
@@ -79,7 +80,7 @@ def _append(path: Path, data: bytes) -> None:
 def _entry(line: bytes) -> str:
     try:
         return msgspec.json.decode(line, type=str)
-    except (msgspec.DecodeError, UnicodeDecodeError):  # half a line, of a shell that was killed
+    except (msgspec.DecodeError, UnicodeDecodeError):  # a partial line from a killed shell
         return ""
 
 

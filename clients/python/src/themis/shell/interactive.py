@@ -1,4 +1,4 @@
-"""A person at a prompt: rows a screenful at a time, errors that end nothing."""
+"""Interactive mode: the read-eval-print loop, with paged results. Errors do not end the session."""
 
 from __future__ import annotations
 
@@ -7,119 +7,119 @@ import sys
 from typing import Any, Final, Protocol
 
 from themis import ThemisError
-from themis.shell.complaint import complaint
-from themis.shell.dotted import Misused, Quit, carry_out
-from themis.shell.layout import ENDLESS, Layout, Screen, as_documents, as_table
-from themis.shell.question import Forgotten, Question, Stopped
-from themis.shell.records import WRITERS
+from themis.shell.cursor import CursorExpired, QueryCursor, QueryInterrupted
+from themis.shell.dot_commands import Quit, UsageError, execute_command
+from themis.shell.errors import format_error
+from themis.shell.layout import UNLIMITED_LINES, Layout, Screen, as_documents, as_table
 from themis.shell.session import Session
 from themis.shell.statements import split
-from themis.shell.summary import counted, seconds, summary
-from themis.shell.text import visible
+from themis.shell.summary import format_elapsed, format_row_count, format_summary
+from themis.shell.text import escape_controls
+from themis.shell.writers import WRITERS
 
-__all__ = ["Prompt", "converse"]
+__all__ = ["Prompt", "run_repl"]
 
 _LAYOUTS: Final[dict[str, Layout]] = {"table": as_table, "json": as_documents}
 _LINES_BESIDE_ROWS: Final = 4
-"""What was typed, how many rows there are, the next prompt."""
+"""Lines reserved for the input, the row count and the next prompt."""
 _LINES_MIN: Final = 5
-# What people type who know other shells.
-_WORDS: Final = {"exit": ".quit", "quit": ".quit", "help": ".help"}
+# Commands familiar from other shells.
+_ALIASES: Final = {"exit": ".quit", "quit": ".quit", "help": ".help"}
 
 
 class Prompt(Protocol):
-    """Where a person types."""
+    """A source of interactive input."""
 
     def read(self) -> str:
-        """What was typed up to its end; raises EOFError when there is no more, KeyboardInterrupt at Ctrl-C."""
+        """Read one complete input. Raises EOFError at the end of input and KeyboardInterrupt on Ctrl-C."""
         ...
 
 
-def converse(session: Session, prompt: Prompt) -> None:
-    """Answer until the user leaves."""
-    conversation = _Conversation(session)
+def run_repl(session: Session, prompt: Prompt) -> None:
+    """Read and execute input until the user quits."""
+    repl = _Repl(session)
     try:
         while True:
             try:
-                typed = prompt.read()
+                text = prompt.read()
             except KeyboardInterrupt:
                 continue
-            conversation.answer(typed)
+            repl.handle(text)
     except (EOFError, Quit):
         pass
     finally:
-        conversation.forget()
+        repl.close_cursor()
 
 
-class _Conversation:
+class _Repl:
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._question: Question | None = None
+        self._cursor: QueryCursor | None = None
 
-    def answer(self, typed: str) -> None:
-        """Carry out what was typed; nothing at all asks for the next rows. Raises Quit."""
+    def handle(self, text: str) -> None:
+        """Execute the input; empty input shows the next page. Raises Quit."""
         try:
-            if not typed.strip():
+            if not text.strip():
                 self._show_more()
                 return
-            for statement in split(typed):
-                self._carry_out(_WORDS.get(statement.lower(), statement))
-        except (Misused, Forgotten) as error:
-            self.forget()
+            for statement in split(text):
+                self._execute(_ALIASES.get(statement.lower(), statement))
+        except (UsageError, CursorExpired) as error:
+            self.close_cursor()
             print(error)
-        except Stopped as error:
-            self.forget()
+        except QueryInterrupted as error:
+            self.close_cursor()
             print(f"\n{error}")  # the terminal shows ^C
         except KeyboardInterrupt:
-            self.forget()
+            self.close_cursor()
         except ThemisError as error:
-            self.forget()
-            print(complaint(error))
+            self.close_cursor()
+            print(format_error(error))
 
-    def forget(self) -> None:
-        """End the query whose rows wait."""
-        question, self._question = self._question, None
-        if question is not None:
-            question.close()
+    def close_cursor(self) -> None:
+        """Close the query whose rows are being paged."""
+        cursor, self._cursor = self._cursor, None
+        if cursor is not None:
+            cursor.close()
 
-    def _carry_out(self, statement: str) -> None:
+    def _execute(self, statement: str) -> None:
         if statement.startswith("."):
-            answer = carry_out(self._session, statement)
-            if isinstance(answer, str):
-                if answer:
-                    print(visible(answer, keep="\n"))
-            elif answer:
-                self._print(answer, _screen()._replace(lines=ENDLESS), 1)
+            output = execute_command(self._session, statement)
+            if isinstance(output, str):
+                if output:
+                    print(escape_controls(output, keep="\n"))
+            elif output:
+                self._print(output, _screen()._replace(lines=UNLIMITED_LINES), 1)
             else:
-                print("There are none.")
+                print("No results.")
             return
-        self.forget()
+        self.close_cursor()
         session = self._session
         session.latest = statement
         if session.format in _LAYOUTS:
-            self._question = Question(
-                session.client, statement, session.params_of(statement), rows_at_once=_screen().lines + 1
+            self._cursor = QueryCursor(
+                session.client, statement, session.params_of(statement), batch_size=_screen().lines + 1
             )
             self._show_more()
         else:
-            with Question(session.client, statement, session.params_of(statement)) as question:
-                WRITERS[session.format](question, sys.stdout)
-                print(summary(question))
+            with QueryCursor(session.client, statement, session.params_of(statement)) as cursor:
+                WRITERS[session.format](cursor, sys.stdout)
+                print(format_summary(cursor))
 
     def _show_more(self) -> None:
         """Show the next screenful."""
-        question = self._question
-        if question is None:
+        cursor = self._cursor
+        if cursor is None:
             return
         screen = _screen()
-        if rows := question.look(screen.lines):
-            question.take(self._print(rows, screen, question.taken + 1))
-        if question.look(1):
-            print(f"{counted(question)} so far, {seconds(question)}. Enter shows the next ones.")
-            question.sleep()
+        if rows := cursor.peek(screen.lines):
+            cursor.consume(self._print(rows, screen, cursor.consumed + 1))
+        if cursor.peek(1):
+            print(f"{format_row_count(cursor)} so far, {format_elapsed(cursor)}. Press Enter for more.")
+            cursor.start_idle_timer()
         else:
-            print(summary(question))
-            self.forget()
+            print(format_summary(cursor))
+            self.close_cursor()
 
     def _print(self, rows: list[Any], screen: Screen, first: int) -> int:
         """Print rows, as many as fit; returns how many."""

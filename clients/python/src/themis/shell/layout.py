@@ -1,6 +1,6 @@
-"""Rows for people: as a table, turned by 90 degrees where there are too many columns, or as JSON.
+"""Lays out rows for the terminal: as a table (transposed if it has too many columns) or as JSON.
 
-Each function takes rows and a screen, and returns lines and how many of the rows they show: at least one.
+Each layout takes rows and a screen size, and returns the lines and the number of rows they show, at least one.
 """
 
 from __future__ import annotations
@@ -8,27 +8,27 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from themis.shell.documents import document
-from themis.shell.records import as_json
-from themis.shell.text import cut, padded, visible, width
+from themis.shell.documents import format_document
+from themis.shell.text import escape_controls, pad, truncate, width
+from themis.shell.writers import as_json
 
-__all__ = ["ENDLESS", "Layout", "Screen", "as_documents", "as_table", "table"]
+__all__ = ["UNLIMITED_LINES", "Layout", "Screen", "as_documents", "as_table", "format_table"]
 
 _GAP: Final = "  "
 _COLUMN_MIN: Final = 12
-"""Columns are cut down to this, and no further."""
-_TURNED_COLUMN_MAX: Final = 40
-"""How wide a row is beside others; alone it takes what there is."""
+"""Columns are never truncated below this width."""
+_TRANSPOSED_COLUMN_MAX: Final = 40
+"""Maximum width of a transposed row next to others; a single row uses the full width."""
 _CELL_CHARS_MAX: Final = 2000
-"""Of a longer text no screen shows more."""
+"""Longer strings are truncated before layout, since no screen could show more."""
 
 
-ENDLESS: Final = 1_000_000_000
-"""How many lines there are for what is not shown page by page."""
+UNLIMITED_LINES: Final = 1_000_000_000
+"""The screen height used when output is not paged."""
 
 
 class Screen(NamedTuple):
-    """How much there is to write on."""
+    """The available terminal size."""
 
     columns: int
     lines: int
@@ -42,7 +42,7 @@ class Page(NamedTuple):
 
 
 Layout: TypeAlias = Callable[[Sequence[Any], Screen, int], Page]
-"""From rows, a screen and the number of the first row to a page."""
+"""Maps rows, a screen size and the number of the first row to a page."""
 
 
 class _Column(NamedTuple):
@@ -59,7 +59,7 @@ def as_documents(rows: Sequence[Any], screen: Screen, first: int) -> Page:
     """Each row as JSON."""
     lines: list[str] = []
     for count, row in enumerate(rows):
-        found = document(row, screen.columns)
+        found = format_document(row, screen.columns)
         if count and len(lines) + len(found) > screen.lines:
             return Page(lines, count)
         lines += found
@@ -78,51 +78,51 @@ def as_table(rows: Sequence[Any], screen: Screen, first: int) -> Page:
     if not names:
         return as_documents(rows, screen, first)
     columns = [_column(name, [row.get(name, _MISSING) for row in rows]) for name in names]
-    widths = _fitted([column.width for column in columns], screen.columns)
+    widths = _fit_widths([column.width for column in columns], screen.columns)
     if widths is None:
-        return _turned(names, rows, screen, first)
-    return Page(_drawn(columns, widths), len(rows))
+        return _transposed(names, rows, screen, first)
+    return Page(_render(columns, widths), len(rows))
 
 
-def table(heads: Sequence[str], rows: Sequence[Sequence[Any]], columns: int) -> list[str]:
+def format_table(heads: Sequence[str], rows: Sequence[Sequence[Any]], columns: int) -> list[str]:
     """A table of a few columns, of which the last is cut first."""
     found = [_column(head, [row[at] for row in rows]) for at, head in enumerate(heads)]
     widths = [column.width for column in found]
     widths[-1] = max(columns - sum(widths[:-1]) - len(_GAP) * (len(widths) - 1), _COLUMN_MIN)
-    return _drawn(found, widths)
+    return _render(found, widths)
 
 
 def _values(rows: Sequence[Any], screen: Screen) -> Page:
     if len(rows) == 1 and isinstance(rows[0], str):
-        return Page([visible(rows[0])], 1)
+        return Page([escape_controls(rows[0])], 1)
     if any(isinstance(row, list) for row in rows):
         return as_documents(rows, screen, 0)
     rows = rows[: screen.lines]
-    return Page([cut(_cell(row), screen.columns) for row in rows], len(rows))
+    return Page([truncate(_cell(row), screen.columns) for row in rows], len(rows))
 
 
-def _turned(names: list[str], rows: Sequence[Any], screen: Screen, first: int) -> Page:
-    """Attributes from top to bottom, as many rows side by side as fit, and as many blocks of them as there is room."""
-    head = _Column("", [visible(name) for name in names])
+def _transposed(names: list[str], rows: Sequence[Any], screen: Screen, first: int) -> Page:
+    """Transpose: attributes run down and rows across, in as many blocks as fit on the screen."""
+    head = _Column("", [escape_controls(name) for name in names])
     lines: list[str] = []
     done = 0
     while done < len(rows):
         block, widths = [head], [min(head.width, screen.columns // 2)]
-        room = screen.columns - widths[0]
+        available = screen.columns - widths[0]
         for row in rows[done:]:
             column = _Column(f"row {first + done + len(block) - 1}", [_cell(row.get(name, _MISSING)) for name in names])
-            wanted = min(column.width, _TURNED_COLUMN_MAX)
-            if len(block) > 1 and wanted + len(_GAP) > room:
+            wanted = min(column.width, _TRANSPOSED_COLUMN_MAX)
+            if len(block) > 1 and wanted + len(_GAP) > available:
                 break
             block.append(column)
             widths.append(wanted)
-            room -= wanted + len(_GAP)
+            available -= wanted + len(_GAP)
         if len(block) == 2:
             widths[1] = max(screen.columns - widths[0] - len(_GAP), _COLUMN_MIN)
-        drawn = _drawn(block, widths)
-        if lines and len(lines) + 1 + len(drawn) > screen.lines:
+        rendered = _render(block, widths)
+        if lines and len(lines) + 1 + len(rendered) > screen.lines:
             break
-        lines += [*([""] if lines else []), *drawn]
+        lines += [*([""] if lines else []), *rendered]
         done += len(block) - 1
     return Page(lines, done)
 
@@ -131,37 +131,37 @@ _MISSING: Final = object()
 
 
 def _column(name: str, values: list[Any]) -> _Column:
-    told = [value for value in values if value is not None and value is not _MISSING]
-    numbers = bool(told) and all(isinstance(value, int | float) and not isinstance(value, bool) for value in told)
-    return _Column(visible(name), [_cell(value) for value in values], right=numbers)
+    present = [value for value in values if value is not None and value is not _MISSING]
+    numbers = bool(present) and all(isinstance(value, int | float) and not isinstance(value, bool) for value in present)
+    return _Column(escape_controls(name), [_cell(value) for value in values], right=numbers)
 
 
 def _cell(value: Any) -> str:
     if value is _MISSING:
         return ""
     if isinstance(value, str):
-        # As they are, but for those that look like another value.
-        return as_json(value) if value in ("", "null", "true", "false") else visible(value[:_CELL_CHARS_MAX])
+        # Strings are unquoted unless they would look like another value.
+        return as_json(value) if value in ("", "null", "true", "false") else escape_controls(value[:_CELL_CHARS_MAX])
     return as_json(value)
 
 
-def _fitted(widths: list[int], columns: int) -> list[int] | None:
-    """Widths with which a table fits, the widest columns cut first; None if too little would be left of them."""
-    room = columns - len(_GAP) * (len(widths) - 1)
-    if sum(widths) <= room:
+def _fit_widths(widths: list[int], columns: int) -> list[int] | None:
+    """Shrink the widest columns until the table fits. Returns None if they would become too narrow."""
+    available = columns - len(_GAP) * (len(widths) - 1)
+    if sum(widths) <= available:
         return widths
-    # Columns that are narrower than an equal share leave the rest to the others.
-    for place, natural in enumerate(sorted(widths)):
-        share = room // (len(widths) - place)
+    # Columns narrower than an equal share leave the remainder to the others.
+    for index, natural in enumerate(sorted(widths)):
+        share = available // (len(widths) - index)
         if natural > share:
             return [min(width, share) for width in widths] if share >= _COLUMN_MIN else None
-        room -= natural
+        available -= natural
     return widths
 
 
-def _drawn(columns: Sequence[_Column], widths: Sequence[int]) -> list[str]:
+def _render(columns: Sequence[_Column], widths: Sequence[int]) -> list[str]:
     heads = [
-        padded(cut(column.head, size), size, right=column.right) for column, size in zip(columns, widths, strict=True)
+        pad(truncate(column.head, size), size, right=column.right) for column, size in zip(columns, widths, strict=True)
     ]
     lines = [
         _GAP.join(heads),
@@ -169,5 +169,5 @@ def _drawn(columns: Sequence[_Column], widths: Sequence[int]) -> list[str]:
     ]
     for cells in zip(*[column.cells for column in columns], strict=True):
         placed = zip(cells, columns, widths, strict=True)
-        lines.append(_GAP.join(padded(cut(cell, size), size, right=column.right) for cell, column, size in placed))
+        lines.append(_GAP.join(pad(truncate(cell, size), size, right=column.right) for cell, column, size in placed))
     return [line.rstrip() for line in lines]

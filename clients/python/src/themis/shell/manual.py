@@ -1,4 +1,4 @@
-"""`.help`: the commands, and the words of AQL as the server explains them."""
+"""`.help WORD`: AQL reference text, built from the server's language description."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from typing import Final
 from themis import QueryLanguage
 from themis._generated.models import QueryFunction, QueryOperation
 
-__all__ = ["about", "signature"]
+__all__ = ["describe", "signature"]
 
 _COLUMNS: Final = 78
 _FOUND_MAX: Final = 40
 
 
-def about(word: str, language: QueryLanguage) -> str:
-    """What AQL has under a word: an operation, a function, or whatever mentions it."""
+def describe(word: str, language: QueryLanguage) -> str:
+    """Return the help for an operation or function, or else search the functions for the word."""
     wanted = word.upper().rstrip("()")
     operations = [operation for operation in language.operations if operation.word == wanted]
     functions = [function for function in language.functions if wanted in (function.name, *function.aliases)]
@@ -42,7 +42,7 @@ def _operation(operation: QueryOperation) -> str:
 
 
 def _function(function: QueryFunction) -> str:
-    heads = [signature(function), *[f"{alias}: the same" for alias in function.aliases]]
+    heads = [signature(function), *[f"{alias} (alias)" for alias in function.aliases]]
     return _entry(heads, function.summary, [f"{example.call} is {example.value}" for example in function.examples])
 
 
@@ -51,15 +51,15 @@ def _entry(heads: Sequence[str], summary: str, examples: Sequence[str]) -> str:
 
 
 def _search(word: str, functions: Sequence[QueryFunction]) -> str:
-    """The functions that a word leads to: in their names, their families and what they do."""
-    looked_for = word.lower()
+    """Search the names, families and summaries of the functions."""
+    needle = word.lower()
     found = [
         function
         for function in functions
-        if looked_for in f"{function.name} {' '.join(function.aliases)} {function.family} {function.summary}".lower()
+        if needle in f"{function.name} {' '.join(function.aliases)} {function.family} {function.summary}".lower()
     ]
     if not found:
-        return f"AQL has nothing that is called {word}, or that mentions it."
+        return f"No AQL keyword or function matches {word}."
     lines = [f"{signature(function)}\n    {function.summary}" for function in found[:_FOUND_MAX]]
     left = len(found) - len(lines)
-    return "\n".join([*lines, *([f"and {left} others: look for a longer word"] if left else [])])
+    return "\n".join([*lines, *([f"and {left} more: use a more specific word"] if left else [])])

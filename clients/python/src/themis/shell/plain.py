@@ -1,4 +1,4 @@
-"""The prompt of Python's own `input`, for when prompt_toolkit is not installed."""
+"""The fallback prompt based on `input`, used when prompt_toolkit is not installed."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from themis.shell.statements import is_complete
 
 try:
     import readline
-except ImportError:  # where Python is built without it, lines cannot be edited
+except ImportError:  # no line editing in a Python built without it
     readline = None  # type: ignore[assignment]
 
 __all__ = ["PlainPrompt"]
 
 
 class PlainPrompt:
-    """Reads line by line; the arrow keys bring earlier lines back."""
+    """Reads input line by line, with readline history."""
 
     def __init__(self, session: Session, history: HistoryFile) -> None:
         self._session = session
@@ -25,9 +25,9 @@ class PlainPrompt:
                 readline.add_history(entry.replace("\n", " "))
 
     def read(self) -> str:
-        """What was typed up to its end."""
-        if trouble := self._history.trouble():
-            print(trouble)
+        """Read one complete input."""
+        if warning := self._history.take_warning():
+            print(warning)
         text = input(f"{self._session.client.namespace}> ")
         while not is_complete(text):
             text += "\n" + input("... ")

@@ -1,4 +1,4 @@
-"""The prompt of prompt_toolkit: several lines, history, suggestions, colours."""
+"""The prompt_toolkit prompt: multi-line editing, history, completion and syntax highlighting."""
 
 from __future__ import annotations
 
@@ -17,44 +17,44 @@ from prompt_toolkit.history import History
 from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
 from prompt_toolkit.lexers import Lexer
 
-from themis.shell.completion import Words
+from themis.shell.completion import CompletionSource
 from themis.shell.history import HistoryFile
 from themis.shell.session import Session
-from themis.shell.statements import Token, is_complete, tokens
+from themis.shell.statements import Token, is_complete, tokenize
 
 __all__ = ["RichPrompt"]
 
 _STYLES: Final = {"comment": "ansibrightblack", "text": "ansigreen", "bind": "ansicyan", "number": "ansimagenta"}
 _KEYWORD: Final = "bold"
-_ABOUT_CHARS_MAX: Final = 100
+_DESCRIPTION_CHARS_MAX: Final = 100
 
 
 class RichPrompt:
-    """Reads what a person types; Enter runs it when it is complete, Alt-Enter always makes a new line."""
+    """Reads input. Enter submits it once it is complete; Alt-Enter always inserts a newline."""
 
     def __init__(self, session: Session, history: HistoryFile) -> None:
         self._session = session
         self._history = history
-        words = Words(session)
-        # The first key shall not wait for them.
-        threading.Thread(target=words.learn, name="themis-words", daemon=True).start()
+        completions = CompletionSource(session)
+        # Load in the background so that the first keystroke does not wait.
+        threading.Thread(target=completions.load_keywords, name="themis-words", daemon=True).start()
         self._prompt: PromptSession[str] = PromptSession(
             multiline=True,
             key_bindings=_keys(),
-            history=_Kept(history),
-            completer=_Suggested(words),
+            history=_FileHistory(history),
+            completer=_AqlCompleter(completions),
             complete_in_thread=True,
-            # Room for suggestions is made when there is something to suggest: until then rows stay where they are.
+            # Reserve space for the completion menu only once there is input, so results do not scroll away.
             complete_while_typing=Condition(lambda: bool(get_app().current_buffer.text)),
-            lexer=_Coloured(words),
+            lexer=_AqlLexer(completions),
             prompt_continuation=lambda width, _line, is_wrapped: ("" if is_wrapped else "... ").rjust(width),
             rprompt=_hint,
         )
 
     def read(self) -> str:
-        """What was typed up to its end."""
-        if trouble := self._history.trouble():
-            print(trouble)
+        """Read one complete input."""
+        if warning := self._history.take_warning():
+            print(warning)
         return self._prompt.prompt(f"{self._session.client.namespace}> ")
 
 
@@ -70,7 +70,7 @@ def _keys() -> KeyBindings:
     def _(event: KeyPressEvent) -> None:
         buffer = event.current_buffer
         if buffer.complete_state is not None and buffer.complete_state.current_completion is not None:
-            buffer.complete_state = None  # it is taken
+            buffer.complete_state = None  # accept the completion
         elif is_complete(buffer.text):
             buffer.validate_and_handle()
         else:
@@ -83,8 +83,8 @@ def _keys() -> KeyBindings:
     return keys
 
 
-class _Kept(History):
-    """prompt_toolkit's history, in our file."""
+class _FileHistory(History):
+    """Adapts `HistoryFile` to prompt_toolkit."""
 
     def __init__(self, file: HistoryFile) -> None:
         super().__init__()
@@ -97,23 +97,23 @@ class _Kept(History):
         self._file.add(string)
 
 
-class _Suggested(Completer):
-    def __init__(self, words: Words) -> None:
-        self._words = words
+class _AqlCompleter(Completer):
+    def __init__(self, completions: CompletionSource) -> None:
+        self._completions = completions
 
     def get_completions(self, document: Document, complete_event: CompleteEvent) -> Iterable[Completion]:
-        for found in self._words.suggest(document.text_before_cursor):
-            yield Completion(found.text, -found.replaces, display_meta=found.about[:_ABOUT_CHARS_MAX])
+        for found in self._completions.suggest(document.text_before_cursor):
+            yield Completion(found.text, -found.replaces, display_meta=found.description[:_DESCRIPTION_CHARS_MAX])
 
 
-class _Coloured(Lexer):
-    def __init__(self, words: Words) -> None:
-        self._words = words
+class _AqlLexer(Lexer):
+    def __init__(self, completions: CompletionSource) -> None:
+        self._completions = completions
 
     def lex_document(self, document: Document) -> Callable[[int], StyleAndTextTuples]:
-        lines = list(split_lines([(self._style(token), token.text) for token in tokens(document.text)]))
+        lines = list(split_lines([(self._style(token), token.text) for token in tokenize(document.text)]))
         return lambda number: lines[number] if number < len(lines) else []
 
     def _style(self, token: Token) -> str:
-        is_keyword = token.kind == "word" and token.text.upper() in self._words.keywords
+        is_keyword = token.kind == "word" and token.text.upper() in self._completions.keywords
         return _KEYWORD if is_keyword else _STYLES.get(token.kind, "")

@@ -1,4 +1,4 @@
-"""What stays from one query to the next."""
+"""The shell state that persists between queries."""
 
 from __future__ import annotations
 
@@ -8,20 +8,20 @@ from typing import Any
 import msgspec
 
 from themis import QueryLanguage, ThemisClient
-from themis.shell.statements import tokens
+from themis.shell.statements import tokenize
 
-__all__ = ["Session", "parameter"]
+__all__ = ["Session", "parse_parameter"]
 
 
 @dataclass
 class Session:
-    """What a shell knows between two queries.
+    """The state of one shell.
 
     Attributes:
-        client: Who asks; its namespace is that of the queries.
-        format: How rows are written: table, json, jsonl or csv.
-        params: The values of parameters.
-        latest: The query that was asked last.
+        client: The client; queries run in its namespace.
+        format: The output format: table, json, jsonl or csv.
+        params: The bind parameter values.
+        latest: The most recent query.
     """
 
     client: ThemisClient
@@ -31,24 +31,24 @@ class Session:
     _language: QueryLanguage | None = None
 
     def language(self) -> QueryLanguage:
-        """The words of the server's AQL; raises ThemisError."""
+        """Return the server's AQL language description (cached). Raises ThemisError."""
         if self._language is None:
             self._language = self.client.query_language()
         return self._language
 
     def params_of(self, query: str) -> dict[str, Any]:
-        """The values that a query names: it is refused with others."""
-        named = {token.text.removeprefix("@") for token in tokens(query) if token.kind == "bind"}
+        """Return only the parameters that the query uses; the server rejects unused ones."""
+        named = {token.text.removeprefix("@") for token in tokenize(query) if token.kind == "bind"}
         return {name: value for name, value in self.params.items() if name in named}
 
 
-def parameter(text: str) -> tuple[str, Any]:
-    """Read `NAME=JSON`; raises ValueError, which says how it is written."""
+def parse_parameter(text: str) -> tuple[str, Any]:
+    """Parse `NAME=JSON`. Raises ValueError with the expected syntax."""
     name, _, value = text.partition("=")
     name = name.strip().removeprefix("@")
     if not name or not value.strip():
-        raise ValueError('a parameter is written NAME=JSON, such as to="LAX"')
+        raise ValueError('expected NAME=JSON, such as to="LAX"')
     try:
         return name, msgspec.json.decode(value)
     except msgspec.DecodeError:
-        raise ValueError(f'the value of {name} is JSON, texts in double quotes: {name}="LAX"') from None
+        raise ValueError(f'the value of {name} must be JSON, with strings in double quotes: {name}="LAX"') from None

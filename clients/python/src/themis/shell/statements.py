@@ -1,9 +1,9 @@
-"""Where a query ends: in a file, and at a prompt.
+"""Splits shell input into statements and decides when interactive input is complete.
 
-In a file a `;` ends it, or the end of the file. At a prompt Enter is enough once the query says what it returns and no
-bracket, text or comment is open: short queries run as they are typed, long ones are written line by line. A query whose
-last operation changes data may still get a `RETURN`, so it waits for a `;` or an empty line, which end everything. A
-command (`.help`) ends with its line, but for those that take a query.
+In a file, a query ends at `;` or at the end of the file. At a prompt, Enter also ends it once it has a final `RETURN`
+and no open bracket, string or comment, so short queries run at once and long ones can span lines. A query that ends in
+a write could still get a `RETURN`, so it needs a `;` or an empty line, which end any input. A dot command ends with its
+line, unless it takes a query.
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ import re
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-__all__ = ["Token", "changes_data", "is_complete", "split", "tokens"]
+__all__ = ["Token", "changes_data", "is_complete", "split", "tokenize"]
 
-# Possessive repetitions: the time for a text grows with its length only.
+# Possessive quantifiers keep matching linear in the input length.
 _TOKEN: Final = re.compile(
     r"""
       (?P<comment> //[^\n]*+(?P<line>) | /\* (?: .*?(?P<block>\*/) | .* ) )
@@ -36,20 +36,20 @@ _OPERATIONS: Final = frozenset(
         "UPSERT", "WITH",
     )
 )  # fmt: skip
-_CHANGES: Final = frozenset(("INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"))
-# What an expression does not end with.
-_WORDS_BETWEEN: Final = frozenset(("RETURN", "DISTINCT", "NOT", "AND", "OR", "IN", "LIKE", "ALL", "ANY", "NONE"))
-_SIGNS_BETWEEN: Final = frozenset("+-*/%=!<>&|?:,.~")
+_WRITE_OPERATIONS: Final = frozenset(("INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"))
+# Tokens that cannot end an expression.
+_CONTINUATION_WORDS: Final = frozenset(("RETURN", "DISTINCT", "NOT", "AND", "OR", "IN", "LIKE", "ALL", "ANY", "NONE"))
+_CONTINUATION_SIGNS: Final = frozenset("+-*/%=!<>&|?:,.~")
 
 
 class Token(NamedTuple):
-    """A piece of a query.
+    """A lexical token.
 
     Attributes:
-        kind: comment, text (names in backticks included), bind, word, number, space or sign.
-        text: As it was written.
-        at: Where it begins.
-        is_open: Whether its end is missing.
+        kind: comment, text (strings and backtick names), bind, word, number, space or sign.
+        text: The source text.
+        at: The start offset.
+        is_open: Whether it is an unterminated string or comment.
     """
 
     kind: str
@@ -58,8 +58,8 @@ class Token(NamedTuple):
     is_open: bool
 
 
-def tokens(text: str, at: int = 0) -> Iterator[Token]:
-    """All of a text, in pieces."""
+def tokenize(text: str, at: int = 0) -> Iterator[Token]:
+    """Tokenize the text from offset `at`."""
     for found in _TOKEN.finditer(text, at):
         kind = found.lastgroup or ""
         is_open = kind in _ENDS and all(found[end] is None for end in _ENDS[kind])
@@ -67,38 +67,38 @@ def tokens(text: str, at: int = 0) -> Iterator[Token]:
 
 
 def split(text: str) -> list[str]:
-    """The queries and commands of a text, without what stands between them."""
+    """Split text into queries and commands, dropping the separators and comments between them."""
     found: list[str] = []
     end = 0
     while True:
-        at = next((token.at for token in tokens(text, end) if not _is_between(token)), len(text))
+        at = next((token.at for token in tokenize(text, end) if not _is_separator(token)), len(text))
         if at == len(text):
             return found
         if text[at] == "." and not _WITH_A_QUERY.match(text, at):
             line_end = text.find("\n", at)
             end = len(text) if line_end < 0 else line_end
         else:
-            end = next((token.at for token in tokens(text, at) if token.text == ";"), len(text))
+            end = next((token.at for token in tokenize(text, at) if token.text == ";"), len(text))
         found.append(text[at:end].rstrip("; \t\r\n"))
 
 
-def _is_between(token: Token) -> bool:
+def _is_separator(token: Token) -> bool:
     return token.kind in ("comment", "space") or token.text == ";"
 
 
 def changes_data(query: str) -> bool:
     """Whether a query may write."""
-    return any(token.kind == "word" and token.text.upper() in _CHANGES for token in tokens(query))
+    return any(token.kind == "word" and token.text.upper() in _WRITE_OPERATIONS for token in tokenize(query))
 
 
 def is_complete(text: str) -> bool:
-    """Whether what was typed is to be run, or gets another line."""
+    """Whether the input is ready to run or needs another line."""
     text = text.lstrip()
     query = _WITH_A_QUERY.match(text)
     if not text or text.rstrip(" \t").endswith("\n") or (text[0] == "." and not query):
         return True
     depth, operation, last = 0, "", None
-    for token in tokens(text, query.end() if query else 0):
+    for token in tokenize(text, query.end() if query else 0):
         if token.is_open:
             return False
         if token.kind in ("comment", "space"):
@@ -110,5 +110,5 @@ def is_complete(text: str) -> bool:
         last = token
     if last is None or last.text == ";" or (not operation and depth <= 0):
         return True
-    goes_on = last.text in _SIGNS_BETWEEN or last.text.upper() in _WORDS_BETWEEN
-    return depth <= 0 and operation == "RETURN" and not goes_on
+    continues = last.text in _CONTINUATION_SIGNS or last.text.upper() in _CONTINUATION_WORDS
+    return depth <= 0 and operation == "RETURN" and not continues

@@ -1,32 +1,32 @@
-"""What is said behind the rows of a query: warnings, how many rows there were, how long it took."""
+"""The footer printed after a query's rows: warnings, row count and elapsed time."""
 
 from __future__ import annotations
 
-from themis.shell.question import Question
-from themis.shell.text import visible
+from themis.shell.cursor import QueryCursor
+from themis.shell.text import escape_controls
 
-__all__ = ["counted", "seconds", "summary", "warned"]
+__all__ = ["format_elapsed", "format_row_count", "format_summary", "format_warnings"]
 
 
-def summary(question: Question) -> str:
-    """What a person wants to know at the end."""
-    written = question.stats.writes_executed if question.stats is not None else 0
-    parts = [counted(question)] if question.taken or not written else []
+def format_summary(cursor: QueryCursor) -> str:
+    """Format the complete footer."""
+    written = cursor.stats.writes_executed if cursor.stats is not None else 0
+    parts = [format_row_count(cursor)] if cursor.consumed or not written else []
     parts += [f"{written:,} written"] if written else []
-    return "\n".join([*warned(question), f"{', '.join(parts)}, {seconds(question)}"])
+    return "\n".join([*format_warnings(cursor), f"{', '.join(parts)}, {format_elapsed(cursor)}"])
 
 
-def warned(question: Question) -> list[str]:
-    """The values that could not be had, a line each."""
-    return [visible(f"Warning: {warning}") for warning in question.warnings]
+def format_warnings(cursor: QueryCursor) -> list[str]:
+    """Format the query's warnings, one per line."""
+    return [escape_controls(f"Warning: {warning}") for warning in cursor.warnings]
 
 
-def counted(question: Question) -> str:
-    """How many rows were taken."""
-    return "1 row" if question.taken == 1 else f"{question.taken:,} rows"
+def format_row_count(cursor: QueryCursor) -> str:
+    """Format the number of rows consumed."""
+    return "1 row" if cursor.consumed == 1 else f"{cursor.consumed:,} rows"
 
 
-def seconds(question: Question) -> str:
-    """How long its user has waited."""
-    waited_s = question.waited_s
+def format_elapsed(cursor: QueryCursor) -> str:
+    """Format the time spent waiting for rows."""
+    waited_s = cursor.waited_s
     return f"{waited_s * 1000:.0f} ms" if waited_s < 1 else f"{waited_s:.1f} s"

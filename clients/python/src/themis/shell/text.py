@@ -1,4 +1,4 @@
-"""Text on a terminal: how wide it is, where to cut it, and what of it must not get there as it is."""
+"""Terminal text utilities: display width, truncation, padding and escaping of control characters."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterable
 from typing import Final
 from unicodedata import combining, east_asian_width
 
-__all__ = ["cut", "padded", "visible", "width"]
+__all__ = ["escape_controls", "pad", "truncate", "width"]
 
-# Control characters move the cursor, change colours or the title; those of direction let text pose as another; the two
-# separators are line ends to some programs. Half a surrogate pair has no UTF-8.
-_UNSEEN: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
+# Control characters can move the cursor or change colors and the title; bidirectional overrides can disguise text; some
+# programs treat the two Unicode separators as line breaks. Lone surrogates cannot be encoded as UTF-8.
+_UNSAFE: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _SHORT: Final = {"\n": "\\n", "\r": "\\r", "\t": "\\t"}
 _ELLIPSIS: Final = "…"
 
@@ -21,10 +21,10 @@ def _plain_width(text: str) -> int:
 
 
 def _measures() -> tuple[Callable[[str], int], Callable[[str], Iterable[str]]]:
-    """What tells the width of a text, and parts it into what stands together on a screen."""
+    """Return the functions that measure display width and split text into graphemes."""
     try:
         from wcwidth import iter_graphemes, wcswidth
-    except ImportError:  # without the extra `shell`: right but for emoji of several parts
+    except ImportError:  # without the `shell` extra: correct except for multi-codepoint emoji
         return _plain_width, iter
     return wcswidth, iter_graphemes
 
@@ -32,9 +32,9 @@ def _measures() -> tuple[Callable[[str], int], Callable[[str], Iterable[str]]]:
 _width, _graphemes = _measures()
 
 
-def visible(text: str, *, keep: str = "") -> str:
-    """Write characters that a terminal would obey as JSON escapes them, but for those to keep."""
-    return _UNSEEN.sub(lambda found: found[0] if found[0] in keep else _escaped(found[0]), text)
+def escape_controls(text: str, *, keep: str = "") -> str:
+    """Replace control characters, except those in `keep`, with JSON escapes."""
+    return _UNSAFE.sub(lambda found: found[0] if found[0] in keep else _escaped(found[0]), text)
 
 
 def _escaped(char: str) -> str:
@@ -42,26 +42,26 @@ def _escaped(char: str) -> str:
 
 
 def width(text: str) -> int:
-    """How many columns a visible text takes."""
+    """Return the display width of escaped text, in columns."""
     if text.isascii():
         return len(text)
     return max(_width(text), 0)
 
 
-def cut(text: str, columns: int) -> str:
-    """As much of a visible text as fits, with an ellipsis where something is left out."""
+def truncate(text: str, columns: int) -> str:
+    """Truncate escaped text to a display width, with an ellipsis."""
     if width(text) <= columns:
         return text
-    kept, room = "", columns - width(_ELLIPSIS)
+    prefix, available = "", columns - width(_ELLIPSIS)
     for grapheme in _graphemes(text):
-        room -= width(grapheme)
-        if room < 0:
+        available -= width(grapheme)
+        if available < 0:
             break
-        kept += grapheme
-    return kept + _ELLIPSIS
+        prefix += grapheme
+    return prefix + _ELLIPSIS
 
 
-def padded(text: str, columns: int, *, right: bool = False) -> str:
-    """A visible text with blanks up to a width, before it if it stands on the right."""
+def pad(text: str, columns: int, *, right: bool = False) -> str:
+    """Pad escaped text to a display width; `right` aligns it to the right."""
     blanks = " " * (columns - width(text))
     return blanks + text if right else text + blanks

@@ -1,4 +1,4 @@
-"""For your tests: a node of their own, and a transport that answers from a function instead of a server.
+"""Test utilities for applications: a throwaway local node, and a fake transport that needs no server.
 
     from themis import ThemisClient
     from themis.testing import LocalNode
@@ -6,7 +6,7 @@
     with LocalNode() as node, ThemisClient(node.url) as db:
         db.put("document", "users", "alice", {"name": "Alice"})
 
-`themis.testing.fixtures` has the same for pytest. `FakeTransport` needs no server at all:
+`themis.testing.fixtures` provides the same as pytest fixtures. `FakeTransport` responds from a function:
 
     from themis.testing import FakeTransport, json_response
 
@@ -15,7 +15,7 @@
     assert client.get("document", "users", "alice") == {"name": "Alice"}
     assert transport.requests[-1].method == "GET"
 
-Users' tests import from here; nothing else in `themis` does.
+Nothing else in `themis` imports this package.
 """
 
 from themis.testing.node import LocalNode

@@ -1,8 +1,8 @@
-"""Fixtures for pytest. One line in your conftest.py brings them:
+"""pytest fixtures. Enable them in your conftest.py:
 
     pytest_plugins = ["themis.testing.fixtures"]
 
-A test that takes `themis_db` has a client on an empty database; one that takes `themis_node` has the node's `url`.
+`themis_db` is a client on an empty database; `themis_node` is the node, with its `url`.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ __all__ = ["themis_db", "themis_node"]
 
 @pytest.fixture(scope="session")
 def themis_node() -> Iterator[LocalNode]:
-    """A node for all tests of a run."""
+    """A node shared by the whole test session."""
     with LocalNode() as node:
         yield node
 

@@ -1,4 +1,4 @@
-"""A real node for tests: a process of its own, on a free port, in a folder that vanishes with it."""
+"""Runs a real node for tests: a subprocess on a free port, with a temporary data directory."""
 
 from __future__ import annotations
 
@@ -27,17 +27,17 @@ _LOG_SHOWN: Final = 2000
 
 
 class LocalNode:
-    """A node that runs from here until `stop()`; also a context manager.
+    """A node that runs until `stop()` is called; also a context manager.
 
-    It runs the `themis-server` that the environment names in THEMIS_SERVER, else the one on the PATH or beside this
-    Python. Variables that configure your own nodes do not reach it. Raises ConfigurationError when there is none, or
-    when it does not start.
+    It runs the executable named by THEMIS_SERVER, else the `themis-server` on the PATH or next to this Python.
+    `THEMIS_*` environment variables are not passed on. Raises ConfigurationError if no executable is found or the node
+    does not start.
 
     Args:
-        settings: Settings of the server, by name: {"limits.body_bytes_max": 1_000_000}.
+        settings: Server settings by name: {"limits.body_bytes_max": 1_000_000}.
 
     Attributes:
-        url: Where it answers.
+        url: The node's base URL.
     """
 
     url: str
@@ -58,7 +58,7 @@ class LocalNode:
         except OSError as error:
             shutil.rmtree(folder, ignore_errors=True)
             raise ConfigurationError(f"{command[0]} cannot be run: {error.strerror}") from error
-        # Also when nobody stops it: with its last user, or with the interpreter.
+        # Also stops the node on garbage collection or interpreter exit.
         self._end = weakref.finalize(self, _stop, process, folder)
         try:
             self.url = _wait_until_ready(process, log)
@@ -67,7 +67,7 @@ class LocalNode:
             raise
 
     def stop(self) -> None:
-        """End the node, and remove its data."""
+        """Stop the node and delete its data."""
         self._end()
 
     def __enter__(self) -> Self:
@@ -85,18 +85,18 @@ def _program() -> str:
     if named:
         found = shutil.which(named)
         if found is None:
-            raise ConfigurationError(f"{_VARIABLE} names {named!r}, which is no program")
+            raise ConfigurationError(f"{_VARIABLE} is {named!r}, which is not an executable")
         return found
     found = shutil.which(_PROGRAM) or shutil.which(_PROGRAM, path=str(Path(sys.executable).parent))
     if found is None:
         raise ConfigurationError(
-            f"there is no {_PROGRAM} to run: install it (`pip install {_PROGRAM}`), or say in {_VARIABLE} where it is"
+            f"{_PROGRAM} was not found: install it (`pip install {_PROGRAM}`) or set {_VARIABLE} to its path"
         )
     return found
 
 
 def _wait_until_ready(process: subprocess.Popen[bytes], log: Path) -> str:
-    """Where the node answers, which it writes into its log."""
+    """Wait for the node to log that it is ready, and return its URL."""
     deadline = time.monotonic() + _START_S
     while True:
         ended = process.poll() is not None

@@ -1,8 +1,8 @@
-"""A transport that answers from a function.
+"""A fake transport that responds from a function.
 
-One class serves both clients. Raise `TransportFailure` from the function to play a network that fails. The topology is
-asked for like anything else (GET /topology): `FakeTransport` answers it with 404 before your function sees it, and the
-client then sends everything to the endpoints it was given; `topology=True` lets your function answer that, too.
+One class serves both clients. Raise `TransportFailure` from the function to simulate a network failure. By default
+`FakeTransport` responds to GET /topology with 404 without calling your function, so the client sends everything to its
+configured endpoints; with `topology=True` your function handles that request too.
 """
 
 from __future__ import annotations
@@ -19,10 +19,10 @@ __all__ = ["FakeTransport", "json_response", "problem_response"]
 
 
 class FakeTransport:
-    """Answers requests from `answer(request)`, and remembers them.
+    """Responds to requests with `answer(request)` and records them.
 
     Attributes:
-        requests: What was asked, in order (without those for the topology).
+        requests: The requests in order, excluding topology requests.
         closed: Whether the client has been closed.
     """
 
@@ -38,7 +38,7 @@ class FakeTransport:
         if not self._topology and request.target.split("?")[0] == "/topology":
             return Response(404)
         with self._lock:
-            # The header dictionary is the call's own and changes with its next attempt.
+            # Copy the headers: the call mutates them for its next attempt.
             self.requests.append(msgspec.structs.replace(request, headers=dict(request.headers)))
         return self._answer(request)
 
@@ -56,7 +56,7 @@ class FakeTransport:
 
 
 def json_response(status: int, body: Any, **headers: str) -> Response:
-    """A JSON answer; header names are written with underscores: `themis_topology_epoch="4"`."""
+    """Build a JSON response. Write header names with underscores: `themis_topology_epoch="4"`."""
     return Response(
         status,
         {
@@ -70,7 +70,7 @@ def json_response(status: int, body: Any, **headers: str) -> Response:
 def problem_response(
     status: int, code: str, *, retryable: bool = False, retry_after: int | None = None, **members: Any
 ) -> Response:
-    """An error answer of ThemisDB (RFC 9457)."""
+    """Build a ThemisDB error response (RFC 9457)."""
     headers = {"content-type": "application/problem+json"}
     if retry_after is not None:
         headers["retry-after"] = str(retry_after)

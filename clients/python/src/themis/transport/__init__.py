@@ -1,11 +1,11 @@
-"""How requests reach a node: one exchange at a time, bounded by a timeout.
+"""The HTTP transport layer: one request and response at a time, bounded by a timeout.
 
-Its one job is to carry a `Request` to an endpoint and bring back the `Response`, or to say in a `TransportFailure`
-whether the request can have reached the server. It knows neither retries nor routing nor documents: those are decided
-above, in one place for sync and async.
+A transport sends a `Request` to an endpoint and returns the `Response`, or raises a `TransportFailure` that says
+whether the request may have reached the server. Retries, routing and encoding live above it, shared by the sync and
+async clients.
 
-The default transports (`SocketTransport`, `StreamTransport`) speak HTTP/1.1 over pooled connections. Anything with the
-methods of `Transport` or `AsyncTransport` can take their place, and so can httpx's transports (`HttpxTransport`).
+The default transports (`SocketTransport`, `StreamTransport`) speak HTTP/1.1 over pooled connections. Any object that
+implements `Transport` or `AsyncTransport` can replace them, as can an httpx transport (`HttpxTransport`).
 """
 
 from themis.transport.message import (

@@ -1,7 +1,6 @@
-"""A connection to a name: of its addresses, the first that answers.
+"""Connects to a host name by trying its addresses in order.
 
-They are tried in turn, and each has its part of the time that is left: one that swallows packets must leave some for
-the next.
+Each address gets an equal share of the remaining time, so one that drops packets cannot use up the deadline.
 """
 
 from __future__ import annotations
@@ -22,30 +21,30 @@ _Address: TypeAlias = tuple[socket.AddressFamily, socket.SocketKind, int, str, A
 def connect(endpoint: Endpoint, deadline: float) -> socket.socket:
     """A blocking socket, connected by `deadline` (of `time.monotonic`); raises the OSError of the last address."""
     *others, last = socket.getaddrinfo(endpoint.host, endpoint.port, type=socket.SOCK_STREAM)
-    for place, address in enumerate(others):
+    for index, address in enumerate(others):
         try:
-            return _connected(address, (deadline - time.monotonic()) / (len(others) + 1 - place))
+            return _connect_address(address, (deadline - time.monotonic()) / (len(others) + 1 - index))
         except OSError:
             continue
-    return _connected(last, deadline - time.monotonic())
+    return _connect_address(last, deadline - time.monotonic())
 
 
 async def aconnect(endpoint: Endpoint, deadline: float, loop: asyncio.AbstractEventLoop) -> socket.socket:
     """A non-blocking socket, connected by `deadline` (of `loop.time`); raises the OSError of the last address."""
-    *others, last = await _look_up(endpoint, loop)
-    for place, address in enumerate(others):
+    *others, last = await _resolve(endpoint, loop)
+    for index, address in enumerate(others):
         try:
-            return await _aconnected(address, (deadline - loop.time()) / (len(others) + 1 - place), loop)
+            return await _aconnect_address(address, (deadline - loop.time()) / (len(others) + 1 - index), loop)
         except OSError:
             continue
-    return await _aconnected(last, deadline - loop.time(), loop)
+    return await _aconnect_address(last, deadline - loop.time(), loop)
 
 
-def _connected(address: _Address, timeout_s: float) -> socket.socket:
+def _connect_address(address: _Address, timeout_s: float) -> socket.socket:
     family, kind, protocol, _, at = address
     sock = socket.socket(family, kind, protocol)
     try:
-        # A timeout of 0 would mean "non-blocking": the last instant is a millisecond long.
+        # A timeout of 0 would mean non-blocking, so use at least a millisecond.
         sock.settimeout(max(timeout_s, 0.001))
         sock.connect(at)
     except BaseException:
@@ -54,16 +53,16 @@ def _connected(address: _Address, timeout_s: float) -> socket.socket:
     return sock
 
 
-async def _look_up(endpoint: Endpoint, loop: asyncio.AbstractEventLoop) -> Sequence[_Address]:
+async def _resolve(endpoint: Endpoint, loop: asyncio.AbstractEventLoop) -> Sequence[_Address]:
     try:
-        # What is an address already takes no thread to look up.
+        # A numeric address needs no resolver thread.
         flags = socket.AI_NUMERICHOST
         return socket.getaddrinfo(endpoint.host, endpoint.port, type=socket.SOCK_STREAM, flags=flags)
     except socket.gaierror:
         return await loop.getaddrinfo(endpoint.host, endpoint.port, type=socket.SOCK_STREAM)
 
 
-async def _aconnected(address: _Address, timeout_s: float, loop: asyncio.AbstractEventLoop) -> socket.socket:
+async def _aconnect_address(address: _Address, timeout_s: float, loop: asyncio.AbstractEventLoop) -> socket.socket:
     family, kind, protocol, _, at = address
     sock = socket.socket(family, kind, protocol)
     try:

@@ -1,8 +1,8 @@
-"""HTTP/1.1 without sockets: the bytes of a request, and a parser that is fed the bytes of a response.
+"""Sans-I/O HTTP/1.1, shared by the sync and async transports: request serialization and response parsing.
 
-Shared by the sync and the async transport. The grammar is llhttp's (through httptools), which is strict where leniency
-lets messages be confused; this module adds what a client must know beyond it: HEAD has no body, interim responses are
-skipped, an answer without length ends with the connection, and everything has a limit.
+Parsing uses llhttp (through httptools), which is strict where leniency would allow message smuggling. This module adds
+the client-side rules: a HEAD response has no body, interim responses are skipped, a response without a length ends with
+the connection, and all sizes are limited.
 """
 
 from __future__ import annotations
@@ -30,17 +30,16 @@ def request_head(request: Request) -> bytes:
     if request.body or request.method in _METHODS_WITH_BODY:
         lines.append(f"Content-Length: {len(request.body)}")
     head = "\r\n".join(lines)
-    # Values were validated where they entered. This is the last door: a line too many would be another header, or even
-    # another request.
+    # Values were validated on entry. This is the last guard against header injection and request smuggling.
     if head.count("\n") != len(lines) - 1 or head.count("\r") != len(lines) - 1 or not head.isascii():
         raise ConfigurationError("a request header is not one line of ASCII")
     return f"{head}\r\n\r\n".encode("ascii")
 
 
 class ResponseParser:
-    """Reads one response. Feed it bytes until `feed` says True; then `response()` has it.
+    """Parses one response. Call `feed` until it returns True, then `response()`.
 
-    A parser is used once: a fresh one costs a microsecond and cannot remember anything from the answer before.
+    Parsers are single-use: a new one costs a microsecond and carries no state from the previous response.
     """
 
     __slots__ = (
@@ -71,7 +70,7 @@ class ResponseParser:
         self._keep_alive = False
 
     def feed(self, data: bytes) -> bool:
-        """Take bytes as they came; True once the response is complete. Raises TransportFailure when it is malformed."""
+        """Consume bytes. Returns True once the response is complete; raises TransportFailure if it is malformed."""
         if self._complete:
             self._surplus = True
             return True
@@ -80,15 +79,19 @@ class ResponseParser:
         try:
             self._parser.feed_data(data)
         except httptools.HttpParserUpgrade:
-            raise TransportFailure(FailureKind.PROTOCOL, "the server switched protocols unasked", sent=True) from None
+            raise TransportFailure(
+                FailureKind.PROTOCOL, "the server switched protocols unexpectedly", sent=True
+            ) from None
         except httptools.HttpParserError as error:
-            # A complete answer followed by rubbish is still an answer; the connection is not used again.
+            # A complete response followed by garbage is still valid, but the connection is not reused.
             if not self.complete:
                 reason = error.__context__ if isinstance(error.__context__, TransportFailure) else None
                 raise reason or TransportFailure(FailureKind.PROTOCOL, f"not HTTP: {error}", sent=True) from error
             self._surplus = True
         if not self._headers_complete and self._header_bytes > HEADER_BYTES_MAX:
-            raise TransportFailure(FailureKind.PROTOCOL, f"headers beyond {HEADER_BYTES_MAX} bytes", sent=True)
+            raise TransportFailure(
+                FailureKind.PROTOCOL, f"the response headers exceed {HEADER_BYTES_MAX} bytes", sent=True
+            )
         return self.complete
 
     def eof(self) -> bool:
@@ -105,12 +108,12 @@ class ResponseParser:
 
     @property
     def complete(self) -> bool:
-        """Whether the response is there."""
+        """Whether the response is complete."""
         return self._complete
 
     @property
     def started(self) -> bool:
-        """Whether any byte of an answer has come."""
+        """Whether any byte of the response has arrived."""
         return self._header_bytes > 0
 
     @property
@@ -123,10 +126,10 @@ class ResponseParser:
         chunks = self._chunks
         return Response(self._status, self._headers, chunks[0] if len(chunks) == 1 else b"".join(chunks))
 
-    # What follows is called by httptools.
+    # httptools callbacks
 
     def on_message_begin(self) -> None:
-        """A second message begins behind the answer: nobody asked for it."""
+        """Note an unsolicited second message after the response."""
         if self._complete:
             self._surplus = True
 
@@ -146,7 +149,7 @@ class ResponseParser:
         self._status = self._parser.get_status_code()
         if self._status >= 200:
             self._headers_complete = True
-            # Not llhttp's own answer: that does not know of HEAD, and is gone once the message is complete.
+            # Computed here because llhttp does not know about HEAD and resets its state after the message.
             options = self._headers.get("connection", "").lower()
             self._keep_alive = self._parser.get_http_version() == "1.1" and "close" not in options
             if not self._expects_body:
@@ -159,11 +162,11 @@ class ResponseParser:
             return
         self._size += len(body)
         if self._size > RESPONSE_BYTES_MAX:
-            raise TransportFailure(FailureKind.PROTOCOL, f"a response beyond {RESPONSE_BYTES_MAX} bytes", sent=True)
+            raise TransportFailure(FailureKind.PROTOCOL, f"the response exceeds {RESPONSE_BYTES_MAX} bytes", sent=True)
         self._chunks.append(body)
 
     def on_message_complete(self) -> None:
-        """The end of a message; interim responses (1xx) are forgotten."""
+        """Finish a message; interim responses (1xx) are discarded."""
         if self._status >= 200:
             self._complete = True
         elif not self._complete:

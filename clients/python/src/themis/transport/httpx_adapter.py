@@ -1,7 +1,7 @@
-"""httpx's transports in the place of ours: proxies, HTTP/2, recorders, `httpx.MockTransport` in tests.
+"""Adapters for httpx transports: proxies, HTTP/2, recorders, or `httpx.MockTransport` in tests.
 
-Slower than the default (httpx spends several times the CPU on a request), but whatever is written against httpx's
-transport API works.
+They use several times the CPU per request of the default transport, but accept anything written against httpx's
+transport API.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ class HttpxTransport:
         self._inner = inner
 
     def send(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange; `timeout` bounds each step of it, as httpx does."""
+        """Send one request; `timeout` bounds each phase separately, as in httpx."""
         try:
             answer = self._inner.handle_request(_build(request, timeout))
             try:
@@ -43,7 +43,7 @@ class AsyncHttpxTransport:
         self._inner = inner
 
     async def asend(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange; `timeout` bounds each step of it, as httpx does."""
+        """Send one request; `timeout` bounds each phase separately, as in httpx."""
         try:
             answer = await self._inner.handle_async_request(_build(request, timeout))
             try:

@@ -1,4 +1,4 @@
-"""What crosses the border between the core and a transport: requests, responses, failures."""
+"""The types shared by the client core and transports: requests, responses and failures."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ __all__ = [
 
 
 class Endpoint(msgspec.Struct, frozen=True):
-    """A node's base URL, taken apart once. `base_path` is the path of a gateway in front, usually empty."""
+    """A node's parsed base URL. `base_path` is the path prefix of a gateway, usually empty."""
 
     url: str
     scheme: str
@@ -44,15 +44,15 @@ class Endpoint(msgspec.Struct, frozen=True):
 @functools.lru_cache(maxsize=1024)
 def _parse_endpoint(text: str) -> Endpoint:
     parts = urlsplit(text)
-    # The text itself is not repeated when it holds credentials.
+    # Do not echo a URL that contains credentials.
     if parts.username is not None or parts.password is not None:
-        raise ValueError("an endpoint carries no credentials; pass a token instead")
+        raise ValueError("an endpoint must not contain credentials; pass a token instead")
     if parts.scheme not in ("http", "https") or not parts.hostname:
-        raise ValueError(f"an endpoint looks like http://host:8080, not like {text!r}")
+        raise ValueError(f"invalid endpoint {text!r}: expected a URL such as http://host:8080")
     if parts.query or parts.fragment:
-        raise ValueError(f"an endpoint has neither query nor fragment: {text!r}")
+        raise ValueError(f"an endpoint must not have a query or fragment: {text!r}")
     if not text.isascii() or any(char <= " " for char in text):
-        raise ValueError(f"an endpoint is plain ASCII without spaces: {text!r}")
+        raise ValueError(f"an endpoint must be ASCII without spaces: {text!r}")
     port = parts.port if parts.port is not None else _default_port(parts.scheme)
     base_path = parts.path.rstrip("/")
     host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
@@ -64,14 +64,14 @@ def _default_port(scheme: str) -> int:
 
 
 class Request(msgspec.Struct, frozen=True):
-    """One HTTP request, complete but for what the connection adds (Host, Content-Length).
+    """An HTTP request, without the headers that the connection adds (Host, Content-Length).
 
     Attributes:
         method: GET, PUT, ...
-        endpoint: The node it goes to.
+        endpoint: The target node.
         target: Path and query, percent-encoded, without the endpoint's base path.
-        headers: Never with CR or LF in them.
-        body: Its body; empty for none.
+        headers: Must not contain CR or LF.
+        body: The body; empty for none.
     """
 
     method: str
@@ -86,7 +86,7 @@ class Request(msgspec.Struct, frozen=True):
         return f"{self.endpoint.url}{self.target}"
 
     def __repr__(self) -> str:
-        # Headers carry the token, bodies carry data: neither belongs into a log.
+        # Omit the headers and body, which hold the token and user data.
         return f"<Request {self.method} {self.url}>"
 
 
@@ -108,28 +108,28 @@ class Response(msgspec.Struct, frozen=True):
 
 
 class FailureKind(StrEnum):
-    """What went wrong on the way."""
+    """The kind of a transport failure."""
 
     CONNECT = "connect"
-    """No connection: refused, unreachable, name unknown, TLS refused."""
+    """No connection: refused, unreachable, unknown host, or TLS handshake failure."""
     LOST = "lost"
-    """The connection ended before the answer was complete."""
+    """The connection closed before the response was complete."""
     PROTOCOL = "protocol"
-    """What came back is not HTTP, or beyond a limit."""
+    """The response is not valid HTTP, or exceeds a limit."""
     TIMEOUT = "timeout"
-    """The time given ran out."""
+    """The timeout expired."""
 
 
 class TransportFailure(Exception):
-    """An exchange that brought no complete response.
+    """A request that produced no complete response.
 
-    Transports raise it; the core turns it into a retry or into one of the errors of `themis.errors`.
+    Transports raise it; the client core retries or converts it to an error from `themis.errors`.
 
     Args:
-        kind: What went wrong.
-        message: For people; without secrets.
-        sent: Whether any part of the request may have reached the server. When in doubt: True.
-        reused: Whether the connection had served an earlier exchange, so that the server may just have closed it.
+        kind: The kind of failure.
+        message: A description without secrets.
+        sent: Whether any part of the request may have reached the server. True when in doubt.
+        reused: Whether the connection had been used before, so that the server may just have closed it.
     """
 
     def __init__(self, kind: FailureKind, message: str, *, sent: bool, reused: bool = False) -> None:
@@ -143,11 +143,11 @@ class Transport(Protocol):
     """What `ThemisClient(transport=...)` takes. Called from several threads at once."""
 
     def send(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange within `timeout` seconds; raises TransportFailure."""
+        """Send one request within `timeout` seconds. Raises TransportFailure."""
         ...
 
     def close(self) -> None:
-        """Let go of all connections."""
+        """Close all connections."""
         ...
 
 
@@ -155,9 +155,9 @@ class AsyncTransport(Protocol):
     """What `AsyncThemisClient(transport=...)` takes. Called from several tasks at once."""
 
     async def asend(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange within `timeout` seconds; raises TransportFailure."""
+        """Send one request within `timeout` seconds. Raises TransportFailure."""
         ...
 
     async def aclose(self) -> None:
-        """Let go of all connections."""
+        """Close all connections."""
         ...

@@ -1,8 +1,7 @@
-"""The default sync transport: pooled blocking sockets.
+"""The default sync transport: a thread-safe pool of blocking sockets.
 
-Each connection serves one exchange at a time. Afterwards it goes to the thread that has waited for one longest, or back
-to its endpoint's stack; the most recently used is taken first, so that a quiet client keeps few. Threads share a
-transport.
+A connection serves one request at a time. It is then handed to the longest-waiting thread or pushed onto its endpoint's
+idle stack. Reuse is LIFO, so a lightly loaded client keeps few connections.
 """
 
 from __future__ import annotations
@@ -27,26 +26,26 @@ __all__ = ["SocketTransport"]
 # Below this size one copy is cheaper than a second system call (and a second packet).
 _JOIN_BYTES_MAX: Final = 64 * 1024
 _RECV_BYTES: Final = 64 * 1024
-# A connection idle for longer than this is looked at before it is used: its node may have stopped meanwhile.
+# A connection idle for longer is checked before use: its node may have stopped.
 _FRESH_S: Final = 0.01
 
 
-class _Turn:
-    """A thread's place in line. `came` opens when its turn has come, with a connection or the right to open one."""
+class _Waiter:
+    """A thread waiting for the pool. `ready` is released with a connection, or with permission to open one."""
 
-    __slots__ = ("came", "connection")
+    __slots__ = ("connection", "ready")
 
     def __init__(self) -> None:
         self.connection: _Connection | None = None
-        self.came = threading.Lock()
-        self.came.acquire()
+        self.ready = threading.Lock()
+        self.ready.acquire()
 
 
 class _Pool:
-    """The connections of one endpoint: a stack of idle ones, the number of all, and who waits for one.
+    """The connections of one endpoint: an idle stack, the total count, and a queue of waiters.
 
-    While somebody waits, nothing is idle: what comes free is handed over. Only woken, a thread would find it taken by
-    the one that gave it back and asks again.
+    A released connection is handed directly to the first waiter. If waiters were only woken, the releasing thread could
+    take the connection back and starve them.
     """
 
     __slots__ = ("endpoint", "idle", "lock", "total", "waiters")
@@ -55,39 +54,39 @@ class _Pool:
         self.endpoint = endpoint
         self.idle: list[_Connection] = []
         self.total = 0
-        self.waiters: deque[_Turn] = deque()
-        self.lock = threading.RLock()  # a signal's handler may close the client in the thread that holds it
+        self.waiters: deque[_Waiter] = deque()
+        self.lock = threading.RLock()  # a signal handler may close the client in the thread that holds the lock
 
-    def take_back(self, connection: _Connection | None) -> None:
-        """What has come free: a connection, or None for the right to open one in the place of one that was closed."""
+    def release(self, connection: _Connection | None) -> None:
+        """Release a connection, or None to release the slot of a closed one."""
         with self.lock:
             if self.waiters:
-                turn = self.waiters.popleft()
-                turn.connection = connection
-                turn.came.release()
+                waiter = self.waiters.popleft()
+                waiter.connection = connection
+                waiter.ready.release()
             elif connection is not None:
                 self.idle.append(connection)
             else:
                 self.total -= 1
 
-    def wait(self, turn: _Turn, timeout_s: float) -> bool:
-        """Wait in line; False, and out of it, when the time ran out."""
+    def wait(self, waiter: _Waiter, timeout_s: float) -> bool:
+        """Wait in the queue. On timeout, leave it and return False."""
         came = False
         try:
-            came = turn.came.acquire(timeout=max(timeout_s, 0.0))
+            came = waiter.ready.acquire(timeout=max(timeout_s, 0.0))
         finally:
             # After KeyboardInterrupt, too.
             if not came:
-                self._leave(turn)
+                self._leave(waiter)
         return came
 
-    def _leave(self, turn: _Turn) -> None:
+    def _leave(self, waiter: _Waiter) -> None:
         with self.lock:
-            if turn in self.waiters:
-                self.waiters.remove(turn)
+            if waiter in self.waiters:
+                self.waiters.remove(waiter)
                 return
-        # Our turn came in the same instant as the end of our wait: it belongs to the next in line.
-        self.take_back(turn.connection)
+        # The handover raced with the timeout; pass it on to the next waiter.
+        self.release(waiter.connection)
 
 
 class _Connection:
@@ -100,7 +99,7 @@ class _Connection:
         self.idle_since = 0.0
 
     def looks_alive(self) -> bool:
-        """An idle connection has nothing to say: if it is readable, the server closed it."""
+        """Whether an idle connection is open. If it is readable, the server has closed it."""
         try:
             self.sock.setblocking(False)
             self.sock.recv(1)
@@ -125,8 +124,8 @@ class _Connection:
             except TimeoutError:
                 raise
             except OSError:
-                # The server may have refused a large body and closed: its answer can be waiting to be read.
-                if not self._read_early_answer(parser, deadline):
+                # The server may have rejected a large body and closed; its response may still be readable.
+                if not self._read_early_response(parser, deadline):
                     raise
                 return parser.response(), False
             while True:
@@ -135,16 +134,16 @@ class _Connection:
                 if not data:
                     if parser.eof():
                         return parser.response(), False
-                    raise ConnectionResetError("the server closed the connection before its answer was complete")
+                    raise ConnectionResetError("the server closed the connection before the response was complete")
                 if parser.feed(data):
                     return parser.response(), parser.reusable
         except TimeoutError:
-            raise TransportFailure(FailureKind.TIMEOUT, "no complete answer in time", sent=True) from None
+            raise TransportFailure(FailureKind.TIMEOUT, "timed out waiting for the response", sent=True) from None
         except OSError as error:
             stale = self.used and not parser.started
             raise TransportFailure(FailureKind.LOST, _describe(error), sent=True, reused=stale) from error
 
-    def _read_early_answer(self, parser: ResponseParser, deadline: float) -> bool:
+    def _read_early_response(self, parser: ResponseParser, deadline: float) -> bool:
         try:
             _limit(self.sock, min(deadline, time.monotonic() + 1.0))
             while data := self.sock.recv(_RECV_BYTES):
@@ -159,10 +158,10 @@ class SocketTransport:
     """HTTP/1.1 over pooled sockets, for `ThemisClient`.
 
     Args:
-        tls: How to verify https endpoints; the system's authorities when None. Files are read at once.
-        pool_size: Connections per endpoint at most; further requests wait for one, within their timeout.
-        connect_timeout_s: How long one attempt to connect may take.
-        idle_s_max: A connection idle for longer is closed instead of used; keep it below the server's own limit.
+        tls: How to verify https endpoints; None uses the system's CAs. Files are read immediately.
+        pool_size: Maximum connections per endpoint; further requests wait, within their timeout.
+        connect_timeout_s: Timeout of one connection attempt.
+        idle_s_max: A connection idle for longer is closed, not reused; keep this below the server's limit.
     """
 
     def __init__(
@@ -174,10 +173,10 @@ class SocketTransport:
         idle_s_max: float = 30.0,
     ) -> None:
         if pool_size < 1:
-            raise ConfigurationError("pool_size is 1 or more")
+            raise ConfigurationError("pool_size must be at least 1")
         if not connect_timeout_s > 0:
-            raise ConfigurationError("connect_timeout is more than 0 seconds")
-        # Without `tls` this waits for its use: reading the system's authorities takes a while, and many use http only.
+            raise ConfigurationError("connect_timeout must be more than 0 seconds")
+        # Without `tls`, created lazily: loading the system's CAs is slow, and many clients use only http.
         self._ssl_context: ssl.SSLContext | None = tls.context() if tls is not None else None
         self._pool_size = pool_size
         self._connect_timeout_s = connect_timeout_s
@@ -189,7 +188,7 @@ class SocketTransport:
         self._sweep_at = time.monotonic() + idle_s_max
 
     def send(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange within `timeout` seconds; raises TransportFailure."""
+        """Send one request within `timeout` seconds. Raises TransportFailure."""
         deadline = time.monotonic() + timeout
         head = request_head(request)
         connection = self._acquire(request.endpoint, deadline)
@@ -206,7 +205,7 @@ class SocketTransport:
         return response
 
     def close(self) -> None:
-        """Close what is idle now, and what is in use as soon as it is given back."""
+        """Close idle connections now, and those in use when they are released."""
         with self._lock:
             self._closed = True
             pools = list(self._pools.values())
@@ -226,30 +225,30 @@ class SocketTransport:
     def _acquire(self, endpoint: Endpoint, deadline: float) -> _Connection:
         pool = self._pool(endpoint)
         connection: _Connection | None = None
-        turn: _Turn | None = None
+        waiter: _Waiter | None = None
         with pool.lock:
             if pool.idle:
                 connection = pool.idle.pop()
             elif pool.total < self._pool_size:
                 pool.total += 1
             else:
-                turn = _Turn()
-                pool.waiters.append(turn)
-        if turn is not None:
-            if not pool.wait(turn, deadline - time.monotonic()):
-                message = f"no free connection to {endpoint.url} in time"
+                waiter = _Waiter()
+                pool.waiters.append(waiter)
+        if waiter is not None:
+            if not pool.wait(waiter, deadline - time.monotonic()):
+                message = f"timed out waiting for a free connection to {endpoint.url}"
                 raise TransportFailure(FailureKind.TIMEOUT, message, sent=False)
-            connection = turn.connection
+            connection = waiter.connection
         if connection is not None:
             idle_s = time.monotonic() - connection.idle_since
             if idle_s <= _FRESH_S or (idle_s <= self._idle_s_max and connection.looks_alive()):
                 return connection
             connection.sock.close()
-        # Without a connection we have the right to open one.
+        # None is permission to open a connection.
         try:
             return _Connection(pool, self._connect(endpoint, deadline))
         except BaseException:
-            pool.take_back(None)
+            pool.release(None)
             raise
 
     def _pool(self, endpoint: Endpoint) -> _Pool:
@@ -262,7 +261,7 @@ class SocketTransport:
         return pool
 
     def _after_fork(self) -> None:
-        """A forked child must not speak on its parent's connections. (They stay open for the parent.)"""
+        """Drop inherited connections in a forked child. They stay open in the parent."""
         self._lock = threading.RLock()
         with self._lock:
             if self._pid != os.getpid():
@@ -279,14 +278,14 @@ class SocketTransport:
             self._sweep(now)
         if not reusable or self._closed:
             connection.sock.close()
-            connection.pool.take_back(None)
+            connection.pool.release(None)
             return
         connection.used = True
         connection.idle_since = now
-        connection.pool.take_back(connection)
+        connection.pool.release(connection)
 
     def _sweep(self, now: float) -> None:
-        """Close what nobody came back for, at any endpoint: a server that has closed its side waits for ours."""
+        """Close expired idle connections at all endpoints, so that half-closed sockets do not linger."""
         self._sweep_at = now + self._idle_s_max
         with self._lock:
             pools = list(self._pools.values())
@@ -320,7 +319,7 @@ class SocketTransport:
 
 
 def _remaining(deadline: float) -> float:
-    # A timeout of 0 would mean "non-blocking": the last instant is a millisecond long.
+    # A timeout of 0 would mean non-blocking, so use at least a millisecond.
     return max(deadline - time.monotonic(), 0.001)
 
 

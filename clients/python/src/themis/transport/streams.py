@@ -22,10 +22,10 @@ __all__ = ["StreamTransport"]
 
 
 class _Pool:
-    """The connections of one endpoint: a stack of idle ones, the number of all, and who waits for one.
+    """The connections of one endpoint: an idle stack, the total count, and a queue of waiters.
 
-    While somebody waits, nothing is idle: what comes free is handed over. Only woken, a task would find it taken by the
-    one that gave it back and asks again.
+    A released connection is handed directly to the first waiter. If waiters were only woken, the releasing task could
+    take the connection back and starve them.
     """
 
     __slots__ = ("endpoint", "idle", "total", "waiters")
@@ -36,8 +36,8 @@ class _Pool:
         self.total = 0
         self.waiters: deque[asyncio.Future[_Connection | None]] = deque()
 
-    def take_back(self, connection: _Connection | None) -> None:
-        """What has come free: a connection, or None for the right to open one in the place of one that was closed."""
+    def release(self, connection: _Connection | None) -> None:
+        """Release a connection, or None to release the slot of a closed one."""
         while self.waiters:
             waiter = self.waiters.popleft()
             if not waiter.done():
@@ -98,7 +98,7 @@ class _Connection(asyncio.Protocol):
         self._transport = cast("asyncio.Transport", transport)
 
     def data_received(self, data: bytes) -> None:
-        """Feed the parser; bytes nobody waits for end the connection."""
+        """Feed the parser. Unsolicited bytes close the connection."""
         parser, waiter = self._parser, self._waiter
         if parser is None or waiter is None or waiter.done():
             self.abort()
@@ -125,27 +125,27 @@ class _Connection(asyncio.Protocol):
             waiter.set_result(False)
             return
         stale = self.used and not parser.started
-        message = str(exc) if exc else "the server closed the connection before its answer was complete"
+        message = str(exc) if exc else "the server closed the connection before the response was complete"
         waiter.set_exception(TransportFailure(FailureKind.LOST, message, sent=True, reused=stale))
 
     def _expire(self) -> None:
         waiter = self._waiter
         if waiter is not None and not waiter.done():
             self.abort()
-            waiter.set_exception(TransportFailure(FailureKind.TIMEOUT, "no complete answer in time", sent=True))
+            waiter.set_exception(TransportFailure(FailureKind.TIMEOUT, "timed out waiting for the response", sent=True))
 
 
 class StreamTransport:
     """HTTP/1.1 over pooled asyncio connections, for `AsyncThemisClient`.
 
-    It may be used in one event loop after another, not in two at once, and be closed in a later one. asyncio warns of
-    connections that outlive their loop (ResourceWarning): `aclose()` before the loop ends is the clean way.
+    It can be used in successive event loops, but not in two at once, and can be closed in a later one. Call `aclose()`
+    before the loop ends to avoid asyncio's ResourceWarning about connections that outlive it.
 
     Args:
-        tls: How to verify https endpoints; the system's authorities when None. Files are read at once.
-        pool_size: Connections per endpoint at most; further requests wait for one, within their timeout.
-        connect_timeout_s: How long one attempt to connect may take.
-        idle_s_max: A connection idle for longer is closed instead of used; keep it below the server's own limit.
+        tls: How to verify https endpoints; None uses the system's CAs. Files are read immediately.
+        pool_size: Maximum connections per endpoint; further requests wait, within their timeout.
+        connect_timeout_s: Timeout of one connection attempt.
+        idle_s_max: A connection idle for longer is closed, not reused; keep this below the server's limit.
     """
 
     def __init__(
@@ -157,10 +157,10 @@ class StreamTransport:
         idle_s_max: float = 30.0,
     ) -> None:
         if pool_size < 1:
-            raise ConfigurationError("pool_size is 1 or more")
+            raise ConfigurationError("pool_size must be at least 1")
         if not connect_timeout_s > 0:
-            raise ConfigurationError("connect_timeout is more than 0 seconds")
-        # Without `tls` this waits for its use: reading the system's authorities takes a while, and many use http only.
+            raise ConfigurationError("connect_timeout must be more than 0 seconds")
+        # Without `tls`, created lazily: loading the system's CAs is slow, and many clients use only http.
         self._ssl_context: ssl.SSLContext | None = tls.context() if tls is not None else None
         self._pool_size = pool_size
         self._connect_timeout_s = connect_timeout_s
@@ -170,7 +170,7 @@ class StreamTransport:
         self._closed = False
 
     async def asend(self, request: Request, timeout: float) -> Response:
-        """Carry out one exchange within `timeout` seconds; raises TransportFailure."""
+        """Send one request within `timeout` seconds. Raises TransportFailure."""
         loop = asyncio.get_running_loop()
         deadline = loop.time() + timeout
         head = request_head(request)
@@ -184,12 +184,12 @@ class StreamTransport:
                 self._drop_idle(connection.pool)
             raise
         finally:
-            # Also after a cancellation: an answer that nobody reads would be taken for the next one's.
+            # Also on cancellation: an unread response would be mistaken for that of the next request.
             self._release(connection, reusable, loop)
         return response
 
     async def aclose(self) -> None:
-        """Close what is idle now, and what is in use as soon as it is given back."""
+        """Close idle connections now, and those in use when they are released."""
         self._closed = True
         self._drop_all()
 
@@ -219,19 +219,19 @@ class StreamTransport:
         elif pool.total < self._pool_size:
             pool.total += 1
         else:
-            connection = await self._wait_for_turn(pool, deadline, loop)
+            connection = await self._wait_for_slot(pool, deadline, loop)
         if connection is not None:
             if not connection.lost and loop.time() - connection.idle_since <= self._idle_s_max:
                 return connection
             connection.abort()
-        # Without a connection we have the right to open one.
+        # None is permission to open a connection.
         try:
             return await self._connect(pool, deadline, loop)
         except BaseException:
-            pool.take_back(None)
+            pool.release(None)
             raise
 
-    async def _wait_for_turn(self, pool: _Pool, deadline: float, loop: asyncio.AbstractEventLoop) -> _Connection | None:
+    async def _wait_for_slot(self, pool: _Pool, deadline: float, loop: asyncio.AbstractEventLoop) -> _Connection | None:
         waiter: asyncio.Future[_Connection | None] = loop.create_future()
         pool.waiters.append(waiter)
         try:
@@ -239,24 +239,24 @@ class StreamTransport:
                 return await waiter
         except BaseException as error:
             if waiter.done() and not waiter.cancelled():
-                # Our turn came in the same instant as the end of our wait: it belongs to the next in line.
-                pool.take_back(waiter.result())
+                # The handover raced with the timeout; pass it on to the next waiter.
+                pool.release(waiter.result())
             elif waiter in pool.waiters:
-                # It is not there any more when something came free since our wait ended.
+                # Already dequeued if a connection was released after the wait ended.
                 pool.waiters.remove(waiter)
             if isinstance(error, TimeoutError):
-                message = f"no free connection to {pool.endpoint.url} in time"
+                message = f"timed out waiting for a free connection to {pool.endpoint.url}"
                 raise TransportFailure(FailureKind.TIMEOUT, message, sent=False) from None
             raise
 
     def _release(self, connection: _Connection, reusable: bool, loop: asyncio.AbstractEventLoop) -> None:
         if not reusable or self._closed:
             connection.abort()
-            connection.pool.take_back(None)
+            connection.pool.release(None)
             return
         connection.used = True
         connection.idle_since = loop.time()
-        connection.pool.take_back(connection)
+        connection.pool.release(connection)
 
     async def _connect(self, pool: _Pool, deadline: float, loop: asyncio.AbstractEventLoop) -> _Connection:
         if self._closed:

@@ -1,4 +1,4 @@
-"""TLS as a user asks for it."""
+"""Client-side TLS options."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ __all__ = ["TlsOptions"]
 
 @dataclass(frozen=True, slots=True)
 class TlsOptions:
-    """How to verify the server, and who we are.
+    """Server verification and the client's certificate.
 
     Args:
-        ca_file: PEM file of the authorities to trust instead of the system's.
-        cert_file: PEM file of the client's own certificate chain, for mutual TLS.
-        key_file: PEM file of its key, when not in `cert_file`.
-        key_password: What decrypts the key.
-        verify: False switches verification off: anyone may then pose as the server. For experiments.
+        ca_file: PEM file of the CAs to trust instead of the system's.
+        cert_file: PEM file of the client's certificate chain, for mutual TLS.
+        key_file: PEM file of its private key, if that is not in `cert_file`.
+        key_password: The password of the private key.
+        verify: False disables verification, which lets anyone impersonate the server. For experiments only.
     """
 
     ca_file: str | Path | None = None
@@ -35,7 +35,7 @@ class TlsOptions:
         try:
             return self._context()
         except (OSError, ValueError) as error:
-            # Python says of a missing certificate only that "a file" does not exist.
+            # Python's own error does not name the missing file.
             paths = [str(path) for path in (self.ca_file, self.cert_file, self.key_file) if path]
             why = next((f"{path} is UTF-16; save it as UTF-8" for path in paths if _is_utf_16(path)), error)
             raise ConfigurationError(
@@ -57,7 +57,7 @@ class TlsOptions:
 
 
 def _is_utf_16(path: str) -> bool:
-    """Whether a file was saved as Windows PowerShell does it, which OpenSSL takes for an empty one."""
+    """Whether a file is UTF-16, as Windows PowerShell writes it. OpenSSL treats such a file as empty."""
     try:
         with open(path, "rb") as file:
             return file.read(2) in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)

@@ -7,7 +7,7 @@ import sys
 
 import msgspec
 
-from themis.files.writers import WRITERS, Manner
+from themis.files.writers import WRITERS, WriteOptions
 from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read
 from themis_server.files.messages import ChildTask, ImportStatus, ListRows, WriteCsv
@@ -31,7 +31,7 @@ def main() -> None:
 
         if isinstance(task, WriteCsv):
             rows = map(msgspec.json.decode, sys.stdin.buffer)
-            WRITERS["csv"](rows, out, Manner(task.separator, task.decimal, "utf-8-sig"))
+            WRITERS["csv"](rows, out, WriteOptions(task.separator, task.decimal, "utf-8-sig"))
         elif isinstance(task, ListRows):
             list_rows(task, socket.socket(fileno=control_fd), out)
         else:

@@ -8,7 +8,7 @@ from typing import BinaryIO, Final
 import msgspec
 
 from themis import ThemisClient, ThemisError
-from themis.files.contents import rows_of
+from themis.files.collection_rows import read_collection_rows
 from themis_server.files.child.transport import SocketPairTransport
 from themis_server.files.messages import ListRows, RowBlockHeader
 
@@ -29,7 +29,7 @@ def list_rows(task: ListRows, control: socket.socket, out: BinaryIO) -> None:
         with ThemisClient(
             "http://localhost", task.namespace, transport=SocketPairTransport(control), discover=False
         ) as client:
-            for row in rows_of(client, task.collection, losses):
+            for row in read_collection_rows(client, task.collection, losses):
                 block.extend(_encode(row) + b"\n")
                 if len(block) >= _BLOCK_BYTES:
                     flush()

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
-from themis.files.destination import Naming, destination_for
-from themis.files.formats import understood
-from themis.files.loading import Counts, load, named
-from themis.files.opening import DAMAGES, Input
-from themis.files.storing import Store
-from themis.files.trouble import FaultyRows, Unclear, Unreadable
+from themis.files.batch_writer import BatchWriter
+from themis.files.destination import KeyColumns, prepare_destination
+from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError
+from themis.files.formats import open_reader
+from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis_server._generated import models
 from themis_server.files.child import convert
 from themis_server.files.child.transport import SocketPairTransport
@@ -34,9 +34,11 @@ def read(task: Read, control: socket.socket, send_status: Callable[[ImportStatus
             transport = SocketPairTransport(control)
             with ThemisClient("http://localhost", task.namespace, transport=transport, discover=False) as client:
                 return reading.store(client, task.collection, send_status)
-    except Unclear as unclear:
-        return ImportStatus("unclear", [convert.question_of(question) for question in unclear.questions[:_COLUMNS_MAX]])
-    except FaultyRows as faulty:
+    except AmbiguousInputError as unclear:
+        return ImportStatus(
+            "unclear", [convert.question_of(question) for question in unclear.ambiguities[:_COLUMNS_MAX]]
+        )
+    except MalformedRowsError as faulty:
         return ImportStatus("unclear", [convert.faulty_rows_question(faulty)])
     except MemoryError:  # allocate nothing here: the traceback still holds the memory
         message = "Reading the file exceeded the memory limit (files.memory_bytes_max)."
@@ -48,14 +50,14 @@ def read(task: Read, control: socket.socket, send_status: Callable[[ImportStatus
 def _error_message(error: Exception, name: str) -> str:
     if isinstance(error, ApiError):
         return error.detail or error.title
-    if isinstance(error, Unreadable | ThemisError):
+    if isinstance(error, FileError | ThemisError):
         return str(error)
-    if isinstance(error, DAMAGES):
+    if isinstance(error, DECOMPRESSION_ERRORS):
         return f"{name} is damaged or truncated: {error}"
     return f"{name} cannot be read: {error!r}"  # libraries raise all kinds of errors at a damaged workbook
 
 
-def _raise_ambiguity(unclear: Unclear) -> NoReturn:
+def _raise_ambiguity(unclear: AmbiguousInputError) -> NoReturn:
     raise unclear
 
 
@@ -65,22 +67,22 @@ class _FileLoader:
     def __init__(self, task: Read, rejects: RejectLog) -> None:
         options = self._options = task.options
         self._rejects = rejects
-        self._source = Input(Path(task.file), task.name)
-        self._rows = understood(self._source, convert.to_reader_options(options), _raise_ambiguity)
+        self._source = InputFile(Path(task.file), task.name)
+        self._rows = open_reader(self._source, convert.to_reader_options(options), _raise_ambiguity)
         edge = [end for end in (options.edge_from, options.edge_to) if isinstance(end, str)]
-        self._naming = Naming.of(self._rows, or_default(options.key, []), edge)
+        self._naming = KeyColumns.resolve(self._rows, or_default(options.key, []), edge)
 
     def preview(self) -> models.ImportPreview:
-        valid, keys, ends = 0, self._naming.keys(self._rows, self._source), self._naming.ends()
-        for piece in self._rows.pieces():
-            batch = named(piece, keys, ends)
+        valid, keys, ends = 0, self._naming.key_extractor(self._rows, self._source), self._naming.edge_builder()
+        for piece in self._rows.chunks():
+            batch = build_batch(piece, keys, ends)
             valid += len(batch.items)
             for reject in sorted(batch.rejects):
                 self._rejects.add(convert.row_of(reject))
         return models.ImportPreview(
-            about=self._rows.about,
+            about=self._rows.description,
             rows=valid + self._rejects.count,
-            columns=[convert.column_of(member) for member in self._rows.members[:_COLUMNS_MAX]],
+            columns=[convert.column_of(member) for member in self._rows.columns[:_COLUMNS_MAX]],
             notes=self._notes(),
             faulty=self._rejects.count,
             faulty_rows=self._rejects.first,
@@ -89,21 +91,23 @@ class _FileLoader:
     def store(self, client: ThemisClient, name: str, send_status: Callable[[ImportStatus], None]) -> ImportStatus:
         options, rows, naming = self._options, self._rows, self._naming
         model, table = or_default(options.model, None), or_default(options.table, False)
-        destination = destination_for(client, name, rows, naming, model=model, table=table)
+        destination = prepare_destination(client, name, rows, naming, model=model, table=table)
         rows.notes += destination.notes
         share = 0.0
 
-        def report(counts: Counts) -> None:
+        def report(counts: ImportCounts) -> None:
             nonlocal share
             # A fully read file is closed and reports 0 while its last rows are being stored.
-            share = max(share, counts.total() / rows.count if rows.count else self._source.share())
+            share = max(share, counts.total() / rows.count if rows.count else self._source.fraction_read())
             send_status(ImportStatus("loading", progress=self._progress(counts, min(share, 1.0))))
 
         counts = load(
-            rows.pieces(),
-            naming.keys(rows, self._source, destination),
-            naming.ends(),
-            Store(client, destination.model, destination.collection.name, or_default(options.on_duplicate, "fail")),
+            rows.chunks(),
+            naming.key_extractor(rows, self._source, destination),
+            naming.edge_builder(),
+            BatchWriter(
+                client, destination.model, destination.collection.name, or_default(options.on_duplicate, "fail")
+            ),
             None,
             lambda reject: self._rejects.add(convert.row_of(reject)),
             report,
@@ -113,7 +117,7 @@ class _FileLoader:
             return ImportStatus("failed", progress=progress, error="Nothing was stored: all rows were rejected.")
         return ImportStatus("done", progress=progress)
 
-    def _progress(self, counts: Counts, share: float) -> models.ImportProgress:
+    def _progress(self, counts: ImportCounts, share: float) -> models.ImportProgress:
         return models.ImportProgress(
             share=share,
             written=counts.written,

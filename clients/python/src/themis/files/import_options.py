@@ -1,4 +1,4 @@
-"""What a user says about a file, where the file does not say it itself."""
+"""The user's parsing options for an import, which override detection."""
 
 from __future__ import annotations
 
@@ -7,16 +7,16 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 from unicodedata import normalize
 
-from themis.files.trouble import Choice, Unreadable
+from themis.files.errors import Choice, FileError
 
-__all__ = ["TYPES", "Wishes", "column_called", "typed"]
+__all__ = ["TYPES", "ImportOptions", "find_column", "parse_type_option"]
 
 TYPES = ("text", "number", "fraction", "boolean", "date", "json")
 
 
 @dataclass(frozen=True, slots=True)
-class Wishes:
-    """The options of `themis import` that say how a file is to be read; each field is an option of its name."""
+class ImportOptions:
+    """The parsing options of `themis import`. Fields are named after the command-line flags."""
 
     format: str | None = None
     encoding: str | None = None
@@ -34,13 +34,13 @@ class Wishes:
 
     @property
     def overrides_types(self) -> bool:
-        """Whether something is said that only applies to a table whose layout and types are inferred."""
-        return bool(self.types) or any(one is not None for one in (self.header, self.last_row, self.dates, self.null))
+        """Whether an option is set that applies only to tables whose layout and types are inferred."""
+        return bool(self.types) or any(item is not None for item in (self.header, self.last_row, self.dates, self.null))
 
-    def having(self, choice: Choice) -> Wishes:
-        """These, and what was chosen."""
+    def with_choice(self, choice: Choice) -> ImportOptions:
+        """Return a copy with the choice applied."""
         if choice.option == "type":
-            name, type_ = typed(choice.value)
+            name, type_ = parse_type_option(choice.value)
             return replace(self, types={**self.types, name: type_})
         name = choice.option.replace("-", "_")
         value: Any = int(choice.value) if name in ("header", "last_row") else choice.value
@@ -49,21 +49,21 @@ class Wishes:
         return replace(self, **{name: value})
 
 
-def column_called(name: str, columns: Sequence[str]) -> str:
-    """The column that is meant, whatever its letter case if there is but one; raises Unreadable."""
-    found = [name] if name in columns else [one for one in columns if _folded(one) == _folded(name)]
+def find_column(name: str, columns: Sequence[str]) -> str:
+    """Find a column by name, ignoring case if that is unambiguous. Raises FileError."""
+    found = [name] if name in columns else [item for item in columns if _casefold(item) == _casefold(name)]
     if len(found) != 1:
-        raise Unreadable(f"There is no column {name}. There are: {', '.join(columns)}")
+        raise FileError(f"There is no column {name}. Available: {', '.join(columns)}")
     return found[0]
 
 
-def _folded(name: str) -> str:
+def _casefold(name: str) -> str:
     return normalize("NFC", name).casefold()
 
 
-def typed(text: str) -> tuple[str, str]:
-    """A column and its type from `COLUMN=TYPE`; raises Unreadable."""
+def parse_type_option(text: str) -> tuple[str, str]:
+    """Parse `COLUMN=TYPE`. Raises FileError."""
     name, _, type_ = text.rpartition("=")
     if not name or type_ not in TYPES:
-        raise Unreadable(f"{text!r} is no COLUMN=TYPE, where TYPE is one of {', '.join(TYPES)}")
+        raise FileError(f"invalid value {text!r}: expected COLUMN=TYPE, where TYPE is one of {', '.join(TYPES)}")
     return name, type_

@@ -1,4 +1,4 @@
-"""All that a collection holds, as the rows of an export."""
+"""Reads a whole collection as export rows."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from themis import ThemisClient
-from themis.files.piece import KEY
+from themis.files.reader import KEY
 from themis.files.series import series_rows
 
-__all__ = ["rows_of"]
+__all__ = ["read_collection_rows"]
 
 _PAGE: Final = 1000
 
 
-def rows_of(client: ThemisClient, collection: str, losses: list[str]) -> Iterator[dict[str, Any]]:
-    """The documents with their keys, and the points of time series; what rows do not keep is added to `losses`."""
+def read_collection_rows(client: ThemisClient, collection: str, losses: list[str]) -> Iterator[dict[str, Any]]:
+    """Yield documents with their keys, or time-series points. Appends to `losses` whatever the rows cannot preserve."""
     if client.get_collection(collection).model == "timeseries":
         yield from series_rows(client, collection, losses)
         return

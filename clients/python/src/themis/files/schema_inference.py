@@ -1,13 +1,13 @@
-"""A schema for a table that is made of a file: its columns, and what they are."""
+"""Builds the JSON Schema of a table from the columns of an imported file."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import Any, Final
 
-from themis.files.piece import Member
+from themis.files.reader import ColumnPreview
 
-__all__ = ["schema_of"]
+__all__ = ["infer_schema"]
 
 _TYPES: Final[dict[str, dict[str, Any]]] = {
     "text": {"type": "string"},
@@ -18,8 +18,8 @@ _TYPES: Final[dict[str, dict[str, Any]]] = {
 }
 
 
-def schema_of(members: Iterable[Member], key: str | None) -> dict[str, Any]:
-    """JSON Schema for documents with these members, of which only the key has to be there."""
+def infer_schema(members: Iterable[ColumnPreview], key: str | None) -> dict[str, Any]:
+    """Return a JSON Schema with these attributes, of which only the key is required."""
     return {
         "type": "object",
         "properties": {member.name: _TYPES.get(member.type, {}) for member in members},

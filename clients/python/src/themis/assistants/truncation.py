@@ -1,0 +1,32 @@
+"""Truncates query results to a size that fits an assistant's context."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any, Final
+
+import msgspec
+
+__all__ = ["RESULT_CHARS_MAX", "truncate_rows"]
+
+RESULT_CHARS_MAX: Final = 20_000
+"""The maximum number of characters of rows in a result: a few thousand tokens."""
+
+_encode: Final = msgspec.json.Encoder().encode
+
+
+def truncate_rows(rows: Iterable[Any], budget: int = RESULT_CHARS_MAX) -> dict[str, Any]:
+    """Return the rows that fit. If some are omitted, `more` explains how to narrow the query."""
+    shown: list[Any] = []
+    for row in rows:
+        text = _encode(row).decode()
+        budget -= len(text)
+        if budget >= 0:
+            shown.append(row)
+        elif shown:
+            more = f"Only the first {len(shown)} rows are shown. Use LIMIT, FILTER, COLLECT or fewer attributes."
+            return {"rows": shown, "more": more}
+        else:
+            more = f"The first row has {len(text):,} characters, too many to show. Return fewer attributes."
+            return {"rows": [], "first_row_begins": text[: RESULT_CHARS_MAX // 10], "more": more}
+    return {"rows": shown}
