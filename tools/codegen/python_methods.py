@@ -72,7 +72,7 @@ def emit_handle_methods(api: Api) -> str:
     emitter = _Emitter(api)
     methods = [emitter.handle_method(method) for method in read_methods(api) if method.collection is not None]
     about = "What a handle of `ThemisClient` does that is one operation each."
-    return emitter.module(about, "HandleOperations", "OfCollection", methods)
+    return emitter.module(about, "HandleOperations", "HandleMethods", methods)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +114,7 @@ class _Emitter:
         about = textwrap.indent(self._about(method), "    ")
         body = self._body(method)
         if method.operation.operation_id in _NAMESPACE_FIRST:
-            body = f"    namespace, collection = collection_named(names, namespace, collection)\n{body}"
+            body = f"    namespace, collection = resolve_collection_arguments(names, namespace, collection)\n{body}"
         return f"def {method.name}({self._signature(method)}) -> {returned}:\n{about}\n{body}"
 
     # The signature
@@ -161,7 +161,7 @@ class _Emitter:
             arguments.append("read=read_options(self._core, consistency, max_lag_ms)")
         if method.is_keyed:
             arguments.append("key=idempotency_key")
-        flow = f"{'ask_all' if method.is_paged else 'ask'}({', '.join(arguments)})"
+        flow = f"{'fetch_all_pages' if method.is_paged else 'call_operation'}({', '.join(arguments)})"
         if method.wrapper is not None:
             given = [
                 _name(method, each) for each in method.arguments if each is method.collection or each.place == "client"
@@ -204,7 +204,7 @@ class _Emitter:
         if argument.default is False or (method.operation.operation_id, argument.name) in _FALSE:
             return f"{name} or None"
         if (method.operation.operation_id, argument.name) in _SHAPES:
-            return f"shape_of({name})"
+            return f"to_json_schema({name})"
         check = self._check(name, argument)
         return check if argument.required or check == name else f"None if {name} is None else {check}"
 
@@ -212,7 +212,7 @@ class _Emitter:
         if _is_urn(argument):
             return f"as_urn({name})"
         if argument.name in _LIKE_DOCUMENTS:
-            return f"encoded(self._core, {name}, {name!r})"
+            return f"encode_values(self._core, {name}, {name!r})"
         if isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
             return f"as_builtin({name})"
         kind = argument.type
@@ -271,14 +271,14 @@ class _Emitter:
 _IMPORTS: Final = {
     "typing": ("Any",),
     "themis.arrays": ("Array", "as_builtin"),
-    "themis.calls": ("ask", "ask_all"),
+    "themis.calls": ("call_operation", "fetch_all_pages"),
     "themis.keys": ("as_urn",),
-    "themis.methods": ("Methods", "OfCollection"),
+    "themis.methods": ("Methods", "HandleMethods"),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
-    "themis.points": ("collection_named", "decode_series"),
+    "themis.points": ("resolve_collection_arguments", "decode_series"),
     "themis.provisioning": ("or_existing", "until_ready"),
-    "themis.shapes": ("Shape", "shape_of"),
-    "themis.surface": ("encoded", "namespace_of", "read_options"),
+    "themis.schemas": ("Shape", "to_json_schema"),
+    "themis.arguments": ("encode_values", "namespace_of", "read_options"),
     "themis.urn": ("Urn",),
 }
 

@@ -2,7 +2,7 @@
 
 It works because such a module holds nothing but a class of `Methods` whose public methods each run flows by
 `self._run(...)`, as a statement's whole value. What they do is in the flows, which both clients share. Those of a
-collection (`OfCollection`) call their client in the same way.
+collection (`HandleMethods`) call their client in the same way.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from tools.codegen.source import SpecError
 __all__ = ["emit_twin"]
 
 _MARK: Final = "Generated from its sync twin by `python -m tools.codegen`: do not edit."
-_CLASS: Final = re.compile(r"^class (\w+)\((?:Methods|OfCollection)\):$", re.MULTILINE)
+_CLASS: Final = re.compile(r"^class (\w+)\((?:Methods|HandleMethods)\):$", re.MULTILINE)
 _CALL: Final = r"self\.(?:_run|_client\.\w+)\("
 _RUN: Final = re.compile(rf"^( +(?:return |\w+ = )?)({_CALL})", re.MULTILINE)
 
@@ -32,7 +32,7 @@ def emit_twin(text: str, name: str) -> str:
         raise SpecError(f"{name}: what self._run gives must be returned or assigned as it is")
     text = re.sub(r"^    def ", "    async def ", text, flags=re.MULTILINE)
     text = re.sub(rf"\b{group}\b", f"Async{group}", text)
-    text = re.sub(r"\b(Methods|OfCollection)\b", r"Async\1", text)
+    text = re.sub(r"\b(Methods|HandleMethods)\b", r"Async\1", text)
     about, rest = text.split('"""', 2)[1:]
     about = re.sub(r"\bThemisClient\b", "AsyncThemisClient", about.partition("\n")[0])
     return format_python(f'"""{about}\n\n{_MARK}\n"""{rest}', name)

@@ -71,7 +71,7 @@ def test_what_was_read_can_be_written_again(server: ScriptedServer, connect: Con
         users.put(user["_key"], {**user, "_id": "users/alice", "_rev": "17", "age": 31})
         users.patch(uuid_of_name("alice"), {**user, "age": 32})
     assert stored(server) == [{"age": 32}]
-    with pytest.raises(ConfigurationError, match="it is alice, and is to be written as bob"):
+    with pytest.raises(ConfigurationError, match="own key is alice, but it is written as bob"):
         users.put("bob", {"_key": "alice"})
 
 
@@ -120,7 +120,7 @@ def test_put_many_raises_what_was_not_written_once_all_has_ended(server: Scripte
         users.put_many(documents)
     error = caught.value
     assert [(failure.index, failure.key) for failure in error.failures] == [(7, "user-7"), (8, ""), (1500, "user-1500")]
-    assert "number 9: its _id is 'planes/N1': that is of another collection than users" in str(error)
+    assert "number 9: _id 'planes/N1' does not belong to the collection users" in str(error)
     assert "user-1500: 413 document_too_large: scripted" in str(error)
     assert isinstance(error.failures[0].error, EncodingError)
     assert (error.written.written, len(error.written.keys), len(server.store)) == (2997, 2997, 2997)
@@ -131,12 +131,12 @@ def test_put_many_raises_what_was_not_written_once_all_has_ended(server: Scripte
 @pytest.mark.parametrize(
     ("item", "why"),
     [
-        ({"_key": 17}, "its _key is 17: a key is a text or a uuid"),
+        ({"_key": 17}, "_key must be a string or a UUID, not 17"),
         ({"_key": "a/b"}, "has a slash"),
-        ((None, {}), "a key is a text, a UUID or a URN, not NoneType"),
-        (("a", {}, 0), "a tuple of its key and the document"),
+        ((None, {}), "a key must be a string, a UUID or a URN, not NoneType"),
+        (("a", {}, 0), "a (key, document) tuple"),
         ("text", "must be a JSON object, not a str"),
-        ({"_key": "a", "_id": "users/b"}, "it is b, and is to be written as a"),
+        ({"_key": "a", "_id": "users/b"}, "own key is b, but it is written as a"),
     ],
 )
 def test_what_cannot_be_meant_is_named(server: ScriptedServer, connect: Connect, item: Any, why: str) -> None:

@@ -8,14 +8,14 @@ from typing import Any, TypeVar
 import pytest
 
 from themis._generated.models import NamespaceList
-from themis.calls import ask_all
+from themis.arguments import build_core
+from themis.calls import fetch_all_pages
 from themis.cluster import health
 from themis.core import OPERATION, Call, Core, perform
 from themis.errors import TimeoutError, TransportError, Unavailable
 from themis.flow import Effect, FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import Hooks, RequestStart
 from themis.retry import RetryPolicy
-from themis.surface import build_core
 from themis.testing import problem_response
 from themis.transport.message import FailureKind, Response, TransportFailure
 
@@ -142,7 +142,7 @@ def test_a_list_that_comes_in_pages_has_one_deadline() -> None:
     world = World([Response(200, {}, b'{"items":[],"cursor":"more"}')] * 9)
     world.latency_s = 4.0
     with pytest.raises(TimeoutError):
-        world.run(ask_all(world.core, "listNamespaces", NamespaceList, 10.0))
+        world.run(fetch_all_pages(world.core, "listNamespaces", NamespaceList, 10.0))
     assert [effect.timeout_s for effect in world.sent()] == [10.0, 6.0, 2.0]
 
 
@@ -151,7 +151,7 @@ def test_a_stale_connection_is_replaced_once_without_waiting_or_blaming_the_node
     world = World([stale, OK])
     assert world.run(perform(world.core, call("putEntity"))).attempts == 2
     assert world.slept() == []
-    assert not any(world.core.router.is_out(endpoint) for endpoint in world.core.router.known())
+    assert not any(world.core.router.is_backed_off(endpoint) for endpoint in world.core.router.known())
 
 
 def test_a_stale_connection_is_no_excuse_for_a_write_without_key() -> None:
@@ -222,4 +222,4 @@ def test_a_connection_that_the_deadline_cut_off_is_a_timeout() -> None:
     world.now += sent.timeout_s
     with pytest.raises(TimeoutError, match="cannot connect"):
         flow.throw(TransportFailure(FailureKind.CONNECT, "cannot connect: timed out", sent=False))
-    assert world.core.router.is_out(sent.request.endpoint)
+    assert world.core.router.is_backed_off(sent.request.endpoint)

@@ -19,7 +19,7 @@ from clients.python.tests.conftest import Connect
 from clients.python.tests.scripted_queries import STATS
 from themis import EncodingError, QueryWarning
 from themis.frame_documents import documents
-from themis.frames import Columns, to_arrow, to_pandas, to_polars
+from themis.frames import FrameBuilder, to_arrow, to_pandas, to_polars
 from themis.testing import FakeTransport, Request, Response, json_response
 
 BIG = 2**53 + 1
@@ -91,7 +91,7 @@ def test_rows_that_are_no_objects_are_one_column() -> None:
 
 
 def test_what_a_column_is_may_show_later_than_its_first_rows() -> None:
-    columns = Columns(for_pandas=True)
+    columns = FrameBuilder(for_pandas=True)
     for n in (1, None, 2.5):
         columns.add([{"n": n, "late": n}, {"n": n}])
     assert columns.table().to_pydict() == {"n": [1, 1, None, None, 2.5, 2.5], "late": [1, None, None, None, 2.5, None]}

@@ -90,7 +90,7 @@ def test_repeated_headers_are_joined() -> None:
 
 
 def test_headers_have_a_limit() -> None:
-    with pytest.raises(TransportFailure, match="headers beyond"):
+    with pytest.raises(TransportFailure, match="headers exceed"):
         parse(b"HTTP/1.1 200 OK\r\n" + b"X: " + b"y" * HEADER_BYTES_MAX)
 
 

@@ -70,7 +70,7 @@ def test_a_uuid_with_a_typing_error_is_told_as_such(connect: Connect, server: Sc
 
 
 def test_the_urn_of_another_collection_is_refused(connect: Connect, server: ScriptedServer) -> None:
-    with pytest.raises(InvalidUrn, match="is no entity of urn:themis:document:default:people"):
+    with pytest.raises(InvalidUrn, match="does not belong to urn:themis:document:default:people"):
         connect([server.url()]).get("document", "people", URN)
 
 

@@ -219,7 +219,7 @@ def test_the_namespace_of_points_may_stand_first(endpoint: str, connect: Connect
     with pytest.raises(ConfigurationError, match="no points"):
         client.append_points(namespace, "cpu")
     for names in ((), ("a", "cpu"), ("a", "b", "cpu")):
-        with pytest.raises(ConfigurationError, match="each once"):
+        with pytest.raises(ConfigurationError, match="each only once"):
             client.query_points(*names, namespace=namespace)
 
 

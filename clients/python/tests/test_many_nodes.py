@@ -12,7 +12,7 @@ from clients.python.tests.test_core import World, call
 from themis.core import OPERATION, Call, perform
 from themis.errors import ConfigurationError, LagExceeded, SessionNotReached
 from themis.flow import Send
-from themis.nearness import Nearness
+from themis.locality import Locality
 from themis.options import ReadOptions
 from themis.refresh import load_topology
 from themis.router import Router
@@ -62,7 +62,7 @@ def view(
 
 
 def router(datacenter: str | None = None, rack: str | None = None, seeds: str = "z") -> Router:
-    return Router([at(name) for name in seeds], lambda: 0.0, random.Random(7).random, Nearness(datacenter, rack))
+    return Router([at(name) for name in seeds], lambda: 0.0, random.Random(7).random, Locality(datacenter, rack))
 
 
 def asked(router: Router, times: int = 60, **more: Any) -> set[str]:
@@ -103,7 +103,7 @@ def test_what_fails_is_left_for_the_next_nearest() -> None:
     routes = router("dc1", "r1")
     routes.install(view())
     for name, then in (("a", {"b"}), ("b", {"c", "d"}), ("c", {"d"}), ("d", {"e"}), ("e", {"z"})):
-        routes.failed(at(name))
+        routes.record_failure(at(name))
         assert asked(routes, any_replica=True) == then
     assert not routes.has_another({at("z")})
     assert routes.has_another(set())
@@ -115,9 +115,9 @@ def test_writes_go_to_the_leader_then_to_voters_then_to_whoever_there_is() -> No
     assert asked(routes) == {"a"}
     assert asked(routes, avoid=at("a")) == {"b", "c"}
     for name in "abc":
-        routes.failed(at(name))
+        routes.record_failure(at(name))
     assert asked(routes) == {"d"}, "a learner forwards"
-    routes.failed(at("d"))
+    routes.record_failure(at("d"))
     assert asked(routes) == {"e"}
 
 
@@ -265,7 +265,7 @@ def test_a_load_gives_every_endpoint_its_share_of_time() -> None:
     ],
 )
 def test_a_call_goes_before_its_client(client: ReadOptions, asked_for: tuple[Any, Any], sent: list[str]) -> None:
-    assert client.over(*asked_for).parameters() == sent
+    assert client.override(*asked_for).parameters() == sent
 
 
 @pytest.mark.parametrize(
@@ -273,4 +273,4 @@ def test_a_call_goes_before_its_client(client: ReadOptions, asked_for: tuple[Any
 )
 def test_a_lag_goes_with_bounded_only(asked_for: tuple[Any, Any]) -> None:
     with pytest.raises(ConfigurationError):
-        EVENTUAL.over(*asked_for)
+        EVENTUAL.override(*asked_for)

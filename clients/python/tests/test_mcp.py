@@ -128,7 +128,7 @@ async def test_answers_are_short(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         _, text = await one.call("query", text="FOR i IN 1..10000000 RETURN {i}")
         assert len(text) < 2 * RESULT_CHARS_MAX
-        assert "more rows than these" in json.loads(text)["more"]
+        assert "Only the first" in json.loads(text)["more"]
         assert json.loads(text)["rows"][:2] == [{"i": 1}, {"i": 2}]
 
 

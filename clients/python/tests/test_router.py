@@ -73,24 +73,24 @@ def test_lagging_reads_are_spread_over_replicas(clock: Clock) -> None:
 
 def test_a_node_that_failed_is_out_for_a_while_that_grows_and_then_probed_once(router: Router, clock: Clock) -> None:
     router.install(view(1, ("a", "a")))
-    router.failed(A)
+    router.record_failure(A)
     assert router.choose(0) == B
     clock.now = 0.3
     assert router.choose(0) == A
     assert router.choose(0) == B, "one probe at a time"
-    router.failed(A)
+    router.record_failure(A)
     clock.now = 0.6
     assert router.choose(0) == B
     clock.now = 0.9
     assert router.choose(0) == A
-    router.answered(A)
+    router.record_response(A)
     assert [router.choose(0) for _ in range(2)] == [A, A]
 
 
 def test_when_all_are_out_the_next_to_return_is_asked(router: Router, clock: Clock) -> None:
     router.install(view(1, ("a", "a")))
     for endpoint in (B, A, C):
-        router.failed(endpoint)
+        router.record_failure(endpoint)
         clock.now += 0.01
     assert router.choose(0) == B
     assert router.choose(0, avoid=B) == A
@@ -111,7 +111,7 @@ def test_epochs_only_rise(router: Router) -> None:
 
 def test_refreshing_asks_everybody_the_dead_last(router: Router) -> None:
     router.install(view(1, ("a", "b")))
-    router.failed(A)
+    router.record_failure(A)
     order = router.refresh_order()
     assert set(order) == {A, B, C}
     assert order[-1] == A

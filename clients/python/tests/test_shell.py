@@ -147,7 +147,7 @@ def test_a_history_that_cannot_be_kept_says_so_once(tmp_path: Any) -> None:
     history = HistoryFile(tmp_path / "file" / "history")
     assert history.read() == []
     history.add("RETURN 1")
-    assert "is not kept" in history.take_warning()
+    assert "is not saved" in history.take_warning()
     assert history.take_warning() == ""
 
 

@@ -143,7 +143,7 @@ def test_a_dead_server_is_a_failure_that_names_it(unused_port: int) -> None:
     answer = ask(f"http://127.0.0.1:{unused_port}", "-c", "RETURN 1")
 
     assert answer.returncode == 1
-    assert answer.stderr.startswith(f"No node answers at http://127.0.0.1:{unused_port} (Connection refused).")
+    assert answer.stderr.startswith(f"Cannot connect to http://127.0.0.1:{unused_port} (Connection refused).")
 
 
 def test_what_is_no_utf8_is_refused_and_a_plain_locale_is_none_of_it(shop: str) -> None:
@@ -228,7 +228,7 @@ def test_ctrl_c_stops_the_query_at_the_server_and_not_the_shell(prompt: Terminal
 
 def test_large_results_come_a_screenful_at_a_time(prompt: Terminal, shop: str) -> None:
     prompt.type("FOR i IN 1..100000000 RETURN i" + ENTER)
-    first = prompt.wait_for(r"^20 rows so far, .* Enter shows the next ones.$")
+    first = prompt.wait_for(r"^20 rows so far, .* Press Enter for more.$")
     assert first.endswith("\n19\n20\n" + first.splitlines()[-1])
     prompt.wait_for(PROMPT)
     prompt.type(ENTER)
@@ -248,7 +248,7 @@ def test_an_error_shows_the_place_and_ends_nothing(prompt: Terminal) -> None:
 
     prompt.wait_for(PROMPT)
     prompt.type(".hlep" + ENTER)
-    prompt.wait_for("^There is no command .hlep; .help is one.$")
+    prompt.wait_for("^Unknown command .hlep; did you mean .help[?]$")
 
 
 def test_control_characters_of_others_never_reach_the_terminal(prompt: Terminal) -> None:
@@ -284,7 +284,7 @@ def test_the_commands_of_the_server(prompt: Terminal) -> None:
     prompt.type(".namespace elsewhere" + ENTER)
     prompt.wait_for(r"elsewhere> ?$")
     prompt.type(".stop nothing" + ENTER)
-    prompt.wait_for("^No query with this id runs.$")
+    prompt.wait_for("^No running query has this ID.$")
 
 
 def test_what_a_command_lists_is_shown_whole(shop: str, tmp_path: Path) -> None:

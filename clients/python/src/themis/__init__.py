@@ -6,10 +6,10 @@
         client.put("document", "users", uuid, {"name": "Alice"})
         client.get("document", "users", uuid)
 
-`ThemisClient` is for threads, `AsyncThemisClient` for asyncio; they have the same methods. Everything else that is
-public is in `__all__`.
+`ThemisClient` is for threads and `AsyncThemisClient` for asyncio; they have the same methods. `__all__` lists the rest
+of the public API.
 
-Names are loaded when they are first used (PEP 562): who needs `themis.urn` alone does not pay for a client.
+Names are imported lazily (PEP 562), so importing only `themis.urn` does not load the client.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Arrays and scalars of numpy, and what behaves like them, as Python's own values. Nothing of numpy is imported."""
+"""Converts numpy-like arrays and scalars to built-in Python values, without importing numpy."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _DATE_TYPES: Final = frozenset({"datetime64[Y]", "datetime64[M]", "datetime64[W]
 
 
 class Array(Protocol):
-    """What is accepted wherever a list is: an array of numpy, a series of pandas, a tensor, an `array.array`."""
+    """Accepted wherever a list is: a numpy array, a pandas series, a tensor, an `array.array`."""
 
     def tolist(self) -> Any:
         """Return the members."""
@@ -19,7 +19,7 @@ class Array(Protocol):
 
 
 def as_builtin(value: Any) -> Any:
-    """An array as a list, a scalar of numpy as Python's; anything else as it is."""
+    """Convert an array to a list and a numpy scalar to a Python one; return anything else unchanged."""
     if value.__class__ in _BUILTINS:
         return value
     if value.__class__.__module__.startswith("numpy") and value.dtype.kind in "mM":
@@ -29,7 +29,7 @@ def as_builtin(value: Any) -> Any:
 
 
 def _times(value: Any) -> Any:
-    """`tolist` alone would make integers of what has nanoseconds, and they would be taken for milliseconds."""
+    """Convert datetimes and durations. `tolist` turns nanosecond values into integers, misread as milliseconds."""
     if value.dtype.name in _DATE_TYPES:
         return value.tolist()
     coarse = value.astype(f"{value.dtype.kind}8[us]")
@@ -39,5 +39,5 @@ def _times(value: Any) -> Any:
     if value.ndim:
         return [_times(member) for member in value]
     if value.dtype.kind == "m":
-        raise ValueError(f"a duration has whole microseconds, and {value} has not")
+        raise ValueError(f"a duration must be a whole number of microseconds, not {value}")
     return str(value.astype("M8[ns]"))

@@ -13,6 +13,7 @@ from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.async_points_methods import AsyncPointsMethods
 from themis._generated.async_query_methods import AsyncQueryMethods
 from themis._generated.models import EntityList, Model
+from themis.arguments import build_core, namespace_of, read_options
 from themis.async_driver import AsyncDriver
 from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
@@ -21,10 +22,9 @@ from themis.formats import DatetimeFormat, DecimalFormat
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis.options import Consistency, Token
-from themis.queries import RowReader, merged
+from themis.queries import CursorReader, merge_params
 from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import AsyncRowStream
-from themis.surface import build_core, namespace_of, read_options
 from themis.transport.message import AsyncTransport
 from themis.transport.streams import StreamTransport
 from themis.transport.tls import TlsOptions
@@ -47,40 +47,41 @@ class AsyncThemisClient(
     AsyncClusterMethods,
     AsyncOperationMethods,
 ):
-    """A ThemisDB cluster, for asyncio.
+    """An asyncio client for a ThemisDB cluster.
 
-    One client serves all tasks of an event loop; it keeps connections, the topology and the retry budget. Close it, or
-    use it as an async context manager. Every call takes `timeout` (seconds, the client's by default) as a limit that
-    retries never exceed, and raises the errors of `themis.errors`.
+    One client serves all tasks of an event loop and holds the connections, the topology and the retry budget. Close it,
+    or use it as an async context manager. Every call accepts `timeout` (seconds; by default the client's), which
+    includes retries, and raises the errors of `themis.errors`.
 
     Args:
-        endpoints: The URL of a node, or several; others are found through the topology. Without any, those that the
-            environment has as THEMIS_URL, separated by commas, else http://127.0.0.1:8080.
-        namespace: Where collections are looked for, unless a call says otherwise.
-        timeout: Seconds per call, retries and waits included.
-        max_retries: Retries per call after its first attempt.
-        token: A bearer token, or a callback, async or not, that returns one (asked again once when the server answers
-            401).
-        tls: How to verify https endpoints, and the client's own certificate.
-        hooks: Who is told about requests, retries and ends.
-        transport: Carries the requests instead of pooled connections: an `AsyncTransport`, or an httpx transport.
-        pool_size: Connections per node at most.
-        connect_timeout: Seconds per attempt to connect.
-        retry: The whole retry policy, instead of `max_retries`.
-        retry_budget: Limits the retries of all calls together; share one between clients if you like.
-        idempotency_keys: Whether writes get a key of their own, which makes them safe to retry. Without one, a write
-            that may have reached a server is never sent again.
-        refresh_interval: Seconds between refreshes of the topology in the background.
-        user_agent: Added to the SDK's own.
-        parallel: Requests of one batch in flight at once.
-        consistency: How fresh reads must be that do not say it themselves: strong, bounded or eventual.
-        max_lag_ms: With bounded consistency: how far behind the leader a replica may be, in milliseconds.
-        datacenter: Where this client runs, as the nodes call it: reads that may lag go to the nearest replica.
-        rack: Its rack there.
-        sessions: Whether reads that may lag see what this client has written and read before.
-        model: The model of ids such as `users/alice`, instead of asking for that of their collection.
-        discover: Whether other nodes are asked directly, too, once they are reached from here and have said that they
-            are of the same cluster. False keeps to `endpoints`.
+        endpoints: One or more node URLs; others are discovered from the topology. Defaults to THEMIS_URL
+            (comma-separated), else http://127.0.0.1:8080.
+        namespace: The default namespace of collections.
+        timeout: Seconds per call, including retries and waits.
+        max_retries: Retries per call after the first attempt.
+        token: A bearer token, or a sync or async callback that returns one (called once more after a 401).
+        tls: Verification of https endpoints, and the client certificate.
+        hooks: Observers of request starts, retries and ends.
+        transport: Replaces the default connection pool: an `AsyncTransport` or an httpx transport.
+        pool_size: Maximum connections per node.
+        connect_timeout: Seconds per connection attempt.
+        retry: A full retry policy; overrides `max_retries`.
+        retry_budget: Limits retries across all calls; may be shared between clients.
+        idempotency_keys: Whether each write gets an idempotency key, which makes it safe to retry. Without one, a
+            write that may have reached a server is never resent.
+        refresh_interval: Seconds between background topology refreshes.
+        user_agent: Appended to the SDK's User-Agent.
+        parallel: Maximum concurrent requests per batch.
+        consistency: The default read consistency: strong, bounded or eventual.
+        max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
+        datacenter: The client's datacenter, as the nodes name it. Replica reads go to the nearest replica.
+        rack: The client's rack in that datacenter.
+        sessions: Whether replica reads reflect this client's earlier writes and reads.
+        model: The model assumed for IDs such as `users/alice`, instead of looking it up.
+        discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
+            cluster. False uses only `endpoints`.
+        datetimes: How datetimes are written: `sortable` or `original`. See `ThemisClient`.
+        decimals: How a `Decimal` is written: `text` or `number`. See `ThemisClient`.
     """
 
     def __init__(
@@ -137,7 +138,7 @@ class AsyncThemisClient(
         )
         if transport is None:
             transport = StreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
-        self._driver = AsyncDriver(self._core, _adapted(transport))
+        self._driver = AsyncDriver(self._core, _adapt_transport(transport))
 
     def iterate(
         self,
@@ -151,9 +152,10 @@ class AsyncThemisClient(
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> AsyncEntityIterator:
-        """All entities of a collection in the order of their uuids; `timeout` is for each page.
+        """Iterate over all entities of a collection in UUID order. `timeout` applies to each page.
 
-        No snapshot: what is there from beginning to end is seen exactly once, what is written meanwhile may be or not.
+        This is not a snapshot: entities that exist throughout are seen exactly once, and concurrent writes may or may
+        not be seen.
         """
         check_listing(page_size, include)
         where = namespace_of(self._core, namespace)
@@ -165,29 +167,28 @@ class AsyncThemisClient(
         return AsyncEntityIterator(fetch, cursor)
 
     def stream(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> AsyncRowStream:
-        """Ask in AQL, and take the rows one by one: for results that do not fit into memory.
+        """Run an AQL query and stream its rows, for results that do not fit in memory.
 
-        The query is asked with the first row that is taken. It ends with the last one, when the stream is closed, or
-        when nobody holds it any more. Its parameters are those of `query`; the client's `timeout` is that of each
-        answer.
+        The query starts when the first row is requested. It ends after the last row, or when the stream is closed or
+        garbage-collected. Parameters are as for `query`; the client's `timeout` applies to each response.
         """
-        return AsyncRowStream(self._core, self._run, RowReader(self._core, text, merged(mapping, params)))
+        return AsyncRowStream(self._core, self._run, CursorReader(self._core, text, merge_params(mapping, params)))
 
     def collection(
         self, name: str, *, model: Model | None = None, namespace: str | None = None
     ) -> AsyncCollectionHandle:
-        """A collection as an object, for programs that name it once. It asks nobody.
+        """Return a handle bound to one collection. No request is sent.
 
         Args:
-            name: Its name. It comes into being with the first write.
-            model: The model that it must have. Without it the handle finds out; a new collection gets the client's
+            name: The collection's name. The first write creates it.
+            model: The required model. If omitted, the handle detects it, and a new collection gets the client's
                 `model`, else document.
-            namespace: Where it is; the client's, unless this says otherwise.
+            namespace: The namespace; by default the client's.
         """
         chosen = model if model is not None else cast("Model", self._core.options.model or "document")
         return AsyncCollectionHandle(self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None)
 
-    # Life
+    # Lifecycle
 
     async def _run(self, flow: Flow[_T]) -> _T:
         return await self._driver.run(flow)
@@ -206,9 +207,9 @@ class AsyncThemisClient(
         return f"<AsyncThemisClient {', '.join(self.endpoints)} namespace={self.namespace!r}>"
 
 
-def _adapted(transport: Any) -> AsyncTransport:
+def _adapt_transport(transport: Any) -> AsyncTransport:
     if hasattr(transport, "handle_async_request"):
-        # Imported only for those who bring one: httpx takes a tenth of a second to import.
+        # Imported lazily: httpx takes a tenth of a second to import.
         from themis.transport.httpx_adapter import AsyncHttpxTransport
 
         return AsyncHttpxTransport(transport)

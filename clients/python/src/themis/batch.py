@@ -1,12 +1,11 @@
-"""Many entities with few requests.
+"""Batch get, put and delete, as flows.
 
-Items are grouped by the node that leads their shard (for a lagging read: by a near one that has a replica of it),
-packed into requests that stay below the server's limits, sent side by side, and put back into the order asked. A batch
-is no transaction: each item succeeds or fails on its own, and no item's failure is raised: `BatchResult` tells what
-became of each.
+Items are grouped by the leader of their shard (for replica reads, by a nearby replica), packed into requests below the
+server's limits, sent concurrently, and reassembled in input order. A batch is not a transaction: each item succeeds or
+fails independently, and item failures are reported in `BatchResult`, not raised.
 
-Items that failed for a passing reason (no leader just now, moved to another shard, answer too large) are sent again,
-within the same deadline. A write whose outcome is unknown is not: it would need the whole request's key.
+Items that failed transiently (no leader, moved to another shard, response too large) are retried within the same
+deadline. A write with an unknown outcome is not, because that would need the whole request's idempotency key.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ from themis._generated.models import BatchItem, BatchResponse, ItemError
 from themis._generated.operations import Operation
 from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
 from themis.calls import key_header, timeout_of, with_query
-from themis.core import OPERATION, Answer, Call, Core, perform
+from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.entities import VERSION_MAX, Entity, WriteResult
 from themis.errors import (
     ClientClosed,
@@ -35,7 +34,7 @@ from themis.errors import (
 )
 from themis.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
 from themis.json_codec import Document, encode_document
-from themis.keys import Address, CollectionKeys, EntityKey, reader
+from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.transport.message import Endpoint
@@ -49,10 +48,10 @@ BATCH_BYTES_MAX: Final = 8 * 1024 * 1024
 # `{"items":[` and `]}`, and a little: what a request has beyond its items.
 _ENVELOPE_BYTES: Final = 32
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
-# A read from where nothing was ever written finds nothing; that is how get() sees it, too.
+# As in get(), a missing collection or namespace means a missing entity.
 _ABSENT_CODES: Final = frozenset({"entity_not_found", "collection_not_found", "namespace_not_found"})
-_NO_FAULT: Final = "batch_response_limit"
-# After these, said of an item, the leaders are likely to be others than those known here.
+_RESPONSE_FULL: Final = "batch_response_limit"
+# Item errors that suggest the cached leaders are stale.
 _MOVED_CODES: Final = frozenset({"wrong_shard", "no_leader", "node_unreachable", "stale_epoch"})
 
 
@@ -65,7 +64,7 @@ PutItems: TypeAlias = (
 
 
 class _Item(msgspec.Struct, frozen=True):
-    """One item on its way: its place, its name, and its piece of the request's JSON."""
+    """One item of a batch: its input index, its address, and its encoded JSON."""
 
     index: int
     urn: Urn
@@ -77,14 +76,14 @@ class _Item(msgspec.Struct, frozen=True):
 
 _Outcome: TypeAlias = BatchItem | BatchFailure
 _Encode: TypeAlias = Callable[[int, bytes, str], bytes]
-"""Writes an item of a request: its place, its URN and its name, if any."""
+"""Encodes one request item from its index, URN and optional name."""
 
 
 class _Job(msgspec.Struct, frozen=True):
-    """What all requests of one logical batch share.
+    """The state shared by all requests of one batch.
 
-    `independent`: no URN occurs twice, or order does not matter; requests may run side by side and items be sent again.
-    `to_leader`: what is left could not be served by replicas.
+    `independent`: no URN occurs twice, or order is irrelevant, so requests may run concurrently and items may be
+    retried. `to_leader`: replicas could not serve the remaining items.
     """
 
     operation: Operation
@@ -98,46 +97,46 @@ class _Job(msgspec.Struct, frozen=True):
     to_leader: bool = False
 
 
-class _Sent(msgspec.Struct, frozen=True):
-    """What one request came to: an outcome for each of its items, or the error that all of them share."""
+class _RequestResult(msgspec.Struct, frozen=True):
+    """The result of one request: an outcome per item, or an error shared by all of them."""
 
     items: list[_Item]
     outcomes: list[_Outcome]
     error: ThemisError | None = None
-    answer: Answer | None = None
+    reply: Reply | None = None
 
 
-class _Board:
-    """What has become of each item so far, and in which answer it was said."""
+class _OutcomeTracker:
+    """The latest outcome of each item, and the response that reported it."""
 
-    __slots__ = ("answers", "keys", "outcomes")
+    __slots__ = ("keys", "outcomes", "replies")
 
     def __init__(self, keys: Sequence[Any]) -> None:
         self.keys = keys
         self.outcomes: list[_Outcome | None] = [None] * len(keys)
-        self.answers: list[Answer | None] = [None] * len(keys)
+        self.replies: list[Reply | None] = [None] * len(keys)
 
     def code(self, item: _Item) -> str:
         return _code(self.outcomes[item.index])
 
     def retry_after_s(self, items: list[_Item]) -> float | None:
-        asked = [
+        delays = [
             outcome.error.retry_after_s
             for outcome in (self.outcomes[item.index] for item in items)
             if isinstance(outcome, BatchItem) and outcome.error is not None and outcome.error.retry_after_s is not None
         ]
-        return float(max(asked)) if asked else None
+        return float(max(delays)) if delays else None
 
     def failure(self, index: int, urn: Urn | None) -> BatchFailure:
         return msgspec.structs.replace(self._failure(index, urn), key=str(self.keys[index]))
 
     def _failure(self, index: int, urn: Urn | None) -> BatchFailure:
-        outcome, answer = self.outcomes[index], self.answers[index]
+        outcome, reply = self.outcomes[index], self.replies[index]
         if isinstance(outcome, BatchFailure):
             return outcome
-        # Only what has a URN is sent, and only what was sent has another outcome.
+        # Any other outcome comes from a sent item, which has a URN.
         name = str(urn)
-        attempts, request_id = (answer.attempts, answer.request_id) if answer is not None else (0, "-")
+        attempts, request_id = (reply.attempts, reply.request_id) if reply is not None else (0, "-")
         if outcome is None or outcome.error is None:
             problem: dict[str, Any] = {
                 "title": "Malformed item",
@@ -152,7 +151,7 @@ class _Board:
 _decoder: Final = msgspec.json.Decoder(BatchResponse)
 
 
-# The three operations. `within` reads the keys of one collection; without it they are addresses, of any.
+# The three operations. `within` parses keys of one collection; without it, keys are URNs or IDs of any collection.
 
 
 def batch_get(
@@ -160,7 +159,7 @@ def batch_get(
 ) -> Flow[BatchGetResult]:
     """Read many."""
     deadline = core.clock() + timeout_of(core, timeout_s)
-    address = within.address if within is not None else (yield from reader(core, keys, timeout_s))
+    address = within.address if within is not None else (yield from address_resolver(core, keys, timeout_s))
     operation = OPERATION["batchGet"]
     job = _Job(
         operation,
@@ -172,20 +171,20 @@ def batch_get(
         read=read,
         independent=True,
     )
-    board = _Board(keys)
-    items = _collect(keys, address, lambda _, urn, __: b'"%b"' % urn, board)
+    tracker = _OutcomeTracker(keys)
+    items = _collect(keys, address, lambda _, urn, __: b'"%b"' % urn, tracker)
     urn_at = {item.index: item.urn for item in items}
-    yield from _run(core, job, items, board)
-    places: list[Entity | Urn | BatchFailure] = []
-    for index, outcome in enumerate(board.outcomes):
+    yield from _run(core, job, items, tracker)
+    slots: list[Entity | Urn | BatchFailure] = []
+    for index, outcome in enumerate(tracker.outcomes):
         if isinstance(outcome, BatchItem) and outcome.version is not None and outcome.doc is not None:
-            places.append(Entity(urn_at[index], outcome.version, outcome.doc, name=outcome.name))
+            slots.append(Entity(urn_at[index], outcome.version, outcome.doc, name=outcome.name))
         elif _code(outcome) in _ABSENT_CODES:
-            places.append(urn_at[index])
+            slots.append(urn_at[index])
         else:
-            places.append(board.failure(index, urn_at.get(index)))
-    absent = [item for item in items if isinstance(places[item.index], Urn)]
-    return BatchGetResult(places, [item.name or item.urn.uuid for item in absent])
+            slots.append(tracker.failure(index, urn_at.get(index)))
+    absent = [item for item in items if isinstance(slots[item.index], Urn)]
+    return BatchGetResult(slots, [item.name or item.urn.uuid for item in absent])
 
 
 def batch_put(
@@ -234,9 +233,9 @@ def _write(
     headers = key_header(core, key)
     repeatable = bool(headers)
     headers["Content-Type"] = "application/json"
-    address = within.address if within is not None else (yield from reader(core, keys, timeout_s))
-    board = _Board(keys)
-    items = _collect(keys, address, encode, board)
+    address = within.address if within is not None else (yield from address_resolver(core, keys, timeout_s))
+    tracker = _OutcomeTracker(keys)
+    items = _collect(keys, address, encode, tracker)
     operation = OPERATION[operation_id]
     job = _Job(
         operation,
@@ -250,25 +249,27 @@ def _write(
         independent=len({item.text for item in items}) == len(items),
     )
     urn_at = {item.index: item.urn for item in items}
-    yield from _run(core, job, items, board)
+    yield from _run(core, job, items, tracker)
     ok: list[WriteResult] = []
     names = {item.index: item.name for item in items}
     missing: list[Urn] = []
     missing_keys: list[str] = []
     failed: list[BatchFailure] = []
-    for index, outcome in enumerate(board.outcomes):
+    for index, outcome in enumerate(tracker.outcomes):
         if isinstance(outcome, BatchItem) and outcome.version is not None and outcome.error is None:
             ok.append(WriteResult(urn_at[index], outcome.version, name=names[index] or None))
         elif operation_id == "batchDelete" and _code(outcome) in _ABSENT_CODES:
             missing.append(urn_at[index])
             missing_keys.append(names[index] or urn_at[index].uuid)
         else:
-            failed.append(board.failure(index, urn_at.get(index)))
+            failed.append(tracker.failure(index, urn_at.get(index)))
     return BatchResult(ok, missing, failed, len(keys), missing_keys)
 
 
-def _collect(keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encode, board: _Board) -> list[_Item]:
-    """Find and encode each item; one that cannot be is its own failure."""
+def _collect(
+    keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encode, tracker: _OutcomeTracker
+) -> list[_Item]:
+    """Resolve and encode each item, recording a failure for those that are invalid."""
     items: list[_Item] = []
     for index, key in enumerate(keys):
         text = str(key)
@@ -277,17 +278,17 @@ def _collect(keys: Sequence[Any], read: Callable[[Any], Address], encode: _Encod
             text = str(urn)
             items.append(_Item(index, urn, text, key_hash(urn.uuid), encode(index, text.encode(), name), name))
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
-            board.outcomes[index] = BatchFailure(index, text, error)
+            tracker.outcomes[index] = BatchFailure(index, text, error)
     return items
 
 
-# Rounds: everything once, then what may be tried again
+# Rounds: send everything once, then retry what may be retried
 
 
-def _run(core: Core, job: _Job, items: list[_Item], board: _Board) -> Flow[None]:
+def _run(core: Core, job: _Job, items: list[_Item], tracker: _OutcomeTracker) -> Flow[None]:
     if items and core.router.wants_topology:
         if core.token_is_fetched and core.token is None:
-            # The topology needs it, too. When there is none in time, each request says so.
+            # Loading the topology needs the token too. If the fetch times out, each request reports that.
             yield FetchToken(None, job.deadline - core.clock())
         yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S))
     policy = core.options.retry
@@ -295,44 +296,44 @@ def _run(core: Core, job: _Job, items: list[_Item], board: _Board) -> Flow[None]
     wait_s = 0.0
     pending = items
     while pending:
-        asked = pending
+        attempted = pending
         try:
             if wait_s:
                 yield Sleep(wait_s)
-            flows = _requests(core, job, asked, round_number)
-            results: list[list[_Sent] | BaseException] = yield Gather(flows, core.options.parallel)
+            flows = _requests(core, job, attempted, round_number)
+            results: list[list[_RequestResult] | BaseException] = yield Gather(flows, core.options.parallel)
         except ClientClosed:
             if round_number == 0:
                 raise
-            # The other items were answered, and these keep what was said of them.
+            # The other items are done; these keep the outcome of the previous round.
             return
         sent = _unpack(results)
         errors = [request.error for request in sent if request.error is not None]
         if round_number == 0 and len(errors) == len(sent):
-            # Not one request was answered: that is the call's failure, not the items'.
-            raise _most_doubtful(errors)
+            # Every request failed, so fail the call rather than the items.
+            raise _representative_error(errors)
         round_number += 1
-        pending = _settle(job, sent, board)
-        if len(pending) < len(asked) and all(board.code(item) == _NO_FAULT for item in pending):
-            # The answer was full: what is left is asked for at once, and is no retry.
+        pending = _record_outcomes(job, sent, tracker)
+        if len(pending) < len(attempted) and all(tracker.code(item) == _RESPONSE_FULL for item in pending):
+            # The response was full. Request the rest immediately; this does not count as a retry.
             wait_s = 0.0
             continue
         retries += 1
-        wait_s = policy.wait_s(retries, board.retry_after_s(pending), core.uniform)
+        wait_s = policy.wait_s(retries, tracker.retry_after_s(pending), core.uniform)
         late = core.clock() + wait_s >= job.deadline
         if retries > policy.retries_max or late or not core.options.budget.spend():
             return
-        if any(board.code(item) in _MOVED_CODES for item in pending):
+        if any(tracker.code(item) in _MOVED_CODES for item in pending):
             core.refresh_wanted()
 
 
-def _most_doubtful(errors: list[ThemisError]) -> ThemisError:
-    """The error that stands for all: if any of the requests may have written something, it says so."""
+def _representative_error(errors: list[ThemisError]) -> ThemisError:
+    """Choose the error to raise, preferring one with an unknown write outcome."""
     return next((error for error in errors if getattr(error, "outcome_unknown", False)), errors[0])
 
 
-def _unpack(results: list[list[_Sent] | BaseException]) -> list[_Sent]:
-    sent: list[_Sent] = []
+def _unpack(results: list[list[_RequestResult] | BaseException]) -> list[_RequestResult]:
+    sent: list[_RequestResult] = []
     for result in results:
         if isinstance(result, BaseException):
             raise result
@@ -340,25 +341,25 @@ def _unpack(results: list[list[_Sent] | BaseException]) -> list[_Sent]:
     return sent
 
 
-def _settle(job: _Job, sent: list[_Sent], board: _Board) -> list[_Item]:
-    """Note what became of each item; returns those to send again."""
-    again: list[_Item] = []
+def _record_outcomes(job: _Job, sent: list[_RequestResult], tracker: _OutcomeTracker) -> list[_Item]:
+    """Record each item's outcome and return the items to retry."""
+    retry: list[_Item] = []
     writes = not job.operation.idempotent
     for request in sent:
         for item, outcome in zip(request.items, request.outcomes, strict=True):
-            board.outcomes[item.index] = outcome
-            board.answers[item.index] = request.answer
+            tracker.outcomes[item.index] = outcome
+            tracker.replies[item.index] = request.reply
             error = outcome.error
             if not isinstance(error, ItemError) or not error.retryable or not job.independent:
                 continue
             if writes and error.code == "outcome_unknown":
                 continue
-            again.append(item)
-    return again
+            retry.append(item)
+    return retry
 
 
 def _by_node(core: Core, items: list[_Item], *, near: bool) -> dict[Endpoint | None, list[_Item]]:
-    """Items whose shards are at the same node travel together: a node answers for all of its shards at once."""
+    """Group items by node; one request covers all shards of a node."""
     router = core.router
     if router.view is None:
         return {None: items}
@@ -367,50 +368,50 @@ def _by_node(core: Core, items: list[_Item], *, near: bool) -> dict[Endpoint | N
     for item in items:
         shard_id = router.view.shard_of(item.hash)
         if shard_id not in at:
-            at[shard_id] = _near_one(core, item, groups) if near else router.leader(item.hash)
+            at[shard_id] = _nearby_replica(core, item, groups) if near else router.leader(item.hash)
         groups.setdefault(at[shard_id], []).append(item)
     return groups
 
 
-def _near_one(core: Core, item: _Item, taken: dict[Endpoint | None, list[_Item]]) -> Endpoint | None:
-    """A near replica for an item's shard: one that is asked for others already, so that requests are few."""
+def _nearby_replica(core: Core, item: _Item, chosen: dict[Endpoint | None, list[_Item]]) -> Endpoint | None:
+    """Choose a nearby replica for an item, preferring a node already in use to minimize requests."""
     nearest = core.router.nearest(item.hash)
     for endpoint in nearest:
-        if endpoint in taken:
+        if endpoint in chosen:
             return endpoint
     return nearest[int(core.uniform() * len(nearest))] if nearest else core.router.leader(item.hash)
 
 
-def _requests(core: Core, job: _Job, items: list[_Item], round_number: int) -> list[Flow[list[_Sent]]]:
-    # What a replica could not answer is asked of the leaders, however often.
+def _requests(core: Core, job: _Job, items: list[_Item], round_number: int) -> list[Flow[list[_RequestResult]]]:
+    # All retries go to the leaders.
     if round_number > 0:
         job = msgspec.structs.replace(job, to_leader=True)
     near = job.read.any_replica and not job.to_leader
     by_node = [(node, _chunks(group)) for node, group in _by_node(core, items, near=near).items()]
-    # What fits into one request is sent under the caller's own key.
-    whole = round_number == 0 and len(by_node) == 1 and len(by_node[0][1]) == 1
-    part = None if whole else str(round_number)
+    # A batch that fits in one request uses the caller's idempotency key unchanged.
+    is_single = round_number == 0 and len(by_node) == 1 and len(by_node[0][1]) == 1
+    part = None if is_single else str(round_number)
     if job.independent:
-        return [_in_turn(core, job, [chunk], part, node) for node, chunks in by_node for chunk in chunks]
-    # A URN occurs twice: its writes happen in their order, so the requests to its node do.
-    return [_in_turn(core, job, chunks, part, node) for node, chunks in by_node]
+        return [_send_sequentially(core, job, [chunk], part, node) for node, chunks in by_node for chunk in chunks]
+    # A URN occurs twice. Its writes must apply in order, so each node's requests are sent sequentially.
+    return [_send_sequentially(core, job, chunks, part, node) for node, chunks in by_node]
 
 
-def _in_turn(
+def _send_sequentially(
     core: Core, job: _Job, chunks: list[list[_Item]], part: str | None, node: Endpoint | None
-) -> Flow[list[_Sent]]:
-    found: list[_Sent] = []
+) -> Flow[list[_RequestResult]]:
+    found: list[_RequestResult] = []
     for chunk in chunks:
         try:
             found += yield from _send(core, job, chunk, part, node)
         except ThemisError as error:
             failures: list[_Outcome] = [BatchFailure(item.index, item.text, error) for item in chunk]
-            found.append(_Sent(chunk, failures, error))
+            found.append(_RequestResult(chunk, failures, error))
     return found
 
 
 def _chunks(items: list[_Item]) -> list[list[_Item]]:
-    """Cut at 10,000 items and at 8 MiB. An item that is too large by itself travels alone, to be refused alone."""
+    """Split at 10,000 items and at 8 MiB. An oversized item is sent alone, so that only it is rejected."""
     chunks: list[list[_Item]] = []
     size = BATCH_BYTES_MAX
     for item in items:
@@ -423,7 +424,9 @@ def _chunks(items: list[_Item]) -> list[list[_Item]]:
     return chunks
 
 
-def _send(core: Core, job: _Job, chunk: list[_Item], part: str | None, node: Endpoint | None) -> Flow[list[_Sent]]:
+def _send(
+    core: Core, job: _Job, chunk: list[_Item], part: str | None, node: Endpoint | None
+) -> Flow[list[_RequestResult]]:
     body = job.opening + b",".join([item.encoded for item in chunk]) + b"]}"
     timeout_s = job.deadline - core.clock()
     if timeout_s <= 0:
@@ -441,22 +444,21 @@ def _send(core: Core, job: _Job, chunk: list[_Item], part: str | None, node: End
         to_leader=job.to_leader,
     )
     try:
-        answer = yield from perform(core, call)
+        reply = yield from perform(core, call)
     except TooLarge as error:
         if len(chunk) == 1 or error.code == "document_too_large":
             raise
-        # This server allows less than we assumed.
+        # This server's limit is lower than the default.
         middle = len(chunk) // 2
-        return (yield from _in_turn(core, job, [chunk[:middle], chunk[middle:]], part or "0", node))
-    return [_Sent(chunk, _items(answer, len(chunk)), answer=answer)]
+        return (yield from _send_sequentially(core, job, [chunk[:middle], chunk[middle:]], part or "0", node))
+    return [_RequestResult(chunk, _items(reply, len(chunk)), reply=reply)]
 
 
 def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str, str]:
-    """One of several requests of a batch: the batch's key, its round and a digest of its content, for a key of its own.
+    """Derive the idempotency key of a partial request from the batch's key, the round and a digest of the body.
 
-    The round, because an item sent again is not to be answered with the failure of the first time.
-    The digest makes a repeated batch that is cut in the same way find its earlier answers, and one that is cut in
-    another way start afresh instead of being refused.
+    The round keeps a retried item from replaying its earlier failure. The digest lets a repeated batch that is split
+    the same way replay its responses, while one that is split differently starts afresh instead of being rejected.
     """
     key = headers.get("Idempotency-Key")
     if key is None:
@@ -468,13 +470,13 @@ def _with_part_key(headers: dict[str, str], part: str, body: bytes) -> dict[str,
     return {**headers, "Idempotency-Key": part_key}
 
 
-def _items(answer: Answer, expected: int) -> list[_Outcome]:
+def _items(reply: Reply, expected: int) -> list[_Outcome]:
     try:
-        items: list[_Outcome] = list(_decoder.decode(answer.response.body).items)
+        items: list[_Outcome] = list(_decoder.decode(reply.response.body).items)
     except msgspec.DecodeError as error:
-        raise answer.malformed(f"its body is no batch answer: {error}") from error
+        raise reply.malformed(f"its body is not a batch response: {error}") from error
     if len(items) != expected:
-        raise answer.malformed(f"it has {len(items)} items instead of {expected}")
+        raise reply.malformed(f"it has {len(items)} items instead of {expected}")
     return items
 
 
@@ -486,5 +488,5 @@ def _condition(if_match: int | None) -> bytes:
     if if_match is None:
         return b""
     if not 0 <= if_match <= VERSION_MAX:
-        raise ConfigurationError(f"if_match is a version, or 0 for 'must not exist', not {if_match!r}")
+        raise ConfigurationError(f"if_match must be a version, or 0 for 'must not exist', not {if_match!r}")
     return b',"if_match":%d' % if_match

@@ -1,4 +1,4 @@
-"""What became of a batch, item by item."""
+"""The per-item results of batch operations."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar, overload
 import msgspec
 
 from themis.entities import Entity
-from themis.errors import BatchError, ThemisError, reasons
+from themis.errors import BatchError, ThemisError, summarize_failures
 from themis.urn import Urn
 
 __all__ = ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"]
@@ -17,13 +17,13 @@ _T = TypeVar("_T")
 
 
 class BatchFailure(msgspec.Struct, frozen=True):
-    """One item that failed.
+    """A failed item of a batch.
 
     Attributes:
-        index: Its place in what was asked, from 0.
-        urn: Its URN, as text; what was given instead where that cannot be one.
-        error: What a call for this one item would have raised.
-        key: What it was called by; empty if it was called nothing.
+        index: Its 0-based position in the input.
+        urn: Its URN as a string, or the given key if that is invalid.
+        error: The error that a single call for this item would have raised.
+        key: The key as given; empty if there was none.
     """
 
     index: int
@@ -33,11 +33,11 @@ class BatchFailure(msgspec.Struct, frozen=True):
 
 
 class PutManyResult(msgspec.Struct, frozen=True):
-    """What `put_many` wrote.
+    """The result of `put_many`.
 
     Attributes:
-        written: How many documents.
-        keys: Their keys, in the order given: of the first 100,000 documents.
+        written: The number of documents written.
+        keys: The keys of the first 100,000 documents, in input order.
     """
 
     written: int
@@ -48,14 +48,14 @@ class PutManyResult(msgspec.Struct, frozen=True):
 
 
 class BatchResult(Generic[_T]):
-    """What became of each item of a batch.
+    """The outcome of each item of a batch. All lists are in input order.
 
     Attributes:
-        ok: The results of the items that succeeded, in the order asked.
-        missing: The URNs of the items that do not exist (reads and deletions), in the order asked.
-        missing_keys: The same by the names that were given, or by uuid.
-        failed: The items that failed, in the order asked.
-        asked: How many items were asked for.
+        ok: The results of the items that succeeded.
+        missing: The URNs of the items that do not exist (reads and deletes).
+        missing_keys: The same items by their given names, or by UUID.
+        failed: The items that failed.
+        asked: The number of items in the batch.
     """
 
     def __init__(
@@ -73,7 +73,7 @@ class BatchResult(Generic[_T]):
         self.asked = asked
 
     def raise_for_errors(self) -> None:
-        """Raise BatchError if any item failed. (That something does not exist is no failure.)"""
+        """Raise BatchError if any item failed. A missing entity is not a failure."""
         if self.failed:
             raise BatchError(self.failed, self.asked)
 
@@ -83,29 +83,29 @@ class BatchResult(Generic[_T]):
 
     def __repr__(self) -> str:
         counts = f"{len(self.ok)} ok, {len(self.missing)} missing, {len(self.failed)} failed"
-        why = f": {reasons(self.failed, len(self.failed))}" if self.failed else ""
+        why = f": {summarize_failures(self.failed, len(self.failed))}" if self.failed else ""
         return f"<{type(self).__name__}: {counts}{why}>"
 
 
 class BatchGetResult(BatchResult[Entity], Sequence["dict[str, Any] | None"]):
-    """The answer of batch_get: a list of documents in the order asked, None where there is no entity.
+    """The result of `batch_get`: a list of documents in input order, with None for missing entities.
 
-    An item that could not be read is neither: touching its place raises its error, and iterating raises BatchError
-    before the first document, so that a failure is never taken for "does not exist". `entities()` has the versions.
+    Indexing a failed item raises its error, and iterating raises BatchError before the first document, so a failure is
+    never mistaken for a missing entity. `entities()` also gives the versions.
     """
 
     def __init__(self, places: list[Entity | Urn | BatchFailure], missing_keys: list[str] | None = None) -> None:
         super().__init__(
-            [place for place in places if isinstance(place, Entity)],
-            [place for place in places if isinstance(place, Urn)],
-            [place for place in places if isinstance(place, BatchFailure)],
+            [slot for slot in places if isinstance(slot, Entity)],
+            [slot for slot in places if isinstance(slot, Urn)],
+            [slot for slot in places if isinstance(slot, BatchFailure)],
             len(places),
             missing_keys,
         )
-        self._places = places
+        self._slots = places
 
     def __len__(self) -> int:
-        return len(self._places)
+        return len(self._slots)
 
     @overload
     def __getitem__(self, index: int) -> dict[str, Any] | None: ...
@@ -116,23 +116,23 @@ class BatchGetResult(BatchResult[Entity], Sequence["dict[str, Any] | None"]):
     def __getitem__(self, index: int | slice[Any, Any, Any]) -> dict[str, Any] | list[dict[str, Any] | None] | None:
         """The document at an index, or a list of them for a slice."""
         if isinstance(index, slice):
-            return [self._document(place) for place in self._places[index]]
-        return self._document(self._places[index])
+            return [self._document(slot) for slot in self._slots[index]]
+        return self._document(self._slots[index])
 
     def __iter__(self) -> Iterator[dict[str, Any] | None]:
         self.raise_for_errors()
-        return iter([place.doc if isinstance(place, Entity) else None for place in self._places])
+        return iter([slot.doc if isinstance(slot, Entity) else None for slot in self._slots])
 
     def entities(self) -> dict[str, Entity]:
-        """What was found, by uuid. (In a batch over several collections, by uuid of the last one.)"""
+        """The entities found, by UUID. If a UUID occurs in several collections, the last one wins."""
         return {entity.urn.uuid: entity for entity in self.ok}
 
     def by_key(self) -> dict[str, Entity]:
-        """What was found, by name; by uuid what has none."""
+        """The entities found, by name, or by UUID if they have none."""
         return {entity.key: entity for entity in self.ok}
 
     @staticmethod
-    def _document(place: Entity | Urn | BatchFailure) -> dict[str, Any] | None:
-        if isinstance(place, BatchFailure):
-            raise place.error
-        return place.doc if isinstance(place, Entity) else None
+    def _document(slot: Entity | Urn | BatchFailure) -> dict[str, Any] | None:
+        if isinstance(slot, BatchFailure):
+            raise slot.error
+        return slot.doc if isinstance(slot, Entity) else None

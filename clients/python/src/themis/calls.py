@@ -1,7 +1,7 @@
-"""Calls that need nothing but their operation: arguments into a request, an answer into a value.
+"""Generic API calls, as flows: builds a request from arguments and decodes the response into a model.
 
-The generated methods consist of these, and so does much of what is written by hand. Whether a call may be repeated, and
-whom it is asked of, is in the operation table.
+All generated methods and many hand-written ones use these. The operation table determines routing and whether a call
+may be retried.
 """
 
 from __future__ import annotations
@@ -12,29 +12,29 @@ from urllib.parse import quote
 
 import msgspec
 
-from themis.core import OPERATION, Answer, Call, Core, perform
+from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.flow import Flow
 from themis.json_codec import encode_request
 from themis.options import STRONG, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
 from themis.urn import Urn
 
-__all__ = ["ask", "ask_all"]
+__all__ = ["call_operation", "fetch_all_pages"]
 
 _T = TypeVar("_T")
 
 Value: TypeAlias = str | int | bool | Urn | None
-"""What stands in a path or a query; None is left out."""
+"""A path or query parameter; None is omitted."""
 
 _PAGE_SIZE: Final = 1000
 
 
 class Page(Protocol[_T]):
-    """A part of a listing, and where the next one begins."""
+    """One page of a listing."""
 
     @property
     def items(self) -> list[_T]:
-        """What it lists."""
+        """The items of the page."""
         ...
 
     @property
@@ -43,7 +43,7 @@ class Page(Protocol[_T]):
         ...
 
 
-def ask(
+def call_operation(
     core: Core,
     operation_id: str,
     kind: type[_T],
@@ -56,14 +56,14 @@ def ask(
     key: IdempotencyKey = False,
     began: float | None = None,
 ) -> Flow[_T]:
-    """Carry out an operation and decode its answer. One that takes an idempotency key is given `key`, others False."""
+    """Call an operation and decode its response. Pass `key=False` unless it accepts an idempotency key."""
     operation = OPERATION[operation_id]
     headers = key_header(core, key)
     repeatable = operation.idempotent or bool(headers)
     if body is not None:
         headers["Content-Type"] = "application/json"
     urn = (path or {}).get("urn")
-    is_of_one = operation.routing == "urn" and isinstance(urn, Urn)
+    is_single_entity = operation.routing == "urn" and isinstance(urn, Urn)
     call = Call(
         operation,
         target_of(operation_id, path or {}, query or {}, read),
@@ -73,14 +73,14 @@ def ask(
         key_hash(urn.uuid) if isinstance(urn, Urn) else None,
         repeatable=repeatable,
         read=read,
-        one_entity=is_of_one,
+        one_entity=is_single_entity,
         began=began,
     )
-    answer = yield from perform(core, call)
-    return decoded(answer, kind)
+    reply = yield from perform(core, call)
+    return decode_body(reply, kind)
 
 
-def ask_all(
+def fetch_all_pages(
     core: Core,
     operation_id: str,
     kind: type[Page[_T]],
@@ -90,13 +90,15 @@ def ask_all(
     query: Mapping[str, Value] | None = None,
     read: ReadOptions = STRONG,
 ) -> Flow[list[_T]]:
-    """Ask for all pages of a listing; the timeout is that of the whole."""
+    """Fetch all pages of a listing within one timeout."""
     began = core.clock()
     found: list[_T] = []
     cursor: str | None = None
     while True:
         paging: dict[str, Value] = {**(query or {}), "limit": _PAGE_SIZE, "cursor": cursor}
-        page = yield from ask(core, operation_id, kind, timeout_s, path=path, query=paging, read=read, began=began)
+        page = yield from call_operation(
+            core, operation_id, kind, timeout_s, path=path, query=paging, read=read, began=began
+        )
         found += page.items
         cursor = page.cursor
         if cursor is None:
@@ -110,7 +112,7 @@ def target_of(
     target = OPERATION[operation_id].path
     for name, value in path.items():
         target = target.replace(f"{{{name}}}", quote(str(value), safe=""))
-    given = [f"{name}={_written(value)}" for name, value in query.items() if value is not None]
+    given = [f"{name}={_format_parameter(value)}" for name, value in query.items() if value is not None]
     return with_query(target, given + read.parameters())
 
 
@@ -119,16 +121,16 @@ def with_query(target: str, parameters: list[str]) -> str:
     return f"{target}?{'&'.join(parameters)}" if parameters else target
 
 
-def _written(value: Value) -> str:
+def _format_parameter(value: Value) -> str:
     return str(value).lower() if isinstance(value, bool) else quote(str(value), safe="")
 
 
-def decoded(answer: Answer, kind: type[_T]) -> _T:
-    """The body of an answer as a model."""
+def decode_body(reply: Reply, kind: type[_T]) -> _T:
+    """Decode the body of a reply as a model."""
     try:
-        return _decoder(kind).decode(answer.response.body)
+        return _decoder(kind).decode(reply.response.body)
     except msgspec.DecodeError as error:
-        raise answer.malformed(f"its body is no {kind.__name__}: {error}") from error
+        raise reply.malformed(f"its body is not a valid {kind.__name__}: {error}") from error
 
 
 _decoders: dict[type, msgspec.json.Decoder[Any]] = {}

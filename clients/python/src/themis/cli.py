@@ -1,4 +1,4 @@
-"""`themis`: the program of this package, a verb for each thing to do."""
+"""The entry point of the `themis` command, which dispatches to its subcommands."""
 
 from __future__ import annotations
 
@@ -14,35 +14,35 @@ from themis import __version__
 
 __all__ = ["main"]
 
-_VERBS: Final = {
-    "shell": ("themis.shell.command", "ask in AQL: at a prompt, from a file, in a script"),
-    "import": ("themis.files.import_command", "load files into a collection: tables, JSON, dumps of other databases"),
-    "export": ("themis.files.export_command", "write a collection, or the rows of a query, into a file"),
-    "mcp": ("themis.assistants.command", "let an assistant ask, over the Model Context Protocol"),
+_COMMANDS: Final = {
+    "shell": ("themis.shell.command", "run AQL queries at a prompt, from a file or in a script"),
+    "import": ("themis.files.import_command", "import tables, JSON or database dumps into a collection"),
+    "export": ("themis.files.export_command", "export a collection or a query result to a file"),
+    "mcp": ("themis.assistants.command", "serve AI assistants over the Model Context Protocol"),
 }
-"""What each verb does, and the module that has its DESCRIPTION, add_flags and run."""
+"""For each subcommand, the module that defines DESCRIPTION, add_flags and run, and its help line."""
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run a verb; returns the exit status: 0 well, 1 failed, 2 not understood, 130 interrupted."""
+    """Run a subcommand. Returns the exit status: 0 success, 1 failure, 2 usage or ambiguous input, 130 interrupted."""
     arguments = sys.argv[1:] if arguments is None else arguments
-    parser = argparse.ArgumentParser(prog="themis", description="Work with a ThemisDB.")
+    parser = argparse.ArgumentParser(prog="themis", description="Command-line client for ThemisDB.")
     parser.add_argument("--version", action="version", version=_version())
-    verbs = parser.add_subparsers(title="verbs", metavar="VERB", required=True)
-    for name, (module, about) in _VERBS.items():
-        verb = verbs.add_parser(name, help=about)
-        if arguments and arguments[0] == name:  # the others cost time, and are not asked for
+    subparsers = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+    for name, (module, help_text) in _COMMANDS.items():
+        subparser = subparsers.add_parser(name, help=help_text)
+        if arguments and arguments[0] == name:  # import only the selected subcommand, to start faster
             program = import_module(module)
-            verb.description = program.DESCRIPTION
-            program.add_flags(verb)
-            verb.set_defaults(run=program.run)
+            subparser.description = program.DESCRIPTION
+            program.add_flags(subparser)
+            subparser.set_defaults(run=program.run)
     options = parser.parse_args(arguments)
     try:
         status: int = options.run(options)
         sys.stdout.flush()
     except OSError as error:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python flushes once more at its end
-        if isinstance(error, BrokenPipeError):  # whoever read this has gone, as `head` does
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python flushes again at exit
+        if isinstance(error, BrokenPipeError):  # the reader closed the pipe, as `head` does
             return 0
         print(f"themis: {error}", file=sys.stderr)
         return 1
@@ -52,6 +52,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def _version() -> str:
-    """Say the version, and of which commit this is; the build has written that beside the package."""
-    written = Path(__file__).with_name("commit.txt")
-    return f"{__version__} (commit {written.read_text(encoding='utf-8').strip()})" if written.exists() else __version__
+    """Return the version and the commit, which the build writes into the package."""
+    commit_file = Path(__file__).with_name("commit.txt")
+    return (
+        f"{__version__} (commit {commit_file.read_text(encoding='utf-8').strip()})"
+        if commit_file.exists()
+        else __version__
+    )

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, cast
 
 from themis._generated.methods import OperationMethods
 from themis._generated.models import EntityList, Model
+from themis.arguments import build_core, namespace_of, read_options
 from themis.batch_methods import BatchMethods
 from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
@@ -19,11 +20,10 @@ from themis.hooks import Hooks
 from themis.listing import EntityIterator, check_listing, list_page
 from themis.options import Consistency, Token
 from themis.points_methods import PointsMethods
-from themis.queries import RowReader, merged
+from themis.queries import CursorReader, merge_params
 from themis.query_methods import QueryMethods
 from themis.retry import RetryBudget, RetryPolicy
 from themis.row_stream import RowStream
-from themis.surface import build_core, namespace_of, read_options
 from themis.sync_driver import SyncDriver
 from themis.transport.message import Transport
 from themis.transport.sockets import SocketTransport
@@ -47,41 +47,41 @@ class ThemisClient(
     ClusterMethods,
     OperationMethods,
 ):
-    """A ThemisDB cluster, for threads.
+    """A blocking client for a ThemisDB cluster.
 
-    One client serves all threads of a process; it keeps connections, the topology and the retry budget. Close it, or
-    use it as a context manager. Every call takes `timeout` (seconds, the client's by default) as a limit that retries
-    never exceed, and raises the errors of `themis.errors`.
+    One client serves all threads of a process and holds the connections, the topology and the retry budget. Close it,
+    or use it as a context manager. Every call accepts `timeout` (seconds; by default the client's), which includes
+    retries, and raises the errors of `themis.errors`.
 
     Args:
-        endpoints: The URL of a node, or several; others are found through the topology. Without any, those that the
-            environment has as THEMIS_URL, separated by commas, else http://127.0.0.1:8080.
-        namespace: Where collections are looked for, unless a call says otherwise.
-        timeout: Seconds per call, retries and waits included.
-        max_retries: Retries per call after its first attempt.
-        token: A bearer token, or a callback that returns one (asked again once when the server answers 401).
-        tls: How to verify https endpoints, and the client's own certificate.
-        hooks: Who is told about requests, retries and ends.
-        transport: Carries the requests instead of pooled sockets: a `Transport`, or an httpx transport.
-        pool_size: Connections per node at most.
-        connect_timeout: Seconds per attempt to connect.
-        retry: The whole retry policy, instead of `max_retries`.
-        retry_budget: Limits the retries of all calls together; share one between clients if you like.
-        idempotency_keys: Whether writes get a key of their own, which makes them safe to retry. Without one, a write
-            that may have reached a server is never sent again.
-        refresh_interval: Seconds between refreshes of the topology in the background.
-        user_agent: Added to the SDK's own.
-        parallel: Requests of one batch in flight at once.
-        consistency: How fresh reads must be that do not say it themselves: strong, bounded or eventual.
-        max_lag_ms: With bounded consistency: how far behind the leader a replica may be, in milliseconds.
-        datacenter: Where this client runs, as the nodes call it: reads that may lag go to the nearest replica.
-        rack: Its rack there.
-        sessions: Whether reads that may lag see what this client has written and read before.
-        model: The model of ids such as `users/alice`, instead of asking for that of their collection.
-        discover: Whether other nodes are asked directly, too, once they are reached from here and have said that they
-            are of the same cluster. False keeps to `endpoints`.
-        datetimes: `sortable` writes datetimes in UTC and at a fixed width, so that queries order them by time.
-            `original` keeps offset and precision. Without it they are written as `original` does, with a warning.
+        endpoints: One or more node URLs; others are discovered from the topology. Defaults to THEMIS_URL
+            (comma-separated), else http://127.0.0.1:8080.
+        namespace: The default namespace of collections.
+        timeout: Seconds per call, including retries and waits.
+        max_retries: Retries per call after the first attempt.
+        token: A bearer token, or a callback that returns one (called once more after a 401).
+        tls: Verification of https endpoints, and the client certificate.
+        hooks: Observers of request starts, retries and ends.
+        transport: Replaces the default connection pool: a `Transport` or an httpx transport.
+        pool_size: Maximum connections per node.
+        connect_timeout: Seconds per connection attempt.
+        retry: A full retry policy; overrides `max_retries`.
+        retry_budget: Limits retries across all calls; may be shared between clients.
+        idempotency_keys: Whether each write gets an idempotency key, which makes it safe to retry. Without one, a
+            write that may have reached a server is never resent.
+        refresh_interval: Seconds between background topology refreshes.
+        user_agent: Appended to the SDK's User-Agent.
+        parallel: Maximum concurrent requests per batch.
+        consistency: The default read consistency: strong, bounded or eventual.
+        max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
+        datacenter: The client's datacenter, as the nodes name it. Replica reads go to the nearest replica.
+        rack: The client's rack in that datacenter.
+        sessions: Whether replica reads reflect this client's earlier writes and reads.
+        model: The model assumed for IDs such as `users/alice`, instead of looking it up.
+        discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
+            cluster. False uses only `endpoints`.
+        datetimes: `sortable` writes datetimes in UTC at a fixed width, so that queries order them by time.
+            `original` keeps the offset and precision. The default behaves like `original`, with a warning.
         decimals: `number` writes a `Decimal` as a JSON number, so that queries compare it as one; `text` as a string.
     """
 
@@ -139,7 +139,7 @@ class ThemisClient(
         )
         if transport is None:
             transport = SocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)
-        self._driver = SyncDriver(self._core, _adapted(transport))
+        self._driver = SyncDriver(self._core, _adapt_transport(transport))
 
     def iterate(
         self,
@@ -153,9 +153,10 @@ class ThemisClient(
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> EntityIterator:
-        """All entities of a collection in the order of their uuids; `timeout` is for each page.
+        """Iterate over all entities of a collection in UUID order. `timeout` applies to each page.
 
-        No snapshot: what is there from beginning to end is seen exactly once, what is written meanwhile may be or not.
+        This is not a snapshot: entities that exist throughout are seen exactly once, and concurrent writes may or may
+        not be seen.
         """
         check_listing(page_size, include)
         where = namespace_of(self._core, namespace)
@@ -167,27 +168,26 @@ class ThemisClient(
         return EntityIterator(fetch, cursor)
 
     def stream(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> RowStream:
-        """Ask in AQL, and take the rows one by one: for results that do not fit into memory.
+        """Run an AQL query and stream its rows, for results that do not fit in memory.
 
-        The query is asked with the first row that is taken. It ends with the last one, when the stream is closed, or
-        when nobody holds it any more. Its parameters are those of `query`; the client's `timeout` is that of each
-        answer.
+        The query starts when the first row is requested. It ends after the last row, or when the stream is closed or
+        garbage-collected. Parameters are as for `query`; the client's `timeout` applies to each response.
         """
-        return RowStream(self._core, self._run, RowReader(self._core, text, merged(mapping, params)))
+        return RowStream(self._core, self._run, CursorReader(self._core, text, merge_params(mapping, params)))
 
     def collection(self, name: str, *, model: Model | None = None, namespace: str | None = None) -> CollectionHandle:
-        """A collection as an object, for programs that name it once. It asks nobody.
+        """Return a handle bound to one collection. No request is sent.
 
         Args:
-            name: Its name. It comes into being with the first write.
-            model: The model that it must have. Without it the handle finds out; a new collection gets the client's
+            name: The collection's name. The first write creates it.
+            model: The required model. If omitted, the handle detects it, and a new collection gets the client's
                 `model`, else document.
-            namespace: Where it is; the client's, unless this says otherwise.
+            namespace: The namespace; by default the client's.
         """
         chosen = model if model is not None else cast("Model", self._core.options.model or "document")
         return CollectionHandle(self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None)
 
-    # Life
+    # Lifecycle
 
     def _run(self, flow: Flow[_T]) -> _T:
         return self._driver.run(flow)
@@ -206,9 +206,9 @@ class ThemisClient(
         return f"<ThemisClient {', '.join(self.endpoints)} namespace={self.namespace!r}>"
 
 
-def _adapted(transport: Any) -> Transport:
+def _adapt_transport(transport: Any) -> Transport:
     if hasattr(transport, "handle_request"):
-        # Imported only for those who bring one: httpx takes a tenth of a second to import.
+        # Imported lazily: httpx takes a tenth of a second to import.
         from themis.transport.httpx_adapter import HttpxTransport
 
         return HttpxTransport(transport)

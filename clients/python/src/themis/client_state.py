@@ -1,4 +1,4 @@
-"""What both clients have in common, for it asks nobody: their options, their session, and copies with other options."""
+"""The I/O-free part of both clients: options, the session, and copies with different options."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class ClientState:
 
     @property
     def namespace(self) -> str:
-        """The namespace of calls that name none."""
+        """The default namespace."""
         return self._core.options.namespace
 
     @property
@@ -41,7 +41,7 @@ class ClientState:
 
     @property
     def formats(self) -> ValueFormats:
-        """How it writes datetimes and decimals."""
+        """How the client writes datetimes and decimals."""
         return self._core.options.formats
 
     def with_options(
@@ -69,39 +69,39 @@ class ClientState:
         datetimes: DatetimeFormat | None = None,
         decimals: DecimalFormat | None = None,
     ) -> Self:
-        """The same client with other options: a light copy that shares connections, topology and session.
+        """Return a lightweight copy with different options. It shares connections, topology and session.
 
-        What is not named stays as it is here. Closing either closes both.
+        Options that are not given are inherited. Closing either client closes both.
 
         Args:
-            timeout: Seconds per call, retries and waits included.
-            namespace: Where collections are looked for.
-            model: The model of ids such as `users/alice`.
-            consistency: How fresh reads must be, queries included.
-            max_lag_ms: With bounded consistency: how far behind the leader a replica may be, in milliseconds.
-            batch_size: How many rows an answer has at most.
-            query_id: An id for queries, by which `stop_query` stops them before they answer.
-            query_idempotency_key: Names one query that writes: asked again with this key, it writes nothing twice.
-            full_count: Whether `stats.full_count` says how many rows there would be without the last LIMIT.
-            count: Whether all rows are computed before the first is answered, to be counted.
-            profile: Whether each step is measured; `plan` of the rows says what it took.
+            timeout: Seconds per call, including retries and waits.
+            namespace: The default namespace of collections.
+            model: The model assumed for IDs such as `users/alice`.
+            consistency: The consistency of reads and queries.
+            max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
+            batch_size: Maximum rows per response.
+            query_id: An ID for queries, so that `stop_query` can stop them before they respond.
+            query_idempotency_key: Identifies one write query; rerunning it with this key writes nothing twice.
+            full_count: Whether `stats.full_count` reports the row count without the last LIMIT.
+            count: Whether to compute and count all rows before returning the first.
+            profile: Whether to measure each step; the result's `plan` holds the measurements.
             stream: Whether rows are computed as they are fetched.
-            max_runtime_ms: After how many milliseconds of work a query is ended.
-            memory_limit: How many bytes of memory a query may take.
-            fail_on_warning: Whether a warning ends a query as an error.
-            max_warning_count: How many warnings are told at most.
-            cache: Whether a query may be answered from memory while nothing that it read has changed.
-            idle_ttl_s: After how many seconds a query that nobody asks for rows ends.
-            optimizer_rules: `-name` switches a rule of the optimiser off and `+name` on, `-all` and `+all` all of them.
+            max_runtime_ms: The query's execution time limit in milliseconds.
+            memory_limit: The query's memory limit in bytes.
+            fail_on_warning: Whether a warning fails the query.
+            max_warning_count: Maximum number of warnings reported.
+            cache: Whether to use the result cache, which is valid until data that the query read changes.
+            idle_ttl_s: Seconds after which an idle cursor expires.
+            optimizer_rules: `-name` disables an optimizer rule and `+name` enables it; `-all` and `+all` apply to all.
             datetimes: How datetimes are written: `sortable` or `original`.
             decimals: How a `Decimal` is written: `text` or `number`.
         """
         options, read = self._core.options, self._core.options.read
         if consistency is not None or max_lag_ms is not None:
-            read = read.over(consistency, max_lag_ms)
+            read = read.override(consistency, max_lag_ms)
         if isinstance(optimizer_rules, str):
-            raise ConfigurationError("optimizer_rules is a list, such as ['-all']")
-        of_queries = {
+            raise ConfigurationError("optimizer_rules must be a list, such as ['-all']")
+        query_options = {
             "full_count": full_count,
             "count": count,
             "profile": profile,
@@ -114,7 +114,7 @@ class ClientState:
             "idle_ttl_s": idle_ttl_s,
             "optimizer": None if optimizer_rules is None else QueryOptimizer(rules=list(optimizer_rules)),
         }
-        asked = _changed(options.query, {"batch_size": batch_size, "query_id": query_id})
+        template = _with_changes(options.query, {"batch_size": batch_size, "query_id": query_id})
         other = copy(self)
         other._core = self._core.with_options(
             timeout_s=options.timeout_s if timeout is None else check_timeout(timeout),
@@ -125,7 +125,9 @@ class ClientState:
                 options.query_idempotency_key if query_idempotency_key is None else query_idempotency_key
             ),
             formats=ValueFormats(datetimes or options.formats.datetimes, decimals or options.formats.decimals),
-            query=_changed(asked, {"options": _changed(asked.options or QueryOptions(), of_queries)}),
+            query=_with_changes(
+                template, {"options": _with_changes(template.options or QueryOptions(), query_options)}
+            ),
         )
         return other
 
@@ -133,21 +135,21 @@ class ClientState:
 
     @property
     def session_token(self) -> str:
-        """What this client has seen, as a text for `merge_session` of another one; empty if it has seen nothing."""
+        """The versions this client has seen, as a token for another client's `merge_session`; empty if none."""
         return "" if self._core.session is None else self._core.session.token()
 
     def merge_session(self, token: str) -> None:
-        """Let reads see what another client has seen, too; raises ConfigurationError for what is no token."""
+        """Make reads also reflect what another client has seen. Raises ConfigurationError for an invalid token."""
         if self._core.session is None:
             raise ConfigurationError("this client keeps no session (sessions=False)")
         self._core.session.merge(token)
 
     def forget_session(self) -> None:
-        """Begin anew, as if nothing had been seen: for a cluster that was restored from a backup."""
+        """Reset the session, for example after the cluster was restored from a backup."""
         if self._core.session is not None:
             self._core.session.forget()
 
 
-def _changed(settings: _T, changes: dict[str, Any]) -> _T:
-    """Settings with what is given of the changes."""
+def _with_changes(settings: _T, changes: dict[str, Any]) -> _T:
+    """Return a copy of `settings` with the changes that are not None."""
     return msgspec.structs.replace(settings, **{name: value for name, value in changes.items() if value is not None})

@@ -1,4 +1,4 @@
-"""What the cluster says about itself, as flows."""
+"""Topology, health and metrics requests, as flows."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Final
 import msgspec
 
 from themis._generated.models import Topology
-from themis.calls import decoded, timeout_of
+from themis.calls import decode_body, timeout_of
 from themis.core import OPERATION, Call, Core, perform
 from themis.errors import ConfigurationError, TimeoutError, TransportError
 from themis.flow import Flow
@@ -23,13 +23,13 @@ _NOT_READY: Final = frozenset({503})
 
 
 class NodeHealth(msgspec.Struct, frozen=True):
-    """How one node is. Truthy when it takes requests.
+    """The health of one node. Truthy when it accepts requests.
 
     Attributes:
-        endpoint: The node that was asked.
-        live: Whether it answered at all.
-        ready: Whether it takes requests.
-        reason: Why not, "" when it does: an error code (`not_ready`, `shutting_down`) or what went wrong on the way.
+        endpoint: The node that was checked.
+        live: Whether it responded at all.
+        ready: Whether it accepts requests.
+        reason: Empty if ready; otherwise an error code (`not_ready`, `shutting_down`) or the transport error.
     """
 
     endpoint: str
@@ -42,18 +42,18 @@ class NodeHealth(msgspec.Struct, frozen=True):
 
 
 def topology(core: Core, timeout_s: float | None) -> Flow[Topology]:
-    """GET /topology; the client's own routing learns from it."""
-    answer = yield from perform(core, Call(_TOPOLOGY, _TOPOLOGY.path, timeout_of(core, timeout_s)))
-    found = decoded(answer, Topology)
+    """GET /topology, and update the client's routing from it."""
+    reply = yield from perform(core, Call(_TOPOLOGY, _TOPOLOGY.path, timeout_of(core, timeout_s)))
+    found = decode_body(reply, Topology)
     try:
-        core.router.install(TopologyView(found), answer.endpoint)
+        core.router.install(TopologyView(found), reply.endpoint)
     except ValueError as error:
-        raise answer.malformed(f"the topology makes no sense: {error}") from error
+        raise reply.malformed(f"the topology is invalid: {error}") from error
     return found
 
 
 def health(core: Core, endpoint: str | None, timeout_s: float | None) -> Flow[NodeHealth]:
-    """GET /health/ready of one node, asked once."""
+    """GET /health/ready of one node, without retries."""
     try:
         node = core.router.choose(None) if endpoint is None else Endpoint.parse(endpoint)
     except ValueError as error:
@@ -67,16 +67,16 @@ def health(core: Core, endpoint: str | None, timeout_s: float | None) -> Flow[No
         retries_max=0,
     )
     try:
-        answer = yield from perform(core, call)
+        reply = yield from perform(core, call)
     except (TransportError, TimeoutError) as error:
         return NodeHealth(node.url, live=False, ready=False, reason=error.message)
-    if answer.response.status == 503:
-        return NodeHealth(node.url, live=True, ready=False, reason=answer.problem_code() or "status_503")
+    if reply.response.status == 503:
+        return NodeHealth(node.url, live=True, ready=False, reason=reply.problem_code() or "status_503")
     return NodeHealth(node.url, live=True, ready=True)
 
 
 def metrics(core: Core, timeout_s: float | None) -> Flow[str]:
     """GET /metrics, as text."""
     call = Call(_METRICS, _METRICS.path, timeout_of(core, timeout_s), {"Accept": "text/plain"})
-    answer = yield from perform(core, call)
-    return answer.response.body.decode("utf-8", "replace")
+    reply = yield from perform(core, call)
+    return reply.response.body.decode("utf-8", "replace")

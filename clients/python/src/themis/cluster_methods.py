@@ -1,4 +1,4 @@
-"""What `ThemisClient` asks of the cluster, beyond what is one operation each."""
+"""The hand-written cluster methods of `ThemisClient`."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ __all__ = ["ClusterMethods"]
 
 
 class ClusterMethods(Methods):
-    """Where data is, and how the nodes are."""
+    """Topology, health and metrics."""
 
     def topology(self, *, timeout: float | None = None) -> Topology:
         """Nodes, shards and the token table, as a node knows them now."""
         return self._run(cluster.topology(self._core, timeout))
 
     def health(self, *, endpoint: str | None = None, timeout: float | None = None) -> NodeHealth:
-        """Ask one node (any, or the one named) whether it takes requests: truthy when it does, and never an error."""
+        """Check whether a node (`endpoint`, or any) accepts requests. An unreachable node is falsy, not an error."""
         return self._run(cluster.health(self._core, endpoint, timeout))
 
     def metrics(self, *, timeout: float | None = None) -> str:

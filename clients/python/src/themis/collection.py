@@ -1,4 +1,4 @@
-"""Handles: a collection as an object, for programs that name it once. They hold no data and need not be closed."""
+"""Collection handles: a client bound to one collection. They hold no data and need not be closed."""
 
 from __future__ import annotations
 
@@ -21,38 +21,38 @@ from themis.json_codec import Document
 from themis.keys import EntityKey
 from themis.listing import AsyncEntityIterator, EntityIterator, ListedEntity
 from themis.options import Consistency
-from themis.put_many import Batch, Documents, Loading, Outcome
+from themis.put_many import Batch, BulkLoader, Documents, Outcome
 
 __all__ = ["AsyncCollectionHandle", "CollectionHandle"]
 
 
 class CollectionHandle(CollectionMethods, HandleOperations):
-    """A collection of a `ThemisClient`, which makes it: `client.collection("users")`.
+    """A handle to one collection, created by `ThemisClient.collection("users")`.
 
-    Iterating gives all documents, each with its `_key`, in the order of their uuids.
+    Iterating yields all documents, each with its `_key`, in UUID order.
     """
 
     def put_many(
         self, documents: Documents, *, max_failures: int = 1000, timeout: float | None = None
     ) -> PutManyResult:
-        """Create or replace any number of documents; returns how many were written, and their keys.
+        """Create or replace any number of documents. Returns the number written and their keys.
 
-        They are taken as they are written, a few batches at once, so that an iterable may be larger than memory. What a
-        document has as `_key` (or as `_id`) is its key; one without gets its primary key, if the collection has one, or
-        else a uuid. Of two with the same key, the later one stays.
+        The input is consumed a few batches at a time, so it may be larger than memory. A document's key is its `_key`
+        (or `_id`), else its primary key if the collection has one, else a new UUID. If two documents have the same key,
+        the later one wins.
 
         Args:
-            documents: Documents, {key: document}, or (key, document) tuples; or a frame of pandas, Polars or
-                Arrow, whose rows are stored without what is null in them.
-            max_failures: How many documents may fail before no more are taken.
-            timeout: Seconds for each batch.
+            documents: Documents, {key: document}, or (key, document) tuples; or a pandas, Polars or Arrow frame,
+                whose nulls are omitted.
+            max_failures: Stop consuming the input after more failures than this.
+            timeout: Seconds per batch.
 
         Raises:
-            PutManyError: Some were not written. It says which and why, and what was written.
+            PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        loading = Loading(self._keys, self._client.formats, max_failures)
+        loader = BulkLoader(self._keys, self._client.formats, max_failures)
         parallel = self._client.parallel
-        under_way: dict[Future[Outcome], Batch] = {}
+        in_flight: dict[Future[Outcome], Batch] = {}
 
         def send(batch: Batch) -> Outcome:
             try:
@@ -60,43 +60,43 @@ class CollectionHandle(CollectionMethods, HandleOperations):
             except ThemisError as error:
                 return error
 
-        def settle(most: int, following: Batch | None = None) -> None:
-            while len(under_way) > most or (following is not None and following.may_overtake(under_way.values())):
-                oldest = next(iter(under_way))
-                batch = under_way[oldest]
+        def settle(limit: int, following: Batch | None = None) -> None:
+            while len(in_flight) > limit or (following is not None and following.may_overtake(in_flight.values())):
+                oldest = next(iter(in_flight))
+                batch = in_flight[oldest]
                 outcome = oldest.result()
-                if loading.needs_schema(batch, outcome):
+                if loader.needs_schema(batch, outcome):
                     try:
-                        loading.schema = self.get_schema(timeout=timeout)
+                        loader.schema = self.get_schema(timeout=timeout)
                     except ThemisError as error:
-                        loading.cause = error
-                del under_way[oldest]
-                if (again := loading.settle(batch, outcome)) is not None:
-                    loading.settle(again, send(again))
+                        loader.cause = error
+                del in_flight[oldest]
+                if (retry := loader.record(batch, outcome)) is not None:
+                    loader.record(retry, send(retry))
 
         def begin(batch: Batch | None) -> None:
             if batch is None:
                 return
             settle(parallel - 1, batch)
-            if loading.cause is not None:
-                loading.settle(batch, loading.cause)
+            if loader.cause is not None:
+                loader.record(batch, loader.cause)
                 return
-            # In the caller's context: it has the span that OpenTelemetry hangs those of the requests below.
-            under_way[threads.submit(copy_context().run, send, batch)] = batch
+            # Copy the caller's context, which holds the OpenTelemetry parent span.
+            in_flight[threads.submit(copy_context().run, send, batch)] = batch
 
         with ThreadPoolExecutor(parallel, thread_name_prefix="themis-put") as threads:
             try:
                 for item in _each(documents, self._client.formats):
-                    begin(loading.add(item))
-                    if loading.is_over:
+                    begin(loader.add(item))
+                    if loader.should_stop:
                         break
-                begin(loading.rest())
+                begin(loader.flush())
             except Exception as error:
                 settle(0)
-                error.add_note(loading.note())
+                error.add_note(loader.note())
                 raise
             settle(0)
-        return loading.result()
+        return loader.result()
 
     def iterate(
         self,
@@ -125,7 +125,7 @@ class CollectionHandle(CollectionMethods, HandleOperations):
         try:
             first = next(entities, None)
         except (CollectionNotFound, NamespaceNotFound):
-            # Where nothing was ever written there is nothing to find, as `get` sees it.
+            # As in `get`, a missing collection is empty.
             return
         if first is not None:
             yield _with_key(first)
@@ -137,9 +137,9 @@ class CollectionHandle(CollectionMethods, HandleOperations):
 
 
 class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
-    """A collection of an `AsyncThemisClient`, which makes it: `client.collection("users")`.
+    """A handle to one collection, created by `AsyncThemisClient.collection("users")`.
 
-    Iterating (`async for`) gives all documents, each with its `_key`, in the order of their uuids.
+    Iterating (`async for`) yields all documents, each with its `_key`, in UUID order.
     """
 
     async def put_many(
@@ -149,24 +149,24 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
         max_failures: int = 1000,
         timeout: float | None = None,
     ) -> PutManyResult:
-        """Create or replace any number of documents; returns how many were written, and their keys.
+        """Create or replace any number of documents. Returns the number written and their keys.
 
-        They are taken as they are written, a few batches at once, so that an iterable may be larger than memory. What a
-        document has as `_key` (or as `_id`) is its key; one without gets its primary key, if the collection has one, or
-        else a uuid. Of two with the same key, the later one stays.
+        The input is consumed a few batches at a time, so it may be larger than memory. A document's key is its `_key`
+        (or `_id`), else its primary key if the collection has one, else a new UUID. If two documents have the same key,
+        the later one wins.
 
         Args:
-            documents: Documents, {key: document}, or (key, document) tuples; also an async iterable. Or a frame of
-                pandas, Polars or Arrow, whose rows are stored without what is null in them.
-            max_failures: How many documents may fail before no more are taken.
-            timeout: Seconds for each batch.
+            documents: Documents, {key: document}, or (key, document) tuples, also as an async iterable; or a pandas,
+                Polars or Arrow frame, whose nulls are omitted.
+            max_failures: Stop consuming the input after more failures than this.
+            timeout: Seconds per batch.
 
         Raises:
-            PutManyError: Some were not written. It says which and why, and what was written.
+            PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        loading = Loading(self._keys, self._client.formats, max_failures)
+        loader = BulkLoader(self._keys, self._client.formats, max_failures)
         parallel = self._client.parallel
-        under_way: dict[asyncio.Task[Outcome], Batch] = {}
+        in_flight: dict[asyncio.Task[Outcome], Batch] = {}
 
         async def send(batch: Batch) -> Outcome:
             try:
@@ -174,49 +174,49 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
             except ThemisError as error:
                 return error
 
-        async def settle(most: int, following: Batch | None = None) -> None:
-            while len(under_way) > most or (following is not None and following.may_overtake(under_way.values())):
-                oldest = next(iter(under_way))
-                batch = under_way[oldest]
+        async def settle(limit: int, following: Batch | None = None) -> None:
+            while len(in_flight) > limit or (following is not None and following.may_overtake(in_flight.values())):
+                oldest = next(iter(in_flight))
+                batch = in_flight[oldest]
                 outcome = await oldest
-                if loading.needs_schema(batch, outcome):
+                if loader.needs_schema(batch, outcome):
                     try:
-                        loading.schema = await self.get_schema(timeout=timeout)
+                        loader.schema = await self.get_schema(timeout=timeout)
                     except ThemisError as error:
-                        loading.cause = error
-                del under_way[oldest]
-                if (again := loading.settle(batch, outcome)) is not None:
-                    loading.settle(again, await send(again))
+                        loader.cause = error
+                del in_flight[oldest]
+                if (retry := loader.record(batch, outcome)) is not None:
+                    loader.record(retry, await send(retry))
 
         async def begin(batch: Batch) -> None:
             await settle(parallel - 1, batch)
-            if loading.cause is not None:
-                loading.settle(batch, loading.cause)
+            if loader.cause is not None:
+                loader.record(batch, loader.cause)
                 return
-            under_way[asyncio.create_task(send(batch))] = batch
-            await asyncio.sleep(0)  # it goes out before the next is read
+            in_flight[asyncio.create_task(send(batch))] = batch
+            await asyncio.sleep(0)  # send it before reading the next batch
 
         try:
             async for item in _aeach(documents, self._client.formats):
-                batch = loading.add(item)
+                batch = loader.add(item)
                 if batch is not None:
                     await begin(batch)
-                if loading.is_over:
+                if loader.should_stop:
                     break
-            last = loading.rest()
+            last = loader.flush()
             if last is not None:
                 await begin(last)
             await settle(0)
         except Exception as error:
             await settle(0)
-            error.add_note(loading.note())
+            error.add_note(loader.note())
             raise
         finally:
-            # Something is left only when this was cancelled.
-            for task in under_way:
+            # Tasks remain only after a cancellation.
+            for task in in_flight:
                 task.cancel()
-            await asyncio.gather(*under_way, return_exceptions=True)
-        return loading.result()
+            await asyncio.gather(*in_flight, return_exceptions=True)
+        return loader.result()
 
     def iterate(
         self,
@@ -245,7 +245,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods, AsyncHandleOperations):
         try:
             first = await anext(entities, None)
         except (CollectionNotFound, NamespaceNotFound):
-            # Where nothing was ever written there is nothing to find, as `get` sees it.
+            # As in `get`, a missing collection is empty.
             return
         if first is not None:
             yield _with_key(first)

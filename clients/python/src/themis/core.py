@@ -1,19 +1,18 @@
-"""One logical call: attempts, waits, redirects, and the end of patience. Shared by sync and async, free of I/O.
+"""The retry loop of one logical call: attempts, backoff, redirects and the deadline. Sans-I/O, for both clients.
 
     perform(core, call)
       ├─ no topology yet?          yield LoadTopology
-      ├─ a lagging read?           says what the session has seen
-      ├─ choose a node             router.choose: leader, near replica, or whoever is alive
+      ├─ a replica read?           attach the session token
+      ├─ choose a node             router.choose: leader, nearby replica, or any live node
       ├─ yield Send ──────────────▶ Response ──▶ expected? return it
-      │                             421: to the owner, at once      401: a new token, once, at once
-      │                             retryable: wait (full jitter, Retry-After), budget, deadline, again
-      └─ TransportFailure          the node is out; again if the request may be repeated
+      │                             421: redirect to the owner      401: refresh the token, once
+      │                             retryable: wait (full jitter, Retry-After), check budget and deadline, retry
+      └─ TransportFailure          back off from the node; retry if the request is repeatable
 
-A request *may be repeated* when it only reads, when it carries an idempotency key, when it cannot have reached the
-server, or when the server says so. Anything else is given back to the caller with `outcome_unknown`.
+A request is *repeatable* if it only reads, carries an idempotency key, cannot have reached the server, or the server
+marks the error retryable. Otherwise the caller gets the error with `outcome_unknown`.
 
-Every answer teaches: the epoch of its topology, who leads the shard of the entity it is about, and what the session has
-seen.
+Every response also updates the topology epoch, the leader hint for the entity's shard, and the session.
 """
 
 from __future__ import annotations
@@ -33,34 +32,34 @@ from themis._generated.operations import OPERATIONS, Operation
 from themis.errors import ApiError, ClientClosed, TimeoutError, TransportError, api_error
 from themis.flow import FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import HookList, RequestEnd, RequestRetry, RequestStart, logger
-from themis.nearness import Nearness
+from themis.locality import Locality
 from themis.options import STRONG, Options, ReadOptions
 from themis.retry import parse_retry_after
 from themis.router import Router
 from themis.session import HEADER, HEADER_BYTES_MAX, Session
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
 
-__all__ = ["OPERATION", "Answer", "Call", "Core", "perform"]
+__all__ = ["OPERATION", "Call", "Core", "Reply", "perform"]
 
 OPERATION: Final[dict[str, Operation]] = {operation.operation_id: operation for operation in OPERATIONS}
 """The generated operation table, by operationId."""
 
 _REDIRECTS_MAX: Final = 3
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
-# What a proxy in front of a node answers by itself, without a problem document.
+# Statuses that a proxy may return itself, without a problem document.
 _GATEWAY_STATUSES: Final = frozenset({429, 502, 503, 504})
 
-# What transport and token have the last word on, whatever a hook puts into its headers.
+# Headers that hooks cannot set.
 _RESERVED_HEADERS: Final = frozenset({"authorization", "connection", "content-length", "host", "transfer-encoding"})
 
-# Refusals that say something of the node asked, not of the shard: the next one may serve at once.
-_ABOUT_THE_NODE: Final = frozenset(
+# Errors specific to the node, not the shard: another node may be tried immediately.
+_NODE_SPECIFIC_CODES: Final = frozenset(
     {"shutting_down", "not_ready", "node_unreachable", "stale_epoch", "lag_exceeded", "session_not_reached"}
 )
-_UNSAID: Final = "session_not_reached"
-_ABOUT_ITS_STATE: Final = frozenset({"lag_exceeded", "session_not_reached"})
-# After these the leaders are likely to be others than those known here. (A 421 has its own look at the topology.)
-_MOVING: Final = frozenset({"no_leader", "node_unreachable", "stale_epoch", "shutting_down"})
+_BARE_503_CODE: Final = "session_not_reached"
+_REPLICA_BEHIND_CODES: Final = frozenset({"lag_exceeded", "session_not_reached"})
+# Errors that suggest the cached leaders are stale. (A 421 triggers its own refresh.)
+_LEADER_CHANGE_CODES: Final = frozenset({"no_leader", "node_unreachable", "stale_epoch", "shutting_down"})
 
 _CODE: Final = re.compile(r"[a-z][a-z0-9_]{0,63}")
 
@@ -73,21 +72,20 @@ class Call(msgspec.Struct, frozen=True):
     Attributes:
         operation: Its entry in the operation table.
         target: Path and query.
-        timeout_s: For the whole call.
-        headers: Beyond those that every request has.
-        key_hash: Of the key it is about, for routing; None for any node.
-        endpoint: The only node to ask; None lets the router choose.
-        expected: Statuses beyond 2xx that the caller wants to see as answers.
-        repeatable: Whether it may be sent again although it may have reached a server.
-        read: How fresh the answer must be; its parameters are the end of `target`.
-        one_entity: Whether it is about a single entity, so that who answers is who leads its shard (or follows there).
-        first: The near replica to ask first, where it is not out and the read may lag.
-        to_leader: Whether the leader is to answer although the read may lag: replicas could not.
-        retries_max: Instead of the policy's.
-        began: Since when `timeout_s` counts, if it goes on with what another call began; None for now.
-        once: Whether it must not be sent again once it may have arrived, whatever an answer says of that.
-        is_work: Whether an answer may take long to compute: an attempt gets all the time there is, and a node that has
-            not answered in it is not taken for dead.
+        timeout_s: The timeout of the whole call.
+        headers: Headers in addition to the client's defaults.
+        key_hash: The key's hash, for routing; None for any node.
+        endpoint: The only node to use; None lets the router choose.
+        expected: Non-2xx statuses to return instead of raising.
+        repeatable: Whether it may be resent after it may have reached a server.
+        read: The read consistency; its parameters are at the end of `target`.
+        one_entity: Whether it addresses a single entity, so that the responding node is a replica of its shard.
+        first: For a replica read, the nearby replica to try first unless it is backed off.
+        to_leader: Send a replica read to the leader, because replicas could not serve it.
+        retries_max: Overrides the retry policy's limit.
+        began: The start of `timeout_s` if the call continues an earlier one; None for now.
+        once: Never resend once it may have arrived, even if the error is marked retryable.
+        is_long_running: Each attempt gets the whole remaining time, and a timeout does not mark the node as failed.
     """
 
     operation: Operation
@@ -106,31 +104,31 @@ class Call(msgspec.Struct, frozen=True):
     retries_max: int | None = None
     began: float | None = None
     once: bool = False
-    is_work: bool = False
+    is_long_running: bool = False
 
 
-class Answer(msgspec.Struct, frozen=True):
-    """The response that ended a call, and how it was come by."""
+class Reply(msgspec.Struct, frozen=True):
+    """The final response of a call, with the endpoint, attempt count and request ID."""
 
     response: Response
     endpoint: Endpoint
     attempts: int
     request_id: str
-    of_write: bool
+    is_write: bool
 
     def malformed(self, what: str) -> TransportError:
-        """The error for a 2xx answer that is not what the operation promises; what it was to write may be written."""
+        """Return the error for a 2xx response that breaks the API contract. A write may have been applied."""
         return TransportError(
             f"{self.endpoint.url} answered {self.response.status}, but {what}",
             kind=FailureKind.PROTOCOL.value,
             endpoint=self.endpoint.url,
             attempts=self.attempts,
             request_id=self.request_id,
-            outcome_unknown=self.of_write,
+            outcome_unknown=self.is_write,
         )
 
     def error(self) -> ApiError:
-        """The error for a status that was expected, but not in this form."""
+        """Return the error for an expected status that has an unexpected problem code."""
         problem = _problem(self.response)
         return api_error(self.response.status, problem, attempts=self.attempts, request_id=self.request_id)
 
@@ -141,7 +139,7 @@ class Answer(msgspec.Struct, frozen=True):
 
 
 class _Credentials:
-    """The token, which all copies of a core share: whoever fetches a new one does so for all."""
+    """The bearer token, shared by all copies of a core so that one refresh serves them all."""
 
     __slots__ = ("token",)
 
@@ -171,7 +169,7 @@ class Core:
         self.clock = clock
         self.wall_clock = wall_clock
         self.uniform = uniform
-        nearness = Nearness(options.datacenter, options.rack)
+        nearness = Locality(options.datacenter, options.rack)
         self.router = Router(options.endpoints, clock, uniform, nearness, options.discover)
         self.session = Session() if options.sessions else None
         self.hooks = HookList(options.hooks)
@@ -179,7 +177,7 @@ class Core:
         self.headers = {"User-Agent": options.user_agent, "Accept": "application/json, application/problem+json"}
         self._credentials = _Credentials(options.token if isinstance(options.token, str) else None)
         self.token_is_fetched = options.token is not None and not isinstance(options.token, str)
-        self.refresh_wanted: Callable[[], None] = _nobody_refreshes
+        self.refresh_wanted: Callable[[], None] = _no_refresh
 
     @property
     def token(self) -> str | None:
@@ -202,179 +200,179 @@ class Core:
         return os.urandom(16).hex()
 
 
-def _nobody_refreshes() -> None:
-    """The driver puts its own wake-up here once it has a background refresh."""
+def _no_refresh() -> None:
+    """The default `refresh_wanted` callback, until a driver installs its own."""
 
 
-class _Course:
-    """Where a call stands: what its attempts have come to so far."""
+class _CallState:
+    """The mutable state of one call across its attempts."""
 
     __slots__ = (
         "any_replica",
-        "asked",
         "attempts",
         "avoid",
         "deadline",
         "endpoint",
+        "outcome_unknown",
         "redirects",
         "request_id",
         "retries",
         "status",
-        "unknown",
+        "tried",
     )
 
     def __init__(self, deadline: float, request_id: str, any_replica: bool) -> None:
         self.deadline = deadline
         self.request_id = request_id
         self.any_replica = any_replica
-        self.asked: set[Endpoint] = set()
+        self.tried: set[Endpoint] = set()
         self.attempts = 0
         self.retries = 0
         self.redirects = 0
         self.status: int | None = None
         self.endpoint: Endpoint | None = None
         self.avoid: Endpoint | None = None
-        self.unknown = False
+        self.outcome_unknown = False
 
 
-def perform(core: Core, call: Call) -> Flow[Answer]:
-    """Carry out one logical call; returns an expected answer or raises TransportError, TimeoutError or ApiError."""
+def perform(core: Core, call: Call) -> Flow[Reply]:
+    """Run one logical call. Returns an expected response or raises TransportError, TimeoutError or ApiError."""
     began = core.clock()
     deadline = (began if call.began is None else call.began) + call.timeout_s
-    course = _Course(deadline, core.new_id(), call.read.any_replica and not call.to_leader)
+    state = _CallState(deadline, core.new_id(), call.read.any_replica and not call.to_leader)
     core.options.budget.earn()
     if not core.hooks:
         try:
-            return (yield from _attempt_until_done(core, call, course, {}))
+            return (yield from _attempt_until_done(core, call, state, {}))
         except ClientClosed as closed:
-            closed.outcome_unknown = course.unknown
+            closed.outcome_unknown = state.outcome_unknown
             raise
     operation = call.operation
     propagated: dict[str, str] = {}
-    core.hooks.start(RequestStart(operation.operation_id, operation.method, call.target, course.request_id, propagated))
+    core.hooks.start(RequestStart(operation.operation_id, operation.method, call.target, state.request_id, propagated))
     error: BaseException | None = None
     try:
-        return (yield from _attempt_until_done(core, call, course, propagated))
+        return (yield from _attempt_until_done(core, call, state, propagated))
     except BaseException as caught:
         error = caught
         if isinstance(caught, ClientClosed):
-            caught.outcome_unknown = course.unknown
+            caught.outcome_unknown = state.outcome_unknown
         raise
     finally:
-        endpoint = course.endpoint.url if course.endpoint is not None else ""
+        endpoint = state.endpoint.url if state.endpoint is not None else ""
         duration_s = core.clock() - began
         core.hooks.end(
             RequestEnd(
-                operation.operation_id, course.request_id, endpoint, course.attempts, course.status, error, duration_s
+                operation.operation_id, state.request_id, endpoint, state.attempts, state.status, error, duration_s
             )
         )
 
 
-def _attempt_until_done(core: Core, call: Call, course: _Course, propagated: dict[str, str]) -> Flow[Answer]:
+def _attempt_until_done(core: Core, call: Call, state: _CallState, propagated: dict[str, str]) -> Flow[Reply]:
     router = core.router
-    headers = {**core.headers, **call.headers, "X-Request-Id": course.request_id}
+    headers = {**core.headers, **call.headers, "X-Request-Id": state.request_id}
     if propagated:
-        headers = {**_without_our_own(propagated, headers), **headers}
+        headers = {**_filter_hook_headers(propagated, headers), **headers}
     redirect: Endpoint | None = None
     token_renewed = stale_retried = False
     waited_after: ApiError | TransportError | TimeoutError | None = None
     while True:
-        # Before the topology, which needs it, too: a callback that hangs must not keep others from loading that.
+        # Fetch the token first: the topology load needs it, and a hanging callback must not block that shared load.
         if core.token_is_fetched and core.token is None:
-            yield from _renew_token(core, call, course, None)
-        remaining = course.deadline - core.clock()
+            yield from _renew_token(core, call, state, None)
+        remaining = state.deadline - core.clock()
         if call.endpoint is None and router.wants_topology:
             yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S))
-            remaining = course.deadline - core.clock()
-        # Before the choice: a read that this makes a strong one goes to the leader.
-        target = _with_session(core, call, course, headers) if call.read.any_replica else call.target
-        endpoint = call.endpoint or redirect or _chosen(core, call, course)
-        redirect = course.avoid = None
-        course.endpoint = endpoint
+            remaining = state.deadline - core.clock()
+        # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
+        target = _with_session(core, call, state, headers) if call.read.any_replica else call.target
+        endpoint = call.endpoint or redirect or _choose_endpoint(core, call, state)
+        redirect = state.avoid = None
+        state.endpoint = endpoint
         token = core.token
         if token is not None:
             headers["Authorization"] = f"Bearer {token}"
         if remaining <= 0:
-            # A wait that a busy machine drew out past the deadline: what it waited for says more than the time does.
-            raise waited_after or _timeout_error(call, course, "")
+            # If a backoff overran the deadline on a busy machine, the error before it is more useful than a timeout.
+            raise waited_after or _timeout_error(call, state, "")
         waited_after = None
-        course.attempts += 1
-        course.status = None
+        state.attempts += 1
+        state.status = None
         request = Request(call.operation.method, endpoint, target, headers, call.body)
         try:
-            response: Response = yield Send(request, _attempt_s(core, call, course, remaining))
+            response: Response = yield Send(request, _attempt_s(core, call, state, remaining))
         except TransportFailure as failure:
             error: ApiError | TransportError | TimeoutError
-            error, repeatable = _judge_failure(core, call, course, failure)
+            error, repeatable = _classify_failure(core, call, state, failure)
             error.__cause__ = failure
             if failure.reused and repeatable and not stale_retried:
-                # The server had closed the idle connection: nobody failed, and the next connection is a new one.
+                # The server had closed the idle connection. That is not a node failure; retry on a new connection.
                 stale_retried = True
-                _report_retry(core, call, course, failure.kind.value, 0.0)
+                _report_retry(core, call, state, failure.kind.value, 0.0)
                 continue
             reason, retry_after_s = failure.kind.value, None
         else:
-            course.status = status = response.status
-            _learn(core, call, response)
+            state.status = status = response.status
+            _observe_headers(core, call, response)
             if status < 300 or status in call.expected:
-                router.answered(endpoint)
-                return Answer(response, endpoint, course.attempts, course.request_id, not call.operation.idempotent)
+                router.record_response(endpoint)
+                return Reply(response, endpoint, state.attempts, state.request_id, not call.operation.idempotent)
             problem = _problem(response)
             if problem.get("code") == "shutting_down":
-                # It has answered, but is going away: one failure more, and not the end of an outage.
-                router.failed(endpoint)
+                # The node responded but is shutting down, so count a failure rather than a recovery.
+                router.record_failure(endpoint)
             else:
-                router.answered(endpoint)
+                router.record_response(endpoint)
             if status == 401 and core.token_is_fetched and not token_renewed:
                 token_renewed = True
-                yield from _renew_token(core, call, course, token)
-                _report_retry(core, call, course, "token_refresh", 0.0)
+                yield from _renew_token(core, call, state, token)
+                _report_retry(core, call, state, "token_refresh", 0.0)
                 continue
             if status == 421 and call.endpoint is None:
-                redirect = None if call.once else _owner(core, course, problem)
+                redirect = None if call.once else _redirect_target(core, state, problem)
                 if redirect is not None:
-                    _report_retry(core, call, course, "wrong_shard", 0.0)
+                    _report_retry(core, call, state, "wrong_shard", 0.0)
                     continue
-                yield LoadTopology(min(course.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S))
-            refusal, repeatable = _judge_status(call, course, response, problem)
-            error = refusal
-            course.avoid = endpoint
-            course.asked.add(endpoint)
-            reason = refusal.code or f"status_{status}"
+                yield LoadTopology(min(state.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S))
+            rejection, repeatable = _classify_status(call, state, response, problem)
+            error = rejection
+            state.avoid = endpoint
+            state.tried.add(endpoint)
+            reason = rejection.code or f"status_{status}"
             retry_after_s = parse_retry_after(response.headers.get("retry-after"), core.wall_clock())
-            # A HEAD that says nothing but its status, as a node of an earlier release answers it.
-            unsaid = status == 503 and call.operation.method == "HEAD" and not refusal.code
-            code = _UNSAID if unsaid else refusal.code
-            _heed(core, course, code)
-            if code in _ABOUT_THE_NODE and router.has_another(course.asked):
-                # How long to wait is told to those who have nobody else to ask.
+            # Older releases respond to HEAD with a bare status and no error code.
+            is_bare_503 = status == 503 and call.operation.method == "HEAD" and not rejection.code
+            code = _BARE_503_CODE if is_bare_503 else rejection.code
+            _update_routing(core, state, code)
+            if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried):
+                # Retry-After applies only when there is no other node to try.
                 retry_after_s = None
         if not repeatable:
             raise error
-        yield Sleep(_next_wait(core, call, course, error, reason, retry_after_s))
+        yield Sleep(_next_wait(core, call, state, error, reason, retry_after_s))
         waited_after = error
 
 
-def _attempt_s(core: Core, call: Call, course: _Course, remaining: float) -> float:
-    """How long an attempt may take: the last one allowed has nobody to leave time for, and gets all there is."""
+def _attempt_s(core: Core, call: Call, state: _CallState, remaining: float) -> float:
+    """Return the timeout of an attempt. The last allowed attempt gets all the remaining time."""
     policy = core.options.retry
-    # A call with a limit of its own asks how a node is: it wants to know soon.
-    if call.is_work or (call.retries_max is None and course.retries >= policy.retries_max):
+    # Calls with their own retry limit are health checks, which should fail fast.
+    if call.is_long_running or (call.retries_max is None and state.retries >= policy.retries_max):
         return remaining
     return min(remaining, policy.attempt_timeout_s)
 
 
-def _chosen(core: Core, call: Call, course: _Course) -> Endpoint:
-    first = call.first if course.attempts == 0 and course.any_replica else None
-    if first is not None and not core.router.is_out(first):
+def _choose_endpoint(core: Core, call: Call, state: _CallState) -> Endpoint:
+    first = call.first if state.attempts == 0 and state.any_replica else None
+    if first is not None and not core.router.is_backed_off(first):
         return first
-    return core.router.choose(call.key_hash, any_replica=course.any_replica, avoid=course.avoid)
+    return core.router.choose(call.key_hash, any_replica=state.any_replica, avoid=state.avoid)
 
 
-def _with_session(core: Core, call: Call, course: _Course, headers: dict[str, str]) -> str:
-    """Put what the client has seen into the headers of a lagging read; returns the target to ask for.
+def _with_session(core: Core, call: Call, state: _CallState, headers: dict[str, str]) -> str:
+    """Add the session token to the headers of a replica read, and return the request target.
 
-    A session that is too large for a header is never cut: the read becomes a strong one, which sees everything.
+    A token too large for a header is never truncated; the read is upgraded to strong consistency instead.
     """
     if core.session is None:
         return call.target
@@ -382,8 +380,8 @@ def _with_session(core: Core, call: Call, course: _Course, headers: dict[str, st
     seen = core.session.token() if shard_id is None else core.session.entry(shard_id)
     if len(seen) > HEADER_BYTES_MAX:
         headers.pop(HEADER, None)
-        course.any_replica = False
-        return call.read.strengthened(call.target)
+        state.any_replica = False
+        return call.read.to_strong_target(call.target)
     if seen:
         headers[HEADER] = seen
     else:
@@ -391,72 +389,74 @@ def _with_session(core: Core, call: Call, course: _Course, headers: dict[str, st
     return call.target
 
 
-def _heed(core: Core, course: _Course, code: str) -> None:
-    """What a refusal says beyond its call."""
-    # A node that is alone has nobody to tell of.
-    if code in _MOVING and core.router.is_cluster:
+def _update_routing(core: Core, state: _CallState, code: str) -> None:
+    """Update routing after an error code: refresh the topology, or fall back to the leader."""
+    # A single node has no other leaders to discover.
+    if code in _LEADER_CHANGE_CODES and core.router.is_cluster:
         core.refresh_wanted()
-    if code in _ABOUT_ITS_STATE:
-        course.any_replica = False
+    if code in _REPLICA_BEHIND_CODES:
+        state.any_replica = False
 
 
-def _renew_token(core: Core, call: Call, course: _Course, stale: str | None) -> Flow[None]:
-    if (yield FetchToken(stale, course.deadline - core.clock())) is None:
-        raise _timeout_error(call, course, "")
+def _renew_token(core: Core, call: Call, state: _CallState, stale: str | None) -> Flow[None]:
+    if (yield FetchToken(stale, state.deadline - core.clock())) is None:
+        raise _timeout_error(call, state, "")
 
 
-def _without_our_own(propagated: dict[str, str], ours: dict[str, str]) -> dict[str, str]:
-    """The headers of hooks but for those the SDK sends itself, whose names know no case."""
-    taken = {name.lower() for name in ours} | _RESERVED_HEADERS
-    return {name: value for name, value in propagated.items() if name.lower() not in taken}
+def _filter_hook_headers(propagated: dict[str, str], ours: dict[str, str]) -> dict[str, str]:
+    """Drop the hook headers that the SDK sets itself, comparing names case-insensitively."""
+    reserved = {name.lower() for name in ours} | _RESERVED_HEADERS
+    return {name: value for name, value in propagated.items() if name.lower() not in reserved}
 
 
-def _judge_failure(
-    core: Core, call: Call, course: _Course, failure: TransportFailure
+def _classify_failure(
+    core: Core, call: Call, state: _CallState, failure: TransportFailure
 ) -> tuple[TransportError | TimeoutError, bool]:
-    """What an attempt without an answer means: the error it would be, and whether another may follow."""
-    endpoint = course.endpoint
+    """Return the error for a transport failure, and whether the call may be retried."""
+    endpoint = state.endpoint
     assert endpoint is not None
     pool_was_busy = failure.kind is FailureKind.TIMEOUT and not failure.sent
-    course.asked.add(endpoint)
-    is_at_work = call.is_work and failure.kind is FailureKind.TIMEOUT
-    if not failure.reused and not pool_was_busy and not is_at_work:
-        core.router.failed(endpoint)
+    state.tried.add(endpoint)
+    is_still_running = call.is_long_running and failure.kind is FailureKind.TIMEOUT
+    if not failure.reused and not pool_was_busy and not is_still_running:
+        core.router.record_failure(endpoint)
         core.refresh_wanted()
     if failure.sent and not call.operation.idempotent:
-        course.unknown = True
-    # Connecting ends unreachable by a limit of its own; when the deadline was the nearer one, that is what passed.
-    late = failure.kind is FailureKind.CONNECT and core.clock() >= course.deadline
+        state.outcome_unknown = True
+    # A connect timeout normally means unreachable; if the call's deadline expired first, it is a call timeout.
+    late = failure.kind is FailureKind.CONNECT and core.clock() >= state.deadline
     if failure.kind is FailureKind.TIMEOUT or late:
-        return _timeout_error(call, course, f"{endpoint.url}: {failure}"), call.repeatable or not failure.sent
+        return _timeout_error(call, state, f"{endpoint.url}: {failure}"), call.repeatable or not failure.sent
     error = TransportError(
         f"{endpoint.url}: {failure}",
         kind=failure.kind.value,
         endpoint=endpoint.url,
-        attempts=course.attempts,
-        request_id=course.request_id,
-        outcome_unknown=course.unknown,
+        attempts=state.attempts,
+        request_id=state.request_id,
+        outcome_unknown=state.outcome_unknown,
     )
     return error, call.repeatable or not failure.sent
 
 
-def _judge_status(call: Call, course: _Course, response: Response, problem: dict[str, Any]) -> tuple[ApiError, bool]:
-    """What an error answer means: the error it is, and whether another attempt may follow."""
+def _classify_status(
+    call: Call, state: _CallState, response: Response, problem: dict[str, Any]
+) -> tuple[ApiError, bool]:
+    """Return the error for an error response, and whether the call may be retried."""
     status = response.status
-    says_so = problem.get("retryable") is True
-    # What a header says names the problem, and says nothing of retries.
-    is_told = bool(problem and response.body)
-    retryable = says_so if is_told else status in _GATEWAY_STATUSES and call.repeatable
+    marked_retryable = problem.get("retryable") is True
+    # A code taken from a header identifies the problem but says nothing about retries.
+    has_problem = bool(problem and response.body)
+    retryable = marked_retryable if has_problem else status in _GATEWAY_STATUSES and call.repeatable
     writes = not call.operation.idempotent
-    if writes and status >= 500 and not (is_told and status in (503, 507)):
-        course.unknown = True
-    # A final refusal settles it: with a key, an earlier attempt that succeeded would have been answered again.
-    unknown = course.unknown and (retryable or status >= 500)
+    if writes and status >= 500 and not (has_problem and status in (503, 507)):
+        state.outcome_unknown = True
+    # A final rejection resolves the doubt: with an idempotency key, an earlier success would have been replayed.
+    unknown = state.outcome_unknown and (retryable or status >= 500)
     error = api_error(
         status,
         problem,
-        attempts=course.attempts,
-        request_id=course.request_id,
+        attempts=state.attempts,
+        request_id=state.request_id,
         retryable=retryable,
         outcome_unknown=unknown,
     )
@@ -466,51 +466,51 @@ def _judge_status(call: Call, course: _Course, response: Response, problem: dict
 def _next_wait(
     core: Core,
     call: Call,
-    course: _Course,
+    state: _CallState,
     error: ApiError | TransportError | TimeoutError,
     reason: str,
     retry_after_s: float | None,
 ) -> float:
-    """How long to wait before the next attempt; raises `error` when there is to be none."""
+    """Return the wait before the next attempt, or raise `error` if no retry is allowed."""
     policy = core.options.retry
     retries_max = policy.retries_max if call.retries_max is None else call.retries_max
-    remaining = course.deadline - core.clock()
-    if course.retries >= retries_max:
+    remaining = state.deadline - core.clock()
+    if state.retries >= retries_max:
         raise error
-    course.retries += 1
-    wait_s = policy.wait_s(course.retries, retry_after_s, core.uniform)
-    # Waiting only to find the deadline passed helps nobody: the caller learns now what it would learn then.
+    state.retries += 1
+    wait_s = policy.wait_s(state.retries, retry_after_s, core.uniform)
+    # Fail now rather than sleep past the deadline.
     if wait_s >= remaining or not core.options.budget.spend():
         raise error
-    _report_retry(core, call, course, reason, wait_s)
+    _report_retry(core, call, state, reason, wait_s)
     return wait_s
 
 
-def _owner(core: Core, course: _Course, problem: dict[str, Any]) -> Endpoint | None:
-    """Where a 421 points, unless it has pointed too often or nowhere."""
+def _redirect_target(core: Core, state: _CallState, problem: dict[str, Any]) -> Endpoint | None:
+    """Return the redirect target of a 421; None if it is invalid, unverified or over the redirect limit."""
     owner = problem.get("owner")
-    if course.redirects >= _REDIRECTS_MAX or not isinstance(owner, str):
+    if state.redirects >= _REDIRECTS_MAX or not isinstance(owner, str):
         return None
     try:
         endpoint = Endpoint.parse(owner)
     except ValueError:
         return None
     core.refresh_wanted()
-    if not core.router.may_ask(endpoint):
+    if not core.router.is_trusted(endpoint):
         return None
-    course.redirects += 1
+    state.redirects += 1
     return endpoint
 
 
-def _learn(core: Core, call: Call, response: Response) -> None:
-    """Take from the headers of an answer what it says of the cluster, and of what the client has seen."""
+def _observe_headers(core: Core, call: Call, response: Response) -> None:
+    """Update the router and the session from the response headers."""
     headers, router = response.headers, core.router
     epoch = headers.get("themis-topology-epoch")
-    news = epoch is not None and epoch.isascii() and epoch.isdigit() and router.saw_epoch(int(epoch))
+    is_stale = epoch is not None and epoch.isascii() and epoch.isdigit() and router.saw_epoch(int(epoch))
     if call.one_entity and call.key_hash is not None and headers.get("themis-role") == "leader":
-        # Short-circuited the other way round, a hint would be missed.
-        news = router.hint(call.key_hash, headers.get("themis-node", "")) or news
-    if news:
+        # `hint` must come first so that it is never short-circuited.
+        is_stale = router.hint(call.key_hash, headers.get("themis-node", "")) or is_stale
+    if is_stale:
         core.refresh_wanted()
     seen = headers.get("themis-session")
     if seen is not None and core.session is not None:
@@ -518,7 +518,7 @@ def _learn(core: Core, call: Call, response: Response) -> None:
 
 
 def _problem(response: Response) -> dict[str, Any]:
-    """The problem document; of an answer without a body (to HEAD) as much as its headers say."""
+    """Return the problem document; for a response without a body (HEAD), the code from its headers."""
     if not response.body:
         code = response.headers.get("themis-error", "")
         return {"code": code} if _CODE.fullmatch(code) else {}
@@ -530,24 +530,24 @@ def _problem(response: Response) -> dict[str, Any]:
         return {}
 
 
-def _timeout_error(call: Call, course: _Course, detail: str) -> TimeoutError:
-    message = f"{call.operation.operation_id} was not answered in {call.timeout_s:g} s"
+def _timeout_error(call: Call, state: _CallState, detail: str) -> TimeoutError:
+    message = f"{call.operation.operation_id} timed out after {call.timeout_s:g} s"
     return TimeoutError(
         f"{message} ({detail})" if detail else message,
-        attempts=course.attempts,
-        request_id=course.request_id,
-        outcome_unknown=course.unknown,
+        attempts=state.attempts,
+        request_id=state.request_id,
+        outcome_unknown=state.outcome_unknown,
     )
 
 
-def _report_retry(core: Core, call: Call, course: _Course, reason: str, wait_s: float) -> None:
-    endpoint = course.endpoint.url if course.endpoint is not None else ""
+def _report_retry(core: Core, call: Call, state: _CallState, reason: str, wait_s: float) -> None:
+    endpoint = state.endpoint.url if state.endpoint is not None else ""
     operation_id = call.operation.operation_id
     logger.debug(
-        "%s: attempt %d at %s: %s; again in %.3f s [request %s]",
-        operation_id, course.attempts, endpoint, reason, wait_s, course.request_id,
+        "%s: attempt %d at %s: %s; retrying in %.3f s [request %s]",
+        operation_id, state.attempts, endpoint, reason, wait_s, state.request_id,
     )  # fmt: skip
     if core.hooks:
         core.hooks.retry(
-            RequestRetry(operation_id, course.request_id, endpoint, course.attempts, reason, course.status, wait_s)
+            RequestRetry(operation_id, state.request_id, endpoint, state.attempts, reason, state.status, wait_s)
         )

@@ -1,7 +1,7 @@
-"""Documents that say what they are called: `_key`, `_id` and `_rev`, as queries and iterations give them.
+"""Handles the system attributes `_key`, `_id` and `_rev` in documents that are written.
 
-The database makes these members itself and stores none of them. So what was read can be written again: the key that a
-document says is its name, and the rest is stored. A key that contradicts another one is an error, never a choice.
+The database generates these attributes and does not store them. So that a query result can be written back, the
+document's key is used as its name and the attributes are stripped. Conflicting keys are always an error.
 """
 
 from __future__ import annotations
@@ -18,28 +18,28 @@ from themis.formats import ValueFormats
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey
 
-__all__ = ["check_same", "joined_key", "named", "primary_key_of", "without_names"]
+__all__ = ["check_same_key", "join_key", "primary_key_of", "split_address", "strip_system_attributes"]
 
-_NAMES: Final = ("_key", "_id", "_rev")
+_SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 _raw_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
-def named(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Address | None, Document]:
-    """What a document says it is called, None if it says nothing, and the document without that.
+def split_address(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Address | None, Document]:
+    """Return the address in a document's system attributes (None if absent), and the document without them.
 
-    Raises ConfigurationError or InvalidUrn when that can be no key, or none of this collection.
+    Raises ConfigurationError or InvalidUrn if the key is invalid or belongs to another collection.
     """
     members: Mapping[str, Any]
     rest: Document
     if isinstance(document, Mapping):
         members = rest = document
     else:
-        # Of a typed one, only its JSON tells what its members are called. Their values stay as they were written.
+        # Only the JSON of a typed document gives its attribute names. Raw values keep their encoding.
         rest = msgspec.Raw(encode_document(document, formats=formats))
         members = _raw_members(rest)
     if "_key" not in members and "_id" not in members and "_rev" not in members:
         return None, rest
-    rest = {name: value for name, value in members.items() if name not in _NAMES}
+    rest = {name: value for name, value in members.items() if name not in _SYSTEM_ATTRIBUTES}
     key, its_id = members.get("_key"), members.get("_id")
     if members is not document:
         rest = msgspec.Raw(msgspec.json.encode(rest))
@@ -47,28 +47,30 @@ def named(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tu
     if key is None:
         return (None if its_id is None else _address(its_id, keys, "_id")), rest
     where = _address(key, keys, "_key")
-    # An _id of another collection tells where it was copied from.
+    # An _id of another collection only records where the document was copied from.
     if isinstance(its_id, str) and its_id.startswith(f"{keys.collection}/"):
-        check_same(keys.address(its_id), where)
+        check_same_key(keys.address(its_id), where)
     return where, rest
 
 
-def without_names(document: Document, key: EntityKey, keys: CollectionKeys, formats: ValueFormats) -> Document:
-    """A document that is to be written under a key, without what it says of that; raises ConfigurationError."""
-    own, rest = named(document, keys, formats)
+def strip_system_attributes(
+    document: Document, key: EntityKey, keys: CollectionKeys, formats: ValueFormats
+) -> Document:
+    """Strip the system attributes of a document to be written under `key`. Raises ConfigurationError on a conflict."""
+    own, rest = split_address(document, keys, formats)
     if own is not None:
-        check_same(own, keys.address(key))
+        check_same_key(own, keys.address(key))
     return rest
 
 
-def check_same(own: Address, key: Address) -> None:
-    """Refuse a document that says it is another one than that as which it is to be written."""
+def check_same_key(own: Address, key: Address) -> None:
+    """Raise ConfigurationError if a document's own key differs from the key it is written under."""
     if own.urn != key.urn:
-        raise ConfigurationError(f"the document says that it is {own.key:.80}, and is to be written as {key.key:.80}")
+        raise ConfigurationError(f"the document's own key is {own.key:.80}, but it is written as {key.key:.80}")
 
 
 def primary_key_of(encoded: msgspec.Raw, schema: CollectionSchema) -> str | None:
-    """The key that a schema makes of a document, as the server does; None where the server has to say what is wrong."""
+    """Derive a document's key from the schema, as the server does. None if invalid, which the server reports."""
     document, properties = decode_document(bytes(encoded)), schema.schema.get("properties", {})
     parts: list[str] = []
     for column in schema.primary_key:
@@ -77,10 +79,10 @@ def primary_key_of(encoded: msgspec.Raw, schema: CollectionSchema) -> str | None
         if value.__class__ not in (str, int):
             return None
         parts.append(str(value))
-    return joined_key(parts)
+    return join_key(parts)
 
 
-def joined_key(parts: list[str]) -> str:
+def join_key(parts: list[str]) -> str:
     """The key of a row, from the values of its primary key."""
     if len(parts) > 1:
         parts = [part.replace("%", "%25").replace(",", "%2C") for part in parts]
@@ -89,8 +91,8 @@ def joined_key(parts: list[str]) -> str:
 
 def _address(value: Any, keys: CollectionKeys, member: str) -> Address:
     if not isinstance(value, str | UUID):
-        raise ConfigurationError(f"its {member} is {value!r:.80}: a key is a text or a uuid")
+        raise ConfigurationError(f"{member} must be a string or a UUID, not {value!r:.80}")
     text = str(value)
     if member == "_id" and "/" in text and not text.startswith(f"{keys.collection}/"):
-        raise ConfigurationError(f"its _id is {text!r:.80}: that is of another collection than {keys.collection}")
+        raise ConfigurationError(f"_id {text!r:.80} does not belong to the collection {keys.collection}")
     return keys.address(text)

@@ -13,18 +13,18 @@ import msgspec
 
 from themis.arrays import as_builtin
 from themis.calls import key_header, timeout_of
-from themis.core import OPERATION, Answer, Call, Core, perform
+from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.errors import (
     ConfigurationError,
     EntityNotFound,
     PreconditionFailed,
     SchemaViolation,
     duplicate_key,
-    reworded,
+    with_detail,
 )
 from themis.flow import Flow
 from themis.json_codec import Document, decode_as, decode_document, encode_document
-from themis.keys import Address, CollectionKeys, located
+from themis.keys import Address, CollectionKeys, resolve_address
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.urn import Urn
@@ -51,20 +51,20 @@ class NotModified(Enum):
 
 
 NOT_MODIFIED: Final = NotModified.NOT_MODIFIED
-"""What a conditional read answers when the entity still has the version given. Falsy."""
+"""Returned by a conditional read if the entity still has the given version. Falsy."""
 
 
 class Entity(msgspec.Struct, frozen=True):
     """An entity as it was read.
 
     Attributes:
-        urn: Its name.
-        version: The version it had; for `if_match` and `if_none_match`.
+        urn: Its URN.
+        version: Its version, for `if_match` and `if_none_match`.
         doc: The document.
-        role: Which replica answered; None where the answer does not say.
-        lag_ms: How far behind that replica may be, in milliseconds; None where the answer does not say.
-        node: The id of the node it is on; None where the answer does not say.
-        name: The name it is called by; None if it has none.
+        role: The role of the replica that served the read; None if not reported.
+        lag_ms: The upper bound on that replica's lag in milliseconds; None if not reported.
+        node: The ID of that replica's node; None if not reported.
+        name: The entity's name; None if it has none.
     """
 
     urn: Urn
@@ -82,14 +82,14 @@ class Entity(msgspec.Struct, frozen=True):
 
 
 class WriteResult(msgspec.Struct, frozen=True):
-    """A write that happened. Always truthy.
+    """The result of a successful write. Always truthy.
 
     Attributes:
-        urn: What was written.
-        version: The version it has now; for a deletion, the version of that.
-        created: Whether there was no entity before; None where the answer does not say (batches).
-        replayed: Whether this answers an earlier request with the same idempotency key.
-        name: The name that the call gave it; None if it was called by its uuid.
+        urn: The entity written.
+        version: Its new version; for a delete, the version of the deletion.
+        created: Whether the entity is new; None if not reported (batches).
+        replayed: Whether this replays an earlier request with the same idempotency key.
+        name: The name used in the call; None if a UUID was used.
     """
 
     urn: Urn
@@ -107,8 +107,8 @@ class WriteResult(msgspec.Struct, frozen=True):
         return True
 
 
-Where: TypeAlias = Address | Urn | str
-"""An entity as a method was given it: found already, or by its URN or id."""
+EntityRef: TypeAlias = Address | Urn | str
+"""An entity reference: a resolved address, a URN or an ID."""
 
 _GET: Final = OPERATION["getEntity"]
 _HEAD: Final = OPERATION["headEntity"]
@@ -126,41 +126,41 @@ _ETAG: Final = re.compile(r'"([1-9][0-9]{0,15})"')
 
 
 def get(
-    core: Core, where: Where, read: ReadOptions, timeout_s: float | None, kind: type[_T] | None = None
+    core: Core, where: EntityRef, read: ReadOptions, timeout_s: float | None, kind: type[_T] | None = None
 ) -> Flow[dict[str, Any] | _T | None]:
     """The document, of a type if one is given; None when there is no such entity."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
-    answer = yield from perform(core, _read_call(core, _GET.operation_id, urn, read, {}, timeout_s))
-    if answer.response.status == 404:
-        _check_absent(answer)
+    reply = yield from perform(core, _read_call(core, _GET.operation_id, urn, read, {}, timeout_s))
+    if reply.response.status == 404:
+        _check_absent(reply)
         return None
-    return _document(answer) if kind is None else decode_as(answer.response.body, kind, where.label)
+    return _document(reply) if kind is None else decode_as(reply.response.body, kind, where.label)
 
 
 def get_entity(
-    core: Core, where: Where, read: ReadOptions, if_none_match: VersionMatch | None, timeout_s: float | None
+    core: Core, where: EntityRef, read: ReadOptions, if_none_match: VersionMatch | None, timeout_s: float | None
 ) -> Flow[Entity | NotModified | None]:
     """The document with its version, NOT_MODIFIED, or None."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
     headers = {} if if_none_match is None else {"If-None-Match": format_etags(if_none_match, "if_none_match")}
-    answer = yield from perform(core, _read_call(core, _GET.operation_id, urn, read, headers, timeout_s))
-    response = answer.response
+    reply = yield from perform(core, _read_call(core, _GET.operation_id, urn, read, headers, timeout_s))
+    response = reply.response
     if response.status == 404:
-        _check_absent(answer)
+        _check_absent(reply)
         return None
     if response.status == 304:
         if if_none_match is None:
-            raise answer.malformed("nothing was asked conditionally")
+            raise reply.malformed("the request was not conditional")
         return NOT_MODIFIED
     lag = response.headers.get("themis-lag-ms", "")
     return Entity(
         urn,
-        _version(answer),
-        _document(answer),
+        _version(reply),
+        _document(reply),
         response.headers.get("themis-role"),
         int(lag) if lag.isascii() and lag.isdigit() else None,
         response.headers.get("themis-node"),
@@ -168,54 +168,54 @@ def get_entity(
     )
 
 
-def exists(core: Core, where: Where, read: ReadOptions, timeout_s: float | None) -> Flow[bool]:
+def exists(core: Core, where: EntityRef, read: ReadOptions, timeout_s: float | None) -> Flow[bool]:
     """Whether there is such an entity."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
-    answer = yield from perform(core, _read_call(core, _HEAD.operation_id, urn, read, {}, timeout_s))
-    if answer.response.status != 404:
+    reply = yield from perform(core, _read_call(core, _HEAD.operation_id, urn, read, {}, timeout_s))
+    if reply.response.status != 404:
         return True
-    # A node of an earlier release does not say why.
-    if answer.problem_code() not in ("", *_ABSENT_CODES):
-        raise answer.error()
+    # Older releases send no error code for HEAD.
+    if reply.problem_code() not in ("", *_ABSENT_CODES):
+        raise reply.error()
     return False
 
 
 def put(
     core: Core,
-    where: Where,
+    where: EntityRef,
     data: Document,
     if_match: IfMatch | None,
     if_none_match: Literal["*"] | None,
     idempotency_key: IdempotencyKey,
     timeout_s: float | None,
 ) -> Flow[WriteResult]:
-    """Create or replace; a name goes along, and stays with the entity."""
+    """Create or replace an entity. A name is sent along and stored with it."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
     headers = {"Content-Type": _JSON}
     if if_match is not None:
         headers["If-Match"] = format_etags(if_match, "if_match")
     if if_none_match is not None:
         if if_none_match != "*":
-            raise ConfigurationError("if_none_match of a write is '*': only if there is no entity yet")
+            raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
         headers["If-None-Match"] = "*"
     body = encode_document(data, formats=core.options.formats)
     call = _write_call(core, "putEntity", urn, headers, body, idempotency_key, timeout_s)
     if where.name:
         call = msgspec.structs.replace(call, target=f"{call.target}?name={quote(where.name, safe='')}")
-    answer = yield from perform(core, call)
-    return _written(answer, where, created=answer.response.status == 201)
+    reply = yield from perform(core, call)
+    return _write_result(reply, where, created=reply.response.status == 201)
 
 
 def insert(
     core: Core, keys: CollectionKeys, data: Document, idempotency_key: IdempotencyKey, timeout_s: float | None
 ) -> Flow[str]:
-    """Create under a new uuid; the same one when it is repeated under a key of the caller's.
+    """Create an entity under a new UUID, derived from the caller's idempotency key if there is one.
 
-    A collection whose schema makes keys of what is in documents says which key it is instead.
+    If the collection has a primary key, the server reports the key to use instead.
     """
     uuid = uuid5(NAMESPACE_OID, str(idempotency_key)) if idempotency_key else uuid4()
     urn = keys.address(uuid).urn
@@ -224,7 +224,7 @@ def insert(
         core, "putEntity", urn, headers, encode_document(data, formats=core.options.formats), idempotency_key, timeout_s
     )
     try:
-        # Nobody else knows the uuid: without a key, too, it is created once.
+        # The UUID is private to this call, so a retry is safe even without an idempotency key.
         yield from perform(core, msgspec.structs.replace(call, repeatable=True))
     except PreconditionFailed as error:
         if error.attempts == 1:
@@ -243,7 +243,7 @@ def insert(
 
 def patch(
     core: Core,
-    where: Where,
+    where: EntityRef,
     changes: Document,
     if_match: IfMatch | None,
     idempotency_key: IdempotencyKey,
@@ -251,7 +251,7 @@ def patch(
 ) -> Flow[WriteResult]:
     """Merge changes into an existing entity (RFC 7396)."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
     headers = {"Content-Type": _MERGE_PATCH}
     if if_match is not None:
@@ -259,26 +259,26 @@ def patch(
     body = encode_document(changes, formats=core.options.formats)
     call = _write_call(core, "patchEntity", urn, headers, body, idempotency_key, timeout_s)
     try:
-        answer = yield from perform(core, call)
+        reply = yield from perform(core, call)
     except EntityNotFound as error:
-        raise reworded(error, EntityNotFound, error.detail.replace(str(urn), where.label)) from None
-    return _written(answer, where, created=False)
+        raise with_detail(error, EntityNotFound, error.detail.replace(str(urn), where.label)) from None
+    return _write_result(reply, where, created=False)
 
 
 def delete(
-    core: Core, where: Where, if_match: IfMatch | None, idempotency_key: IdempotencyKey, timeout_s: float | None
+    core: Core, where: EntityRef, if_match: IfMatch | None, idempotency_key: IdempotencyKey, timeout_s: float | None
 ) -> Flow[WriteResult | None]:
     """Delete; None when there was nothing to delete."""
     if not isinstance(where, Address):
-        where, timeout_s = yield from located(core, where, timeout_s)
+        where, timeout_s = yield from resolve_address(core, where, timeout_s)
     urn = where.urn
     headers = {} if if_match is None else {"If-Match": format_etags(if_match, "if_match")}
     call = _write_call(core, "deleteEntity", urn, headers, b"", idempotency_key, timeout_s, _DELETE_EXPECTED)
-    answer = yield from perform(core, call)
-    if answer.response.status == 404:
-        _check_absent(answer)
+    reply = yield from perform(core, call)
+    if reply.response.status == 404:
+        _check_absent(reply)
         return None
-    return _written(answer, where, created=False)
+    return _write_result(reply, where, created=False)
 
 
 def _read_call(
@@ -323,9 +323,9 @@ def _write_call(
     )
 
 
-def _check_absent(answer: Answer) -> None:
-    if answer.problem_code() not in _ABSENT_CODES:
-        raise answer.error()
+def _check_absent(reply: Reply) -> None:
+    if reply.problem_code() not in _ABSENT_CODES:
+        raise reply.error()
 
 
 def parse_etag(text: str) -> int | None:
@@ -339,31 +339,31 @@ def format_etags(match: VersionMatch, what: str) -> str:
     """The value of If-Match or If-None-Match; raises ConfigurationError, which says `what`."""
     if isinstance(match, str):
         if match != "*":
-            raise ConfigurationError(f"{what} is a version, several, or '*', not {match!r}")
+            raise ConfigurationError(f"{what} must be a version, a list of versions, or '*', not {match!r}")
         return match
     given = as_builtin(match)
     versions: list[int] = [given] if isinstance(given, int) else list(given)
     if not versions:
-        raise ConfigurationError(f"{what} names no version")
+        raise ConfigurationError(f"{what} must contain at least one version")
     for version in versions:
         if not 1 <= version <= VERSION_MAX:
-            raise ConfigurationError(f"{what} is a version, several, or '*', not {version!r}")
+            raise ConfigurationError(f"{what} must be a version, a list of versions, or '*', not {version!r}")
     return ", ".join(f'"{version}"' for version in versions)
 
 
-def _version(answer: Answer) -> int:
+def _version(reply: Reply) -> int:
     # A proxy that compresses makes a tag weak; it is the same version.
-    version = parse_etag(answer.response.headers.get("etag", "").removeprefix("W/"))
+    version = parse_etag(reply.response.headers.get("etag", "").removeprefix("W/"))
     if version is None:
-        raise answer.malformed("its ETag is no version")
+        raise reply.malformed("its ETag is not a version")
     return version
 
 
-def _document(answer: Answer) -> dict[str, Any]:
+def _document(reply: Reply) -> dict[str, Any]:
     try:
-        return decode_document(answer.response.body)
+        return decode_document(reply.response.body)
     except msgspec.DecodeError as error:
-        raise answer.malformed(f"its body is no JSON object: {error}") from error
+        raise reply.malformed(f"its body is not a JSON object: {error}") from error
 
 
 class _Written(msgspec.Struct, frozen=True):
@@ -373,10 +373,10 @@ class _Written(msgspec.Struct, frozen=True):
 _written_decoder: Final = msgspec.json.Decoder(_Written)
 
 
-def _written(answer: Answer, where: Address, *, created: bool) -> WriteResult:
+def _write_result(reply: Reply, where: Address, *, created: bool) -> WriteResult:
     try:
-        version = _written_decoder.decode(answer.response.body).version
+        version = _written_decoder.decode(reply.response.body).version
     except msgspec.DecodeError as error:
-        raise answer.malformed(f"its body is no write result: {error}") from error
-    replayed = answer.response.headers.get("idempotency-replayed") == "true"
+        raise reply.malformed(f"its body is not a write result: {error}") from error
+    replayed = reply.response.headers.get("idempotency-replayed") == "true"
     return WriteResult(where.urn, version, created, replayed, where.name or None)

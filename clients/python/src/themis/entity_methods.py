@@ -1,4 +1,4 @@
-"""What `ThemisClient` does with one entity."""
+"""The single-entity methods of `ThemisClient`."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ from typing import Any, Literal, TypeVar, overload
 
 from themis import entities
 from themis._generated.models import Model
+from themis.arguments import namespace_of, read_options
 from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
 from themis.json_codec import Document
 from themis.keys import EntityKey, keys_in
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey
-from themis.surface import namespace_of, read_options
 from themis.urn import Urn
 
 __all__ = ["EntityMethods"]
@@ -62,10 +62,10 @@ class EntityMethods(Methods):
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> dict[str, Any] | _T | None:
-        """Read a document by its key (a name or a uuid); None when there is no such entity.
+        """Read a document by its key (a name or a UUID). Returns None if it does not exist.
 
-        With a `type` (a dataclass, a `msgspec.Struct`, a TypedDict, a model of pydantic) it is one of that, with dates,
-        times, decimals and uuids as such; EncodingError when it is none.
+        With `type` (a dataclass, `msgspec.Struct`, TypedDict or pydantic model) the document is decoded as that type,
+        including dates, times, decimals and UUIDs. Raises EncodingError if it does not match.
         """
         where = keys_in(model, namespace_of(self._core, namespace), collection).address(uuid)
         read = read_options(self._core, consistency, max_lag_ms)
@@ -316,10 +316,10 @@ class EntityMethods(Methods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> str:
-        """Create an entity under a new uuid; returns that, as text.
+        """Create an entity under a new UUID and return its key as a string.
 
-        It is created once, however often the request is sent; with an `idempotency_key` of yours, however often you
-        call. In a collection with a primary key the document's own key is used; DuplicateKey if that is taken.
+        Retries never create a duplicate; with your own `idempotency_key`, neither do repeated calls. In a collection
+        with a primary key the document's own key is used, and DuplicateKey is raised if it exists.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
         return self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))

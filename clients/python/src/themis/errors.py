@@ -5,15 +5,15 @@
     ├── ConfigurationError          also a ValueError: options that cannot work
     ├── EncodingError               also a ValueError: data that has no JSON form
     ├── ClientClosed                also a RuntimeError: the client was closed
-    ├── TransportError              no answer came: unreachable, connection lost, not HTTP
+    ├── TransportError              no response: unreachable, connection lost, not HTTP
     ├── TimeoutError                also builtins.TimeoutError: the call's deadline passed
     ├── BatchError                  items of a batch failed (raise_for_errors)
     └── ApiError                    the server answered with an error
         ├── BadRequest              400, 405, 408, 413, 414, 415, 431: the request is at fault
         │   ├── TooLarge            413: a limit, named in `limit`
-        │   ├── SchemaViolation     422: what the schema of the collection does not allow, in `violations`
-        │   └── QueryError          a query, and where in its text
-        │       └── QueryConflict   also a Conflict: what it was to write is there already, or was changed meanwhile
+        │   ├── SchemaViolation     422: the document violates the schema; see `violations`
+        │   └── QueryError          a failed query, with its line and column
+        │       └── QueryConflict   also a Conflict: a duplicate key or a concurrent write
         ├── Unauthorized            401
         ├── Forbidden               403
         ├── NotFound                404
@@ -36,8 +36,8 @@
             ├── OutcomeUnknown      504: the write may or may not have happened
             └── DiskFull            507
 
-Errors of a call say how often it was tried (`attempts`), under which id (`request_id`), and, of a write, whether it may
-have happened all the same (`outcome_unknown`). No error holds a token or a document.
+The error of a call reports the number of `attempts`, the `request_id`, and whether a write may have been applied
+regardless (`outcome_unknown`). No error holds a token or a document.
 """
 
 from __future__ import annotations
@@ -96,22 +96,22 @@ _UNKNOWN = "; the outcome is unknown: the write may have happened"
 
 
 class ThemisError(Exception):
-    """The root: `except ThemisError` catches whatever this package raises on purpose."""
+    """The base class of every error that this package raises deliberately."""
 
 
 class ConfigurationError(ThemisError, ValueError):
-    """An option of the client, or an argument of a call, that cannot work."""
+    """An invalid client option or call argument."""
 
 
 class EncodingError(ThemisError, ValueError):
-    """A document that is no JSON object, or holds what JSON cannot express."""
+    """A document is not a JSON object, or holds a value that JSON cannot represent."""
 
 
 class ClientClosed(ThemisError, RuntimeError):
-    """The client was closed, before the call or during it.
+    """The client was closed before or during the call.
 
     Attributes:
-        outcome_unknown: Whether a write may have happened all the same: one that was to be tried again.
+        outcome_unknown: Whether a write that was awaiting a retry may have been applied.
     """
 
     outcome_unknown = False
@@ -121,13 +121,13 @@ class ClientClosed(ThemisError, RuntimeError):
 
 
 class _CallError(ThemisError):
-    """What the errors of one logical call have in common.
+    """The base class of the errors of one logical call.
 
     Attributes:
-        message: What happened, without what follows.
-        attempts: How many requests were sent.
-        request_id: The id under which they were, and under which servers log them.
-        outcome_unknown: Whether a write may have happened all the same.
+        message: The description, without the attempt count and request ID.
+        attempts: The number of requests sent.
+        request_id: The ID of those requests, as logged by the servers.
+        outcome_unknown: Whether a write may have been applied despite the error.
     """
 
     def __init__(self, message: str, *, attempts: int, request_id: str, outcome_unknown: bool = False) -> None:
@@ -154,11 +154,11 @@ def _restore(kind: type[_CallError], args: tuple[Any, ...], state: dict[str, Any
 
 
 class TransportError(_CallError):
-    """No answer came.
+    """No valid response was received.
 
     Attributes:
         kind: connect, lost or protocol.
-        endpoint: The last one tried.
+        endpoint: The last endpoint tried.
     """
 
     def __init__(
@@ -174,15 +174,15 @@ class TimeoutError(_CallError, builtins.TimeoutError):
 
 
 class ApiError(_CallError):
-    """The server answered with an error.
+    """The server responded with an error.
 
     Attributes:
-        code: The stable code of spec/errors.yaml (see `themis.ErrorCode`), "" when the answer was no problem document.
+        code: The stable code from spec/errors.yaml (see `themis.ErrorCode`); "" without a problem document.
         status: The HTTP status.
-        title: What kind of thing happened, for people.
-        detail: What happened, for people.
-        retryable: Whether the same request may succeed later. The SDK has already tried as often as it may.
-        problem: The whole problem document: position, pointer, limit, allowed, ... as the code has them.
+        title: A human-readable summary of the error type.
+        detail: A human-readable description of this occurrence.
+        retryable: Whether the same request may succeed later. The SDK has already used up its retries.
+        problem: The full problem document, with code-specific members such as position, pointer, limit or allowed.
     """
 
     def __init__(
@@ -217,55 +217,55 @@ class TooLarge(BadRequest):
 
     @property
     def limit(self) -> int | None:
-        """The limit that was passed: bytes or items, by `code`."""
+        """The limit that was exceeded, in bytes or items depending on `code`."""
         return _integer(self.problem.get("limit"))
 
 
 class QueryError(BadRequest):
-    """A query that cannot be read or carried out, broke off, or was stopped: `code` says which.
+    """A query was invalid, failed or was stopped; `code` says which.
 
-    As text it shows the line that it is about, with a mark under the place.
+    Its string form shows the offending line with a caret under the position.
 
     Attributes:
-        query: The text that was asked.
+        query: The query text.
     """
 
     query: str = ""
 
     @property
     def line(self) -> int | None:
-        """The line of the query that it is about, from 1; None if it is about none."""
+        """The 1-based line of the error in the query; None if it has no position."""
         return _integer(self.problem.get("line"))
 
     @property
     def column(self) -> int | None:
-        """The place in that line, in characters, from 1."""
+        """The 1-based column in that line, in characters."""
         return _integer(self.problem.get("column"))
 
     @property
     def error_num(self) -> int | None:
-        """The number of the error in the public table of AQL."""
+        """The AQL error number."""
         return _integer(self.problem.get("error_num"))
 
     @property
     def writes_executed(self) -> int:
-        """How many documents the query had written before it broke off."""
+        """The number of documents that the query wrote before it failed."""
         return _integer(self.problem.get("writes_executed")) or 0
 
     def __str__(self) -> str:
-        place = _shown_place(self.query, self.line or 0, self.column or 0)
-        return f"{super().__str__()}\n{place}" if place else super().__str__()
+        excerpt = _source_excerpt(self.query, self.line or 0, self.column or 0)
+        return f"{super().__str__()}\n{excerpt}" if excerpt else super().__str__()
 
 
-def _shown_place(text: str, line: int, column: int) -> str:
-    """A line of a text with a mark under one of its characters; empty where there is none."""
+def _source_excerpt(text: str, line: int, column: int) -> str:
+    """Return a line of the text with a caret under one character; empty if the position is out of range."""
     lines = text.split("\n")
     if not (1 <= line <= len(lines) and 1 <= column <= len(lines[line - 1]) + 1):
         return ""
     shown = lines[line - 1].rstrip("\r")
     start = max(column - 1 - _SHOWN_CHARS // 2, 0)
     before = shown[start : column - 1]
-    # Blanks as wide as what stands above them.
+    # Pad with whitespace of the same display width.
     under = "".join("\t" if char == "\t" else "\u3000" if east_asian_width(char) in "FW" else " " for char in before)
     return f"  {shown[start : start + _SHOWN_CHARS]}\n  {under}^ line {line}, column {column}"
 
@@ -295,7 +295,7 @@ class CollectionNotFound(NotFound):
 
 
 class Conflict(ApiError):
-    """409: the state of the catalogue forbids it."""
+    """409: the request conflicts with the state of the catalog."""
 
 
 class AlreadyExists(Conflict):
@@ -311,11 +311,11 @@ class NamespaceNotEmpty(Conflict):
 
 
 class QueryConflict(QueryError, Conflict):
-    """A document that a query was to write is there already, or was changed meanwhile."""
+    """A query's write hit an existing key or a concurrent change."""
 
 
 class PreconditionFailed(ApiError):
-    """412: the entity does not have the version asked for."""
+    """412: the entity does not have the expected version."""
 
     @property
     def version(self) -> int | None:
@@ -337,18 +337,18 @@ class IdempotencyKeyReused(ApiError):
 
 
 class SchemaViolation(BadRequest):
-    """422: the document is not what the schema of its collection asks for. Nothing was written."""
+    """422: the document violates its collection's schema. Nothing was written."""
 
     @property
     def violations(self) -> list[Violation]:
-        """Everything that is wrong with it."""
-        # Here, because errors are needed to generate the models.
+        """All violations in the document."""
+        # Imported here because the generator of the models imports this module.
         from themis._generated.models import Violation
 
         given = self.problem.get("violations")
         members = cast("Sequence[Any]", given) if isinstance(given, list) else ()
-        found = [cast("dict[str, Any]", one) for one in members if isinstance(one, dict)]
-        return [Violation(**{name: _text(one.get(name)) for name in Violation.__struct_fields__}) for one in found]
+        found = [cast("dict[str, Any]", item) for item in members if isinstance(item, dict)]
+        return [Violation(**{name: _text(item.get(name)) for name in Violation.__struct_fields__}) for item in found]
 
 
 class WrongShard(ApiError):
@@ -356,13 +356,13 @@ class WrongShard(ApiError):
 
     @property
     def owner(self) -> str | None:
-        """Who owns the key, by that node's knowledge."""
+        """The key's owner according to that node."""
         owner = self.problem.get("owner")
         return owner if isinstance(owner, str) else None
 
     @property
     def epoch(self) -> int | None:
-        """The epoch of that knowledge."""
+        """The epoch of that node's topology."""
         return _integer(self.problem.get("epoch"))
 
 
@@ -371,7 +371,7 @@ class TooManyRequests(ApiError):
 
     @property
     def retry_after_s(self) -> float | None:
-        """How long it asked to wait, in seconds."""
+        """The wait that the server requested, in seconds."""
         value = self.problem.get("retry_after_s")
         return float(value) if isinstance(value, int | float) else None
 
@@ -385,23 +385,23 @@ class Unavailable(ServerError):
 
 
 class LagExceeded(Unavailable):
-    """No replica that can be reached could prove to be as fresh as a bounded read wants it."""
+    """No reachable replica could guarantee the lag bound of a bounded read."""
 
     @property
     def limit(self) -> int | None:
-        """How far behind it might have been, in milliseconds."""
+        """The maximum allowed lag, in milliseconds."""
         return _integer(self.problem.get("limit"))
 
     @property
     def lag_ms(self) -> int | None:
-        """The least lag that a replica could prove, in milliseconds; None if none could."""
+        """The smallest lag that a replica could guarantee, in milliseconds; None if none could."""
         return _integer(self.problem.get("lag_ms"))
 
 
 class SessionNotReached(Unavailable):
-    """No replica that can be reached has what this client has seen already.
+    """No reachable replica has caught up with this client's session.
 
-    If that lasts, the cluster is another one, or was restored from a backup: `forget_session()` begins anew.
+    If this persists, the cluster was replaced or restored from a backup: call `forget_session()`.
     """
 
 
@@ -414,11 +414,11 @@ class DiskFull(ServerError):
 
 
 class BatchError(ThemisError):
-    """Some items of a batch failed. The others are done.
+    """Some items of a batch failed. The others succeeded.
 
     Attributes:
-        failures: Which and why, in the order asked.
-        asked: How many items the batch had.
+        failures: The failed items, in input order.
+        asked: The number of items in the batch.
     """
 
     def __init__(self, failures: Sequence[BatchFailure], asked: int) -> None:
@@ -427,16 +427,17 @@ class BatchError(ThemisError):
         self.asked = asked
 
     def __str__(self) -> str:
-        return f"{len(self.failures)} of {self.asked} items failed: {reasons(self.failures, len(self.failures))}"
+        summary = summarize_failures(self.failures, len(self.failures))
+        return f"{len(self.failures)} of {self.asked} items failed: {summary}"
 
 
 class PutManyError(BatchError):
     """`put_many` could not write some documents. The others are written.
 
     Attributes:
-        failures: Which and why, in the order given; the first 10,000.
-        failed: How many there are.
-        asked: How many documents were taken. After many failures, or when nobody answers, no more are.
+        failures: The first 10,000 failures, in input order.
+        failed: The total number of failures.
+        asked: The number of documents consumed. Consumption stops after too many failures or a failed request.
         written: What was written.
     """
 
@@ -446,24 +447,25 @@ class PutManyError(BatchError):
         self.written = written
 
     def __reduce__(self) -> tuple[Any, ...]:
-        # It is made of more than its base.
+        # The constructor takes more arguments than the base class's.
         return type(self), (self.failures, self.asked, self.failed, self.written)
 
     def __str__(self) -> str:
-        which = reasons(self.failures, self.failed)
+        which = summarize_failures(self.failures, self.failed)
         return f"{self.failed:,} of {self.asked:,} documents were not written: {which}"
 
 
-def reasons(failures: Sequence[BatchFailure], count: int) -> str:
-    """The first of `count` failures and why, for people."""
+def summarize_failures(failures: Sequence[BatchFailure], count: int) -> str:
+    """Summarize the first few of `count` failures."""
     shown = [
-        f"{failure.key or f'number {failure.index + 1}'}: {_why(failure)}" for failure in failures[:_SHOWN_REASONS]
+        f"{failure.key or f'number {failure.index + 1}'}: {_failure_message(failure)}"
+        for failure in failures[:_SHOWN_REASONS]
     ]
     more = f"; and {count - len(shown):,} more" if count > len(shown) else ""
     return "; ".join(shown) + more
 
 
-def _why(failure: BatchFailure) -> str:
+def _failure_message(failure: BatchFailure) -> str:
     error = failure.error
     if not isinstance(error, _CallError):
         return str(error)
@@ -535,12 +537,12 @@ def api_error(
 
 
 def duplicate_key(error: PreconditionFailed, collection: str, key: str) -> ApiError:
-    """The error of an insert, made of that of its conditional write."""
-    return reworded(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
+    """Convert the failure of an insert's conditional write to DuplicateKey."""
+    return with_detail(error, DuplicateKey, f"{collection}/{key} already exists.", key=key)
 
 
-def reworded(error: ApiError, kind: type[ApiError], detail: str, **members: str) -> ApiError:
-    """A server's error with a detail that names what only the caller knows."""
+def with_detail(error: ApiError, kind: type[ApiError], detail: str, **members: str) -> ApiError:
+    """Copy a server error with a new class and a detail that only the caller can supply."""
     return kind(
         code=error.code,
         status=error.status,

@@ -1,4 +1,4 @@
-"""The flags by which the programs of this package reach a node."""
+"""The connection flags shared by all `themis` subcommands."""
 
 from __future__ import annotations
 
@@ -8,29 +8,31 @@ import os
 from themis import ThemisClient, TlsOptions
 from themis.options import DEFAULT_URL
 
-__all__ = ["add_connection_flags", "connected"]
+__all__ = ["add_connection_flags", "create_client"]
 
 
 def add_connection_flags(parser: argparse.ArgumentParser, *, takes_keys: bool = False) -> None:
-    """Add them to a verb. In one that takes keys of documents, `--key` is not the certificate's."""
-    group = parser.add_argument_group("which node")
+    """Add the flags. With `takes_keys`, the subcommand uses `--key` for document keys, not for the TLS key."""
+    group = parser.add_argument_group("connection options")
     group.add_argument(
         "--url",
         metavar="URL",
         action="append",
-        help=f"a node; may be repeated (default: THEMIS_URL, separated by commas, else {DEFAULT_URL})",
+        help=f"node URL; may be repeated (default: THEMIS_URL, comma-separated, else {DEFAULT_URL})",
     )
     group.add_argument(
-        "--namespace", metavar="NAME", help="where collections are looked for (default: THEMIS_NAMESPACE, else default)"
+        "--namespace", metavar="NAME", help="namespace of the collections (default: THEMIS_NAMESPACE, else default)"
     )
-    group.add_argument("--ca", metavar="FILE", help="for https: whom to trust (default: THEMIS_CA, else the system's)")
-    group.add_argument("--cert", metavar="FILE", help="the certificate to show (default: THEMIS_CERT)")
+    group.add_argument("--ca", metavar="FILE", help="CA certificates for https (default: THEMIS_CA, else the system's)")
+    group.add_argument("--cert", metavar="FILE", help="client certificate (default: THEMIS_CERT)")
     names = ["--tls-key"] if takes_keys else ["--key", "--tls-key"]
-    group.add_argument(*names, metavar="FILE", dest="tls_key", help="its key (default: THEMIS_KEY)")
+    group.add_argument(
+        *names, metavar="FILE", dest="tls_key", help="private key of the client certificate (default: THEMIS_KEY)"
+    )
 
 
-def connected(options: argparse.Namespace) -> ThemisClient:
-    """A client as the flags and the environment say; raises ConfigurationError."""
+def create_client(options: argparse.Namespace) -> ThemisClient:
+    """Create a client from the flags and the environment. Raises ConfigurationError."""
     given = {"CA": options.ca, "CERT": options.cert, "KEY": options.tls_key}
     ca, cert, key = (path or os.environ.get(f"THEMIS_{name}") for name, path in given.items())
     return ThemisClient(

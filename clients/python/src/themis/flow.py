@@ -1,9 +1,8 @@
-"""The sans-IO way of this SDK: logic as generators, I/O as what they yield.
+"""The SDK's sans-I/O design: logic is written as generators that yield I/O requests.
 
-A *flow* is a generator that yields an *effect* whenever it needs the world (send this, wait so long) and is resumed
-with the effect's result, or with the exception it ended in. All logic of the SDK is written once as flows;
-`ThemisClient` and `AsyncThemisClient` differ only in the driver that carries the effects out. Tests drive flows with a
-script and without sockets.
+A *flow* is a generator that yields an *effect* (send a request, sleep) and is resumed with its result or exception. All
+SDK logic is written once, as flows; `ThemisClient` and `AsyncThemisClient` differ only in the driver that executes the
+effects. Tests drive flows from a script, without sockets.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ _T = TypeVar("_T")
 
 
 class Send(msgspec.Struct, frozen=True):
-    """Carry out one exchange. Result: `Response`. Raises `TransportFailure`."""
+    """Send one request. Result: `Response`. Raises `TransportFailure`."""
 
     request: Request
     timeout_s: float
@@ -34,16 +33,16 @@ class Sleep(msgspec.Struct, frozen=True):
 
 
 class LoadTopology(msgspec.Struct, frozen=True):
-    """See to it that a load of the topology has been tried; concurrent ones are one. Result: None."""
+    """Try to load the topology; concurrent loads are coalesced. Result: None."""
 
     timeout_s: float
 
 
 class FetchToken(msgspec.Struct, frozen=True):
-    """Ask the user's token callback. `stale` is the token that was refused, None at first.
+    """Call the user's token callback. `stale` is the rejected token, or None for the first fetch.
 
-    The driver keeps the token in `core.token`, before anybody else can ask. Result: the same, or None when there was
-    none in time (which only an async callback can be held to, and who waits for another's question).
+    The driver stores the token in `core.token` before another fetch can start. Result: the token, or None on timeout
+    (enforceable only for an async callback, or while waiting for another caller's fetch).
     """
 
     stale: str | None
@@ -51,7 +50,7 @@ class FetchToken(msgspec.Struct, frozen=True):
 
 
 class Gather(msgspec.Struct, frozen=True):
-    """Run flows side by side, at most `parallel` at once. Result: a list of their values or exceptions, in order."""
+    """Run flows concurrently, at most `parallel` at once. Result: their values or exceptions, in order."""
 
     flows: list[Flow[Any]]
     parallel: int

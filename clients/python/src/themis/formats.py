@@ -1,4 +1,4 @@
-"""How values are written that JSON has no type for, where there is a choice: datetimes and decimals."""
+"""The configurable JSON encodings of datetimes and decimals."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ DecimalFormat: TypeAlias = Literal["text", "number"]
 """`text`: a string, which queries compare as text. `number`: a JSON number, which they compare as a double."""
 
 _ADVICE: Final = (
-    "a datetime is written with its own offset and precision, and queries compare such texts out of time order. "
-    "Give the client datetimes='sortable', or datetimes='original' to keep matching values that are stored this way"
+    "a datetime is written with its own offset and precision, so queries will not order it by time. "
+    "Pass datetimes='sortable' to the client, or datetimes='original' to keep matching values stored this way"
 )
 _INTERNAL: Final = ("themis", "asyncio", "concurrent")
 
 
 class DatetimeOrderWarning(UserWarning):
-    """A datetime was written as text that does not sort by time. Choosing the client's `datetimes` ends it."""
+    """A datetime was written in a form that does not sort by time. Set the client's `datetimes` to silence it."""
 
 
 class ValueFormats(msgspec.Struct, frozen=True):
-    """What a client was told about formats; raises ConfigurationError.
+    """A client's formats for datetimes and decimals. Raises ConfigurationError.
 
     Attributes:
-        datetimes: None writes them as `original` does, and warns.
+        datetimes: None behaves like `original`, with a warning.
         decimals: How a `Decimal` is written.
     """
 
@@ -49,7 +49,7 @@ class ValueFormats(msgspec.Struct, frozen=True):
 
 
 def sortable_text(moment: datetime, nanosecond: int = 0) -> str:
-    """A datetime as text of fixed width, the same in every SDK. One without a zone stays without."""
+    """Format a datetime at a fixed width, identically in every SDK. A naive datetime stays naive."""
     zone = ""
     if moment.utcoffset() is not None:
         moment, zone = moment.astimezone(UTC).replace(tzinfo=None), "Z"
@@ -57,7 +57,7 @@ def sortable_text(moment: datetime, nanosecond: int = 0) -> str:
 
 
 def sorts_wrongly(moment: datetime) -> bool:
-    """Whether the original text is out of order beside others: by its offset, or as `:59Z` is after `:59.5Z`."""
+    """Whether the original form may sort out of order: it has an offset, or no fraction (`:59Z` > `:59.5Z`)."""
     offset = moment.utcoffset()
     return offset is not None and (bool(offset) or not moment.microsecond)
 

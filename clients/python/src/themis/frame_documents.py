@@ -1,4 +1,4 @@
-"""Data frames as documents: a row each, without what is null in it."""
+"""Converts data frames to documents: one per row, with nulls omitted."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __all__ = ["Frame", "documents"]
 
 @runtime_checkable
 class Frame(Protocol):
-    """A table of pandas, Polars or Arrow, by the interface that all of them have."""
+    """A pandas, Polars or Arrow table, identified by the Arrow stream interface."""
 
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object:
         """See the PyCapsule interface of Arrow."""
@@ -25,22 +25,22 @@ class Frame(Protocol):
 
 
 def documents(frame: Frame, *, sortable: bool = False) -> Iterator[dict[str, Any]]:
-    """The rows of a frame; `sortable`: for a client that writes datetimes so.
+    """Yield the rows of a frame; `sortable` matches the client's datetime format.
 
-    Warns once of each kind of value that JSON cannot hold as it is.
+    Warns once for each kind of value that JSON cannot represent exactly.
     """
     reported: set[str] = set()
 
-    def report(kind: str, sentence: str) -> None:
+    def report(kind: str, message: str) -> None:
         if kind not in reported:
             reported.add(kind)
-            warnings.warn(sentence, stacklevel=1)
+            warnings.warn(message, stacklevel=1)
 
-    read = _of_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _of_arrow
+    read = _from_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _from_arrow
     return read(frame, report, sortable)
 
 
-def _of_arrow(frame: Frame, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
+def _from_arrow(frame: Frame, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
     for batch in reader:
@@ -48,18 +48,18 @@ def _of_arrow(frame: Frame, report: ConversionCallback, sortable: bool) -> Itera
             yield from batch_to_documents(pyarrow, batch.slice(start, CHUNK_ROWS), report, sortable=sortable)
 
 
-def _of_pandas(frame: Any, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
-    """Not by way of Arrow, which takes no column of several types."""
-    nothing = load("pandas").NA
+def _from_pandas(frame: Any, report: ConversionCallback, sortable: bool) -> Iterator[dict[str, Any]]:
+    """Convert directly rather than through Arrow, which rejects mixed-type columns."""
+    na = load("pandas").NA
     if any(name is not None for name in frame.index.names):
         frame = frame.reset_index()
 
     def is_missing(value: Any) -> bool:
-        # NaN and NaT are not what they are.
-        return value is None or value is nothing or (isinstance(value, float | datetime) and value != value)
+        # NaN and NaT are not equal to themselves.
+        return value is None or value is na or (isinstance(value, float | datetime) and value != value)
 
     def convert(value: Any) -> Any:
-        """Datetimes that are to sort are left to the client's encoder."""
+        """Convert a value, leaving sortable datetimes to the client's encoder."""
         if not sortable:
             return to_json_value(value, report)
         value = as_builtin(value)

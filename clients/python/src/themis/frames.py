@@ -1,9 +1,9 @@
-"""Rows as data frames.
+"""Converts rows to Arrow, pandas and Polars data frames.
 
-Arrow stands between: rows become columns of Arrow an answer at a time, and pandas and Polars read those. A column has
-one type. Where its values have none in common, such as numbers and texts, it holds the JSON of each.
+Rows are converted to Arrow columns one response at a time, and pandas and Polars read those. A column whose values have
+no common type, such as numbers and strings, holds the JSON of each.
 
-pyarrow, pandas and Polars are imported when somebody asks for them, and only then.
+pyarrow, pandas and Polars are imported on first use.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from themis.core import Core
 from themis.errors import EncodingError
 from themis.files.column_types import JSON, metadata_of
 from themis.flow import Flow
-from themis.queries import ROWS_MAX, reader_of_all
+from themis.queries import ROWS_MAX, full_result_reader
 from themis.query_result import QueryWarning, warnings_of
 
 if TYPE_CHECKING:
@@ -33,65 +33,65 @@ Library: TypeAlias = Literal["pyarrow", "pandas", "polars"]
 
 _EXTRAS: Final[dict[Library, str]] = {"pyarrow": "arrow", "pandas": "pandas", "polars": "polars"}
 _VALUE: Final = "value"
-"""The column of rows that are no objects."""
+"""The column name for rows that are not objects."""
 _AS_JSON: Final = metadata_of(JSON)
 _encode: Final = msgspec.json.Encoder().encode
 _decode: Final = msgspec.json.Decoder().decode
 
 
 def to_arrow(rows: Iterable[Any]) -> pyarrow.Table:
-    """Rows of a query, or documents of a collection, as a table of Arrow.
+    """Convert query rows or a collection's documents to an Arrow table.
 
-    Attributes are columns, and null where a row has none of that name; rows that are no objects are the column `value`.
-    Where the values of a column have no type in common, it is one of texts: each value's JSON.
+    Attributes become columns, with null where a row lacks one; rows that are not objects form the column `value`. A
+    column whose values have no common type holds each value's JSON as a string.
 
     Raises:
         ImportError: pyarrow is not installed.
-        EncodingError: Some rows are objects, and some are not.
+        EncodingError: Some rows are objects and some are not.
     """
-    return _gathered(rows).table()
+    return _build(rows).table()
 
 
 def to_pandas(rows: Iterable[Any]) -> pandas.DataFrame:
-    """Rows of a query, or documents of a collection, as a frame of pandas.
+    """Convert query rows or a collection's documents to a pandas DataFrame.
 
-    Like `to_arrow`, but that a column of several types, of objects or of arrays holds Python's values. Integers stay
-    integers where some are missing (`Int64`).
+    Like `to_arrow`, except that mixed-type, object and array columns hold Python values. Integer columns with missing
+    values stay integers (`Int64`).
     """
     load("pandas")
-    return _gathered(rows, for_pandas=True).to_pandas()
+    return _build(rows, for_pandas=True).to_pandas()
 
 
 def to_polars(rows: Iterable[Any]) -> polars.DataFrame:
     """Rows of a query, or documents of a collection, as a frame of Polars: see `to_arrow`."""
     load("polars")
-    return _gathered(rows).to_polars()
+    return _build(rows).to_polars()
 
 
 def load(library: Library) -> Any:
-    """Import a library that is not installed with the package; the ImportError says how to get it."""
+    """Import an optional dependency. The ImportError says how to install it."""
     try:
         return import_module(library)
     except ImportError as error:
         raise ImportError(f"this needs {library}: pip install 'themis-python[{_EXTRAS[library]}]'") from error
 
 
-def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Flow[Columns]:
-    """All rows of a query, as columns; no more of them are rows at a time than came with one answer."""
-    load(library)  # before anything is asked, for a query may write
-    columns = Columns(for_pandas=library == "pandas")
-    reader, began = reader_of_all(core, text, params), core.clock()
+def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Flow[FrameBuilder]:
+    """Run a query into columns, holding only one response in row form at a time."""
+    load(library)  # fail before running the query, which may write
+    columns = FrameBuilder(for_pandas=library == "pandas")
+    reader, began = full_result_reader(core, text, params), core.clock()
     while True:
         extra = yield from reader.fetch(began)
         columns.add(list(reader.rows))
         reader.rows.clear()
-        if reader.is_read:
+        if reader.is_exhausted:
             columns.warnings = warnings_of(extra)
             return columns
 
 
-def _gathered(rows: Iterable[Any], *, for_pandas: bool = False) -> Columns:
-    columns, left = Columns(for_pandas=for_pandas), iter(rows)
+def _build(rows: Iterable[Any], *, for_pandas: bool = False) -> FrameBuilder:
+    columns, left = FrameBuilder(for_pandas=for_pandas), iter(rows)
     while part := list(islice(left, ROWS_MAX)):
         columns.add(part)
     return columns
@@ -116,20 +116,20 @@ class _Chunk(NamedTuple):
     is_json: bool = False
 
     def values(self) -> Iterator[Any]:
-        """Them, as Python has them."""
+        """The values as Python objects."""
         values = self.array.to_pylist()
         return (None if text is None else _decode(text) for text in values) if self.is_json else iter(values)
 
 
-class Columns:
-    """Rows on their way to become a table: columns that grow by many rows at once.
+class FrameBuilder:
+    """Accumulates batches of rows as Arrow columns.
 
     Args:
-        for_pandas: Whether objects and arrays will be Python's. Until then they are kept as JSON: an object in Arrow
-            gets the attributes of all others in its column.
+        for_pandas: Whether objects and arrays will become Python values. They are held as JSON until then, because
+            an Arrow struct would gain the attributes of all other objects in its column.
 
     Attributes:
-        warnings: What the query had to say.
+        warnings: The query's warnings.
     """
 
     def __init__(self, *, for_pandas: bool = False) -> None:
@@ -140,13 +140,13 @@ class Columns:
         self.warnings: list[QueryWarning] = []
 
     def add(self, rows: Sequence[Any]) -> None:
-        """Take the next rows; raises EncodingError when they do not go with those before."""
+        """Append rows. Raises EncodingError if objects and non-objects are mixed."""
         objects = self._objects(rows)
         names = dict.fromkeys(chain.from_iterable(objects))
         self._parts.append((len(rows), {name: self._chunk([row.get(name) for row in objects]) for name in names}))
 
     def table(self) -> pyarrow.Table:
-        """All of them, as a table of Arrow."""
+        """Return the rows as an Arrow table."""
         fields: list[Any] = []
         arrays: list[Any] = []
         for name, chunks in self._columns():
@@ -156,28 +156,28 @@ class Columns:
         return cast("pyarrow.Table", self._pyarrow.table(arrays, schema=self._pyarrow.schema(fields)))
 
     def to_pandas(self) -> pandas.DataFrame:
-        """All of them, as a frame of pandas."""
+        """Return the rows as a pandas DataFrame."""
         library = load("pandas")
         columns = {name: self._series(library, *self._joined(chunks)) for name, chunks in self._columns()}
         return cast("pandas.DataFrame", library.DataFrame(columns, copy=True))
 
     def to_polars(self) -> polars.DataFrame:
-        """All of them, as a frame of Polars."""
+        """Return the rows as a Polars DataFrame."""
         return cast("polars.DataFrame", load("polars").from_arrow(self.table()))
 
     def _objects(self, rows: Sequence[Any]) -> Sequence[dict[str, Any]]:
-        """Rows as objects; what is null has no attributes, and no opinion."""
+        """Return the rows as objects. A null row has no attributes and is compatible with either kind."""
         kinds = {type(row) is dict for row in rows if row is not None}
         if self._has_objects is None and kinds:
             self._has_objects = True in kinds
         if kinds - {self._has_objects}:
-            raise EncodingError("some rows are objects and some are not: that makes no columns")
+            raise EncodingError("cannot build columns: some rows are objects and some are not")
         if self._has_objects is False:
             return [{_VALUE: row} for row in rows]
         return rows if None not in rows else [row or {} for row in rows]
 
     def _columns(self) -> Iterator[tuple[str, list[_Chunk]]]:
-        """Each column, in the order in which they came; what came before it, or has none of it, is null."""
+        """Yield the columns in order of first appearance, with nulls for batches that lack them."""
         for name in dict.fromkeys(chain.from_iterable(part for _, part in self._parts)):
             yield name, [part.get(name) or _Chunk(self._pyarrow.nulls(count)) for count, part in self._parts]
 

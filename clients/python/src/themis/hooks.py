@@ -1,10 +1,9 @@
-"""What a program may learn about the requests the SDK makes on its behalf.
+"""Hooks for observing the SDK's requests, for logging, metrics and tracing.
 
-A hook is any object with some of the methods of `Hooks`; subclass `Hooks` and override what interests you. Hooks run in
-the calling thread or task, between the steps of a call: keep them short. A hook that raises is logged and otherwise
-ignored: watching a call must not break it.
+Subclass `Hooks` and override the methods you need. Hooks run in the calling thread or task, between the steps of a
+call, so keep them short. An exception in a hook is logged and otherwise ignored.
 
-No fact holds a token, a header's value or a document.
+Events never contain a token, a header value or a document.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ __all__ = ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"]
 
 logger: Final = logging.getLogger("themis")
 
-_Fact = TypeVar("_Fact")
+_Event = TypeVar("_Event")
 
 
 class RequestStart(msgspec.Struct, frozen=True):
@@ -41,16 +40,15 @@ class RequestStart(msgspec.Struct, frozen=True):
 
 
 class RequestRetry(msgspec.Struct, frozen=True):
-    """An attempt did not answer the call, another one follows.
+    """An attempt failed and will be retried.
 
     Attributes:
         operation: The operation's name in the API description.
         request_id: The same for all attempts of the call.
-        endpoint: The node that was asked.
-        attempt: Which attempt it was, from 1.
-        reason: An error code of the server, a failure kind of the transport (`connect`, `lost`, `timeout`), or
-            `token_refresh`.
-        status: The HTTP status; None when no answer came.
+        endpoint: The node of the failed attempt.
+        attempt: The 1-based attempt number.
+        reason: A server error code, a transport failure kind (`connect`, `lost`, `timeout`), or `token_refresh`.
+        status: The HTTP status; None without a response.
         wait_s: Seconds until the next attempt.
     """
 
@@ -64,16 +62,16 @@ class RequestRetry(msgspec.Struct, frozen=True):
 
 
 class RequestEnd(msgspec.Struct, frozen=True):
-    """A logical call ended: with a status, or with an error (or both: an ApiError).
+    """A logical call ended with a status, an error, or both (an ApiError).
 
     Attributes:
         operation: The operation's name in the API description.
         request_id: The same for all attempts of the call.
-        endpoint: The node that was asked last.
-        attempts: How many requests were sent.
-        status: The HTTP status of the last answer; None when none came.
-        error: What the call raises; None if it does not.
-        duration_s: Seconds from the call's begin, waits included.
+        endpoint: The node of the last attempt.
+        attempts: The number of requests sent.
+        status: The HTTP status of the last attempt; None without a response.
+        error: The exception that the call raises, if any.
+        duration_s: Seconds since the call started, including waits.
     """
 
     operation: str
@@ -86,7 +84,7 @@ class RequestEnd(msgspec.Struct, frozen=True):
 
 
 class Hooks:
-    """Override what interests you."""
+    """The base class of hooks. Override the methods you need."""
 
     def on_request_start(self, start: RequestStart) -> None:
         """A logical call begins, before its first attempt."""
@@ -99,7 +97,7 @@ class Hooks:
 
 
 class HookList:
-    """All hooks of a client, behind one door that keeps their mistakes from the call."""
+    """Dispatches events to a client's hooks and isolates the call from their exceptions."""
 
     __slots__ = ("_hooks",)
 
@@ -109,24 +107,24 @@ class HookList:
     def __bool__(self) -> bool:
         return bool(self._hooks)
 
-    def start(self, fact: RequestStart) -> None:
-        """Tell everyone that a call begins."""
+    def start(self, event: RequestStart) -> None:
+        """Dispatch the start of a call."""
         for hook in self._hooks:
-            _tell(hook.on_request_start, fact)
+            _invoke(hook.on_request_start, event)
 
-    def retry(self, fact: RequestRetry) -> None:
-        """Tell everyone that another attempt follows."""
+    def retry(self, event: RequestRetry) -> None:
+        """Dispatch a retry."""
         for hook in self._hooks:
-            _tell(hook.on_request_retry, fact)
+            _invoke(hook.on_request_retry, event)
 
-    def end(self, fact: RequestEnd) -> None:
-        """Tell everyone that a call is over."""
+    def end(self, event: RequestEnd) -> None:
+        """Dispatch the end of a call."""
         for hook in self._hooks:
-            _tell(hook.on_request_end, fact)
+            _invoke(hook.on_request_end, event)
 
 
-def _tell(method: Callable[[_Fact], None], fact: _Fact) -> None:
+def _invoke(method: Callable[[_Event], None], event: _Event) -> None:
     try:
-        method(fact)
+        method(event)
     except Exception:
         logger.exception("a hook failed in %s", getattr(method, "__qualname__", method))

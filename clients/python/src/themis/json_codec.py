@@ -1,8 +1,8 @@
-"""Documents to JSON and back.
+"""JSON encoding and decoding of documents.
 
-msgspec does the work, with these exceptions: NaN and infinities, which it would write as null, are refused; a `Urn`,
-which it would write as an object of its parts, is written as its text; a model of pydantic is written as it dumps, an
-array of numpy as a list; datetimes and decimals are written as the client's `ValueFormats` say.
+msgspec does the work, with these exceptions: NaN and infinities are rejected rather than written as null; a `Urn` is
+written as a string rather than an object; a pydantic model is written as its dump and a numpy array as a list;
+datetimes and decimals follow the client's `ValueFormats`.
 """
 
 from __future__ import annotations
@@ -50,10 +50,10 @@ def _encode_other(formats: ValueFormats, value: Any) -> Any:
     if isinstance(value, datetime):
         return _of_subclass(value, formats)
     if isinstance(value, msgspec.Raw):
-        # Only `to_builtins` asks.
+        # Reached only from `to_builtins`.
         return msgspec.json.decode(value)
     if hasattr(value, "model_dump"):
-        # By the names that it is read by.
+        # Use aliases, which are the names that the model is read by.
         return value.model_dump(by_alias=True)
     if (builtin := as_builtin(value)) is not value:
         return builtin
@@ -61,7 +61,7 @@ def _encode_other(formats: ValueFormats, value: Any) -> Any:
 
 
 def _of_subclass(value: datetime, formats: ValueFormats) -> datetime | str | None:
-    """A Timestamp of pandas, say. It may have nanoseconds, or be NaT."""
+    """Convert a datetime subclass such as a pandas Timestamp, which may have nanoseconds or be NaT."""
     if value != value:
         return None
     moment = datetime.combine(value.date(), value.timetz())
@@ -78,11 +78,11 @@ def _encoder_of(formats: ValueFormats) -> msgspec.json.Encoder:
 
 
 _ORIGINAL: Final = ValueFormats("original")
-# Documents in whose JSON these are not found need no closer look, and most end there.
+# Cheap pre-checks on the encoded JSON; most documents match neither and skip the slow path.
 _ANY_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d")
 _UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
 _PARTS_OF_URN: Final = b'{"model":"'
-"""How msgspec begins a Urn. Where this is not, there was none, and most documents end here."""
+"""The start of a Urn as msgspec encodes it; a cheap pre-check that most documents fail."""
 _decoder: Final = msgspec.json.Decoder(dict[str, Any])
 _decoders: Final[dict[Any, msgspec.json.Decoder[Any]]] = {}
 
@@ -90,26 +90,26 @@ _decoders: Final[dict[Any, msgspec.json.Decoder[Any]]] = {}
 def encode_document(document: Document, what: str = "the document", *, formats: ValueFormats = _ORIGINAL) -> bytes:
     """The JSON of a document; raises EncodingError, which says `what` it is about."""
     if isinstance(document, msgspec.Raw):
-        return _checked(bytes(document).strip(), document, what)
+        return _require_object(bytes(document).strip(), document, what)
     encode, value = _encoder_of(formats).encode, document
     try:
         encoded = encode(value)
         if _PARTS_OF_URN in encoded:
-            value = _with_urns_as_texts(value)
+            value = _with_urns_as_strings(value)
             encoded = encode(value)
         if formats.datetimes == "sortable" and _ANY_TIME.search(encoded):
             encoded = encode(_with_sortable_times(_builtins(value, formats)))
     except (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError) as error:
         raise EncodingError(f"{what} cannot be encoded: {error}") from error
-    _checked(encoded, document, what)
+    _require_object(encoded, document, what)
     # msgspec writes a float that is NaN as null, and such a Decimal by its name.
     by_name = formats.decimals == "number" and (b"NaN" in encoded or b"Infinity" in encoded)
     if by_name or b"null" in encoded:
         kinds = (float, Decimal) if by_name else (float,)
-        if _holds(_builtins(value, formats), kinds, _is_not_finite):
+        if _contains(_builtins(value, formats), kinds, _is_not_finite):
             raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
     may_sort_wrongly = formats.datetimes is None and _UNSORTABLE_TIME.search(encoded)
-    if may_sort_wrongly and _holds(_builtins(value, formats), (datetime,), sorts_wrongly):
+    if may_sort_wrongly and _contains(_builtins(value, formats), (datetime,), sorts_wrongly):
         warn_of_order()
     return encoded
 
@@ -128,21 +128,21 @@ def decode_document(body: bytes) -> dict[str, Any]:
 
 
 def decode_as(body: bytes, kind: type[_T], what: str) -> _T:
-    """A document of a type from its JSON; raises EncodingError, which says `what` it is about, when it is none."""
+    """Decode JSON as a type. Raises EncodingError, naming `what`, on a mismatch."""
     read: Any = getattr(kind, "model_validate_json", None) or _decoder_of(kind).decode
     try:
         value: _T = read(body)
     except ValueError as error:
-        # What msgspec and pydantic raise is one.
-        raise EncodingError(f"{what} is no {getattr(kind, '__name__', kind)}: {error}") from error
+        # The errors of both msgspec and pydantic are ValueErrors.
+        raise EncodingError(f"{what} is not a valid {getattr(kind, '__name__', kind)}: {error}") from error
     return value
 
 
 def read_as(value: Any, type: type[_T]) -> _T:
-    """Read what a query or an iteration gave as a type of yours: dates, times, decimals and uuids become such.
+    """Convert a query row or an iterated document to your own type, including dates, times, decimals and UUIDs.
 
-    The type is a dataclass, a `msgspec.Struct`, a TypedDict or a model of pydantic; members that it lacks are passed
-    over. Raises EncodingError when the value is none.
+    The type is a dataclass, `msgspec.Struct`, TypedDict or pydantic model; attributes that it lacks are ignored. Raises
+    EncodingError if the value does not match.
     """
     return decode_as(_encoder_of(_ORIGINAL).encode(value), type, "the value")
 
@@ -153,29 +153,29 @@ def _decoder_of(kind: Any) -> msgspec.json.Decoder[Any]:
         try:
             found = _decoders[kind] = msgspec.json.Decoder(kind)
         except TypeError as error:
-            raise ConfigurationError(f"{kind!r} is no type to read documents as: {error}") from error
+            raise ConfigurationError(f"documents cannot be decoded as {kind!r}: {error}") from error
     return found
 
 
-def _checked(encoded: bytes, document: Document, what: str) -> bytes:
+def _require_object(encoded: bytes, document: Document, what: str) -> bytes:
     if not encoded.startswith(b"{"):
         raise EncodingError(f"{what} must be a JSON object, not a {type(document).__name__}")
     return encoded
 
 
-def _with_urns_as_texts(value: Any) -> Any:
+def _with_urns_as_strings(value: Any) -> Any:
     if isinstance(value, Urn):
         return str(value)
     container: Any = value
     if isinstance(value, Mapping):
-        return {name: _with_urns_as_texts(member) for name, member in container.items()}
+        return {name: _with_urns_as_strings(member) for name, member in container.items()}
     if isinstance(value, list | tuple):
-        return [_with_urns_as_texts(member) for member in container]
+        return [_with_urns_as_strings(member) for member in container]
     if dataclasses.is_dataclass(value):
-        return {field.name: _with_urns_as_texts(getattr(value, field.name)) for field in dataclasses.fields(value)}
+        return {field.name: _with_urns_as_strings(getattr(value, field.name)) for field in dataclasses.fields(value)}
     if isinstance(value, msgspec.Struct):
         names = zip(value.__struct_encode_fields__, value.__struct_fields__, strict=True)
-        return {name: _with_urns_as_texts(getattr(value, field)) for name, field in names}
+        return {name: _with_urns_as_strings(getattr(value, field)) for name, field in names}
     return value
 
 
@@ -193,16 +193,16 @@ def _with_sortable_times(value: Any) -> Any:
     return sortable_text(value) if kind is datetime else value
 
 
-def _holds(value: Any, kinds: tuple[type, ...], test: Callable[[Any], bool]) -> bool:
+def _contains(value: Any, kinds: tuple[type, ...], test: Callable[[Any], bool]) -> bool:
     """Whether builtins have, at any depth, a value of one of these types that passes a test."""
-    waiting = [value]
-    while waiting:
-        member = waiting.pop()
+    stack = [value]
+    while stack:
+        member = stack.pop()
         kind = member.__class__
         if kind is dict:
-            waiting += member.values()
+            stack += member.values()
         elif kind is list or kind is tuple:
-            waiting += member
+            stack += member
         elif kind in kinds and test(member):
             return True
     return False

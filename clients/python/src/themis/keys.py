@@ -1,8 +1,8 @@
-"""What a caller may call an entity by, and what it stands for.
+"""Resolves the ways in which a caller can identify an entity.
 
-Where the collection is known, a *key* does: its name (`alice`), its uuid as text or `uuid.UUID`, its id as AQL has it
-(`users/alice`), or its URN. Where it is not, an *address*: a URN or an id. An id does not tell the model, which a URN
-has; the client's `model` does, or else the collection, which is asked once in a while.
+Within a known collection, a *key* is a name (`alice`), a UUID (string or `uuid.UUID`), an AQL ID (`users/alice`) or a
+URN. Without a collection, an *address* is a URN or an ID. Unlike a URN, an ID lacks the model, which comes from the
+client's `model` option or from a cached lookup of the collection.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import Any, Final, NamedTuple, TypeAlias, cast
 from uuid import UUID
 
 from themis._generated.models import Collection, Model
-from themis.calls import ask, timeout_of
+from themis.calls import call_operation, timeout_of
 from themis.core import Core
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.flow import Flow
@@ -26,14 +26,14 @@ EntityKey: TypeAlias = str | UUID | Urn
 """A name, a uuid, an id as AQL has it (`users/alice`), or a URN."""
 
 _UUID_CHARS: Final = 36
-# For so long a collection is taken to have the model that it had: it may be dropped, and made anew with another one.
-_MODEL_KNOWN_S: Final = 60.0
+# The cached model expires because a collection can be dropped and recreated with another model.
+_MODEL_CACHE_TTL_S: Final = 60.0
 _MODELS_MAX: Final = 1000
-_MODEL_OF_NEW: Final = "document"
+_DEFAULT_MODEL: Final = "document"
 
 
 class Address(NamedTuple):
-    """An entity, and the name it was called by; empty if it was none."""
+    """An entity's URN, and the name it was addressed by (empty if none)."""
 
     urn: Urn
     name: str = ""
@@ -50,7 +50,7 @@ class Address(NamedTuple):
 
 
 class CollectionKeys:
-    """Reads the keys of one collection; `keys_in` remembers those of late."""
+    """Parses the keys of one collection. `keys_in` caches instances."""
 
     __slots__ = ("_prefix", "_text")
 
@@ -65,7 +65,7 @@ class CollectionKeys:
         return self._prefix.collection
 
     def address(self, key: Any) -> Address:
-        """What a key stands for; raises InvalidUrn, of names InvalidName. A forgotten value is no key: not "None"."""
+        """Resolve a key. Raises InvalidUrn, or InvalidName for a name. None is rejected, not read as "None"."""
         if isinstance(key, str) and len(key) == _UUID_CHARS:
             # Most are uuids.
             try:
@@ -76,7 +76,7 @@ class CollectionKeys:
 
     def _read(self, key: Any) -> Address:
         if isinstance(key, Address):
-            # Read already, by `put_many`, perhaps before its handle knew the model.
+            # Already resolved by `put_many`, possibly before its handle knew the model.
             return (
                 key if key.urn.model == self._prefix.model else Address(Urn.parse(self._text + key.urn.uuid), key.name)
             )
@@ -85,16 +85,16 @@ class CollectionKeys:
         if isinstance(key, Urn) or (isinstance(key, str) and is_urn(key)):
             urn = as_urn(key)
             if urn.prefix != self._prefix:
-                raise InvalidName(f"{urn} is no entity of {self._text.removesuffix(':')}")
+                raise InvalidName(f"{urn} does not belong to {self._text.removesuffix(':')}")
             return Address(urn)
         if not isinstance(key, str):
-            raise InvalidName(f"a key is a text, a UUID or a URN, not {type(key).__name__}")
+            raise InvalidName(f"a key must be a string, a UUID or a URN, not {type(key).__name__}")
         text = key.removeprefix(f"{self._prefix.collection}/")
         try:
             uuid, name = key_of(text)
         except InvalidName:
             if looks_like_uuid(text):
-                # It was meant to be one: this says where it is not.
+                # A malformed UUID: raise the error that gives the position.
                 Urn.parse(f"{self._text}{text}")
             raise
         return Address(Urn.parse(f"{self._text}{uuid}"), name)
@@ -107,7 +107,7 @@ def keys_in(model: str, namespace: str, collection: str) -> CollectionKeys:
 
 
 def is_urn(text: str) -> bool:
-    """Whether a text is meant to be a URN of ours, right or wrong; others are names like any text."""
+    """Whether a string has the ThemisDB URN prefix, valid or not. Other URNs are ordinary names."""
     return text[:11].lower() == "urn:themis:"
 
 
@@ -116,15 +116,15 @@ def as_urn(urn: Urn | str) -> Urn:
     return urn if isinstance(urn, Urn) else Urn.parse(urn)
 
 
-def located(core: Core, where: Urn | str, timeout_s: float | None) -> Flow[tuple[Address, float]]:
-    """What an address stands for, and what is left of the time; raises InvalidUrn."""
+def resolve_address(core: Core, where: Urn | str, timeout_s: float | None) -> Flow[tuple[Address, float]]:
+    """Resolve a URN or ID, and return it with the remaining timeout. Raises InvalidUrn."""
     began, allowed_s = core.clock(), timeout_of(core, timeout_s)
-    read = yield from reader(core, [where], timeout_s)
+    read = yield from address_resolver(core, [where], timeout_s)
     return read(where), allowed_s - (core.clock() - began)
 
 
-def reader(core: Core, addresses: Iterable[Any], timeout_s: float | None) -> Flow[Callable[[Any], Address]]:
-    """A function that reads these addresses: the models of the collections that ids name are found out before."""
+def address_resolver(core: Core, addresses: Iterable[Any], timeout_s: float | None) -> Flow[Callable[[Any], Address]]:
+    """Look up the models of the collections that the IDs name, and return a function that resolves the addresses."""
     began = core.clock()
     keys: dict[str, CollectionKeys] = {}
     for address in addresses:
@@ -148,7 +148,7 @@ def _collection_of(address: Any) -> str:
 
 
 def _model_of(core: Core, collection: str, timeout_s: float | None, began: float) -> Flow[Model]:
-    """The model for ids of a collection; that of a new one, if there is none yet."""
+    """Return the model of a collection, or the default model if it does not exist yet."""
     if core.options.model is not None:
         return cast(Model, core.options.model)
     namespace = core.options.namespace
@@ -156,13 +156,13 @@ def _model_of(core: Core, collection: str, timeout_s: float | None, began: float
     if known is not None and core.clock() < known[1]:
         return cast(Model, known[0])
     path = {"namespace": namespace, "collection": collection}
-    # A collection that cannot be one is refused here, not asked for.
-    keys_in(_MODEL_OF_NEW, namespace, collection)
+    # Validate the name before sending a request.
+    keys_in(_DEFAULT_MODEL, namespace, collection)
     try:
-        found = yield from ask(core, "getCollection", Collection, timeout_s, path=path, began=began)
+        found = yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began)
     except (CollectionNotFound, NamespaceNotFound):
-        return _MODEL_OF_NEW
+        return _DEFAULT_MODEL
     if len(core.models) >= _MODELS_MAX:
         core.models.clear()
-    core.models[namespace, collection] = (found.model, core.clock() + _MODEL_KNOWN_S)
+    core.models[namespace, collection] = (found.model, core.clock() + _MODEL_CACHE_TTL_S)
     return cast(Model, found.model)

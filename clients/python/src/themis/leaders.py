@@ -1,11 +1,11 @@
-"""Who leads which shard, as far as this client has been told.
+"""The client's cache of shard leaders.
 
-Leaders move without a new epoch of the topology, and nodes learn of it at different moments: two of them may each say
-that they lead. The Raft term decides: in each term a shard has one leader, and the greater term is the later one. What
-an answer says (`Themis-Node` with `Themis-Role: leader`) has no term; it is a *hint*, newer than the topology we have,
-and stands until a topology of a greater term comes.
+Leadership changes without a new topology epoch, and nodes learn of it at different times, so two may both claim to
+lead. The Raft term decides: a shard has one leader per term, and the higher term is newer. Response headers
+(`Themis-Node` with `Themis-Role: leader`) carry no term. They are a *hint*, newer than the cached topology, that holds
+until a topology with a higher term arrives.
 
-No I/O and no locks: the router calls `take` and `hint` under its own lock; `of` may be called at any time.
+No I/O and no locks: the router calls `update` and `hint` under its own lock; `get` may be called at any time.
 """
 
 from __future__ import annotations
@@ -15,14 +15,11 @@ from typing import NamedTuple
 
 from themis.transport.message import Endpoint
 
-__all__ = ["Claim", "Leaders"]
+__all__ = ["LeaderCache", "LeaderClaim"]
 
 
-class Claim(NamedTuple):
-    """What a topology says of one shard: who leads it, since which term, and where its replicas are.
-
-    `term` is 0 where the topology does not say it.
-    """
+class LeaderClaim(NamedTuple):
+    """A topology's view of one shard: its leader, the leader's term (0 if not reported) and its replicas."""
 
     shard_id: str
     leader: Endpoint | None
@@ -30,48 +27,48 @@ class Claim(NamedTuple):
     replicas: tuple[Endpoint, ...]
 
 
-class _Known(NamedTuple):
+class _Entry(NamedTuple):
     term: int
     leader: Endpoint | None
     hinted: bool
 
 
-_NOTHING = _Known(0, None, False)
+_UNKNOWN = _Entry(0, None, False)
 
 
-class Leaders:
+class LeaderCache:
     """The leader of each shard."""
 
     __slots__ = ("_known",)
 
     def __init__(self) -> None:
-        self._known: dict[str, _Known] = {}
+        self._known: dict[str, _Entry] = {}
 
-    def of(self, shard_id: str) -> Endpoint | None:
-        """The node that leads a shard; None while nobody is known to."""
+    def get(self, shard_id: str) -> Endpoint | None:
+        """Return the leader of a shard; None if unknown."""
         known = self._known.get(shard_id)
         return known.leader if known is not None else None
 
-    def take(self, claims: Iterable[Claim]) -> None:
-        """A topology was taken: believe it where it is newer than what is known."""
-        self._known = {claim.shard_id: _judged(claim, self._known.get(claim.shard_id, _NOTHING)) for claim in claims}
+    def update(self, claims: Iterable[LeaderClaim]) -> None:
+        """Apply the claims of a topology wherever they are newer than the cache."""
+        self._known = {claim.shard_id: _reconcile(claim, self._known.get(claim.shard_id, _UNKNOWN)) for claim in claims}
 
     def hint(self, shard_id: str, leader: Endpoint) -> bool:
-        """A node has answered as the leader of a shard; True when that is news."""
+        """Record that a node responded as a shard's leader. Returns True if the leader changed."""
         known = self._known.get(shard_id)
         if known is None or known.leader == leader:
             return False
-        self._known[shard_id] = _Known(known.term, leader, hinted=True)
+        self._known[shard_id] = _Entry(known.term, leader, hinted=True)
         return True
 
 
-def _judged(claim: Claim, known: _Known) -> _Known:
+def _reconcile(claim: LeaderClaim, known: _Entry) -> _Entry:
     if claim.leader is None:
-        # Whoever says so has lost sight of the old one, too. The term stays: an older claim must not come back.
-        return _Known(known.term, None, hinted=False)
+        # The reporting node has lost the old leader too. Keep the term so that an older claim cannot return.
+        return _Entry(known.term, None, hinted=False)
     older = claim.term < known.term
     if older or (claim.term == known.term > 0 and known.hinted):
         if known.leader in claim.replicas:
             return known
-        return _Known(known.term, None if older else claim.leader, hinted=False)
-    return _Known(claim.term, claim.leader, hinted=False)
+        return _Entry(known.term, None if older else claim.leader, hinted=False)
+    return _Entry(claim.term, claim.leader, hinted=False)

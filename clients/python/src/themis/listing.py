@@ -1,7 +1,7 @@
-"""Iterating a collection: pages behind an ordinary (or async) iterator.
+"""Sync and async iterators over a collection, fetched page by page.
 
-A listing keeps no state on the server; its cursor is a place in the key order. Closing an iterator forgets the page it
-holds; leaving a `for` loop early leaves nothing behind.
+A listing keeps no state on the server: its cursor is a position in key order. Closing an iterator only drops its
+buffered page, so leaving a `for` loop early leaks nothing.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import Any, Final, Literal, Self
 import msgspec
 
 from themis._generated.models import EntityList
-from themis.calls import ask
+from themis.calls import call_operation
 from themis.core import Core
 from themis.errors import ConfigurationError
 from themis.flow import Flow
@@ -26,13 +26,13 @@ _PAGE_SIZE_MAX: Final = 1000
 
 
 class ListedEntity(msgspec.Struct, frozen=True):
-    """An entity of a listing.
+    """An entity in a listing.
 
     Attributes:
-        urn: Its name.
-        version: The version it had when its page was read.
-        doc: The document; None when only versions were asked for.
-        name: The name it is called by; None if it has none.
+        urn: Its URN.
+        version: Its version when its page was read.
+        doc: The document; None if only versions were requested.
+        name: Its name; None if it has none.
     """
 
     urn: Urn
@@ -46,15 +46,15 @@ class ListedEntity(msgspec.Struct, frozen=True):
         return self.name or self.urn.uuid
 
 
-class _Pages:
-    """What both iterators know: the page at hand and where the next one begins."""
+class _PageBuffer:
+    """The state shared by both iterators: the buffered page and the cursor of the next one."""
 
     def __init__(self, cursor: str | None) -> None:
         self.cursor = cursor
         self.buffer: deque[ListedEntity] = deque()
         self.more = True
 
-    def take(self, page: EntityList) -> None:
+    def add(self, page: EntityList) -> None:
         self.buffer.extend(ListedEntity(Urn.parse(item.urn), item.version, item.doc, item.name) for item in page.items)
         self.cursor = page.cursor
         self.more = page.cursor is not None
@@ -72,7 +72,7 @@ class EntityIterator(Iterator[ListedEntity]):
 
     def __init__(self, fetch: Callable[[str | None], EntityList], cursor: str | None) -> None:
         self._fetch = fetch
-        self._pages = _Pages(cursor)
+        self._pages = _PageBuffer(cursor)
 
     @property
     def cursor(self) -> str | None:
@@ -87,7 +87,7 @@ class EntityIterator(Iterator[ListedEntity]):
         while not pages.buffer:
             if not pages.more:
                 raise StopIteration
-            pages.take(self._fetch(pages.cursor))
+            pages.add(self._fetch(pages.cursor))
         return pages.buffer.popleft()
 
     def close(self) -> None:
@@ -109,7 +109,7 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity]):
 
     def __init__(self, fetch: Callable[[str | None], Awaitable[EntityList]], cursor: str | None) -> None:
         self._fetch = fetch
-        self._pages = _Pages(cursor)
+        self._pages = _PageBuffer(cursor)
 
     @property
     def cursor(self) -> str | None:
@@ -124,7 +124,7 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity]):
         while not pages.buffer:
             if not pages.more:
                 raise StopAsyncIteration
-            pages.take(await self._fetch(pages.cursor))
+            pages.add(await self._fetch(pages.cursor))
         return pages.buffer.popleft()
 
     async def aclose(self) -> None:
@@ -149,7 +149,7 @@ def list_page(
     timeout_s: float | None,
 ) -> Flow[EntityList]:
     """One page of GET /namespaces/{namespace}/collections/{collection}/entities."""
-    return ask(
+    return call_operation(
         core,
         "listEntities",
         EntityList,
@@ -163,6 +163,6 @@ def list_page(
 def check_listing(page_size: int, include: str) -> None:
     """The arguments of an iteration; raises ConfigurationError."""
     if not 1 <= page_size <= _PAGE_SIZE_MAX:
-        raise ConfigurationError(f"page_size is 1 to {_PAGE_SIZE_MAX}, not {page_size}")
+        raise ConfigurationError(f"page_size must be 1 to {_PAGE_SIZE_MAX}, not {page_size}")
     if include not in ("doc", "version"):
-        raise ConfigurationError(f"include is 'doc' or 'version', not {include!r}")
+        raise ConfigurationError(f"include must be 'doc' or 'version', not {include!r}")

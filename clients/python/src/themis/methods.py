@@ -1,8 +1,8 @@
-"""What groups of methods stand on: the state of a client, and somebody who runs a flow.
+"""Base classes of the mixins that make up the clients and the collection handles.
 
-A group is a class of methods without state of its own; `ThemisClient` is made of them. The groups of
-`AsyncThemisClient` are generated: what is written by hand from its sync twin (`tools/codegen/python_twins.py`). So are
-those of a handle, which knows a client and what its methods would be told each time.
+A mixin is a stateless class of methods that runs flows through `_run`. The async mixins are generated from the
+hand-written sync ones (`tools/codegen/python_twins.py`). Handle mixins hold a client and the collection's name, model
+and namespace.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ if TYPE_CHECKING:
     from themis.async_client import AsyncThemisClient
     from themis.client import ThemisClient
 
-__all__ = ["AsyncMethods", "AsyncOfCollection", "Methods", "OfCollection"]
+__all__ = ["AsyncHandleMethods", "AsyncMethods", "HandleMethods", "Methods"]
 
 _T = TypeVar("_T")
 
 
 class Methods(ABC):
-    """A group of methods of `ThemisClient`."""
+    """The base of the mixins of `ThemisClient`."""
 
     _core: Core
 
@@ -40,7 +40,7 @@ class Methods(ABC):
 
 
 class AsyncMethods(ABC):
-    """A group of methods of `AsyncThemisClient`."""
+    """The base of the mixins of `AsyncThemisClient`."""
 
     _core: Core
 
@@ -50,12 +50,12 @@ class AsyncMethods(ABC):
 
 
 class _Handle:
-    """What a handle holds.
+    """The state of a collection handle.
 
     Attributes:
         name: The collection's name.
-        model: Its model, as far as the handle knows: the first call finds out.
-        namespace: The namespace it is in.
+        model: Its model, as far as known; the first call detects it.
+        namespace: Its namespace.
     """
 
     def __init__(self, name: str, model: Model, namespace: str, finds_model: bool) -> None:
@@ -63,13 +63,13 @@ class _Handle:
         self.model: Model = model
         self.namespace = namespace
         self._finds_model = finds_model
-        # Refuses what can be no collection.
+        # Validates the names.
         keys_in(model, namespace, name)
 
     def _keys(self, key: object = None) -> CollectionKeys:
-        """The keys of the collection. A `key` that is a URN of it tells the model."""
+        """Return the collection's key parser. If `key` is a URN of this collection, adopt its model."""
         if self._finds_model and (isinstance(key, Urn) or (isinstance(key, str) and is_urn(key))):
-            # What is no URN is refused where it is read.
+            # An invalid URN is reported later, when the key is parsed.
             with suppress(InvalidUrn):
                 urn = as_urn(key)
                 if (urn.namespace, urn.collection) == (self.namespace, self.name):
@@ -85,8 +85,8 @@ class _Handle:
         return next((error for error in errors if isinstance(error, ModelMismatch)), None) if is_untouched else None
 
 
-class OfCollection(_Handle):
-    """A group of methods of `CollectionHandle`."""
+class HandleMethods(_Handle):
+    """The base of the mixins of `CollectionHandle`."""
 
     def __init__(
         self, client: ThemisClient, name: str, model: Model, namespace: str, *, finds_model: bool = False
@@ -95,7 +95,7 @@ class OfCollection(_Handle):
         self._client = client
 
     def _run(self, call: Callable[[ThemisClient, Model], _T], key: object = None) -> _T:
-        """Make a call that needs the model. A wrong one is refused before anything is done, so it can be made again."""
+        """Make a call that needs the model. A wrong model is rejected without effect, so retry with the right one."""
         self._keys(key)
         try:
             result = call(self._client, self.model)
@@ -105,14 +105,14 @@ class OfCollection(_Handle):
             if not self._finds_model:
                 raise
             mismatch = error
-        # The answer to a HEAD has no body that would say it.
+        # A HEAD response has no body with the expected model.
         expected: Any = mismatch.problem.get("expected")
         self.model = cast("Model", expected or self._client.get_collection(self.name, namespace=self.namespace).model)
         return call(self._client, self.model)
 
 
-class AsyncOfCollection(_Handle):
-    """A group of methods of `AsyncCollectionHandle`."""
+class AsyncHandleMethods(_Handle):
+    """The base of the mixins of `AsyncCollectionHandle`."""
 
     def __init__(
         self, client: AsyncThemisClient, name: str, model: Model, namespace: str, *, finds_model: bool = False
@@ -121,7 +121,7 @@ class AsyncOfCollection(_Handle):
         self._client = client
 
     async def _run(self, call: Callable[[AsyncThemisClient, Model], Awaitable[_T]], key: object = None) -> _T:
-        """The twin of `OfCollection._run`."""
+        """The twin of `HandleMethods._run`."""
         self._keys(key)
         try:
             result = await call(self._client, self.model)

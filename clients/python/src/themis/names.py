@@ -1,7 +1,8 @@
-"""Names as keys: `alice` stands for a uuid that every language computes alike.
+"""Named keys: maps a name such as `alice` to a UUID, identically in every language.
 
-The uuid of a name is UUID v5 (RFC 9562) in a namespace of ours, of the JSON array that has the name as its one string.
-Whoever knows a name knows the shard, and a URN goes on ending with a uuid. One definition for the server and this SDK.
+The UUID is version 5 (RFC 9562), in ThemisDB's namespace, of the JSON array that holds the name as its only string. The
+name therefore determines the shard, and every URN still ends in a UUID. The server uses a generated copy of this
+module.
 """
 
 from __future__ import annotations
@@ -33,17 +34,17 @@ _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35").bytes
 _UUID: Final = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}")
 _ALMOST_A_UUID: Final = re.compile(r"[0-9a-fA-F-]{34,38}")
 _PLAIN: Final = re.compile(r"[A-Za-z0-9_:@()+,=;$!*'%-][A-Za-z0-9_:@()+,=;$!*'%.-]{0,32}")
-"""What needs no further look: short, without anything that a name may not have or that is written in several ways."""
+"""Fast path: short ASCII names that need neither validation nor normalization."""
 
 
 class InvalidName(InvalidUrn):
-    """The text cannot be the name of an entity, and is no uuid either."""
+    """The string is neither a valid entity name nor a UUID."""
 
     def __init__(self, detail: str) -> None:
         super().__init__(InvalidUrnReason.UUID, 0, detail)
 
     def __reduce__(self) -> tuple[type[InvalidName], tuple[str]]:
-        # It is made of less than what it holds.
+        # The constructor takes fewer arguments than `args` holds.
         return type(self), (self.detail,)
 
     def __str__(self) -> str:
@@ -51,7 +52,7 @@ class InvalidName(InvalidUrn):
 
 
 class Key(NamedTuple):
-    """A key as it was given: the uuid that it stands for, and the name if it is one (else empty)."""
+    """A parsed key: its UUID, and its name (empty if a UUID was given)."""
 
     uuid: str
     name: str

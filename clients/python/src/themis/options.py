@@ -1,4 +1,4 @@
-"""The options of a client, checked where they enter."""
+"""Client options and argument validation."""
 
 from __future__ import annotations
 
@@ -35,11 +35,10 @@ __all__ = [
 ]
 
 Consistency: TypeAlias = Literal["strong", "bounded", "eventual"]
-"""How fresh a read must be: `strong` (the default), at most `max_lag_ms` behind (`bounded`), or whatever (`eventual`).
-"""
+"""Read consistency: `strong` (the default), at most `max_lag_ms` behind (`bounded`), or any lag (`eventual`)."""
 
 Token: TypeAlias = str | Callable[[], str] | Callable[[], Awaitable[str]]
-"""A bearer token, or what fetches one. A callback is asked once, and once more when the server answers 401."""
+"""A bearer token, or a callback that returns one. It is called once, and again after a 401."""
 
 IdempotencyKey: TypeAlias = str | UUID | Literal[False] | None
 """A key of your own, False for none, None for what the client does by default (it makes one per call)."""
@@ -53,36 +52,36 @@ LAG_MS_MAX: Final = 3_600_000
 
 DEFAULT_URL: Final = "http://127.0.0.1:8080"
 URL_VARIABLES: Final = ("THEMIS_URL", "THEMIS_ENDPOINT")
-"""Where the endpoints are that nobody names, the first that is set; separated by commas."""
+"""Environment variables with default endpoints (comma-separated); the first that is set wins."""
 
 _NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
 _VISIBLE: Final = re.compile(r"[!-~]+")
 
 
 class ReadOptions(msgspec.Struct, frozen=True):
-    """How fresh a read must be. Raises ConfigurationError for what does not go together."""
+    """The consistency of a read. Raises ConfigurationError for an invalid combination."""
 
     consistency: Consistency | None = None
     max_lag_ms: int | None = None
 
     def __post_init__(self) -> None:
         if self.consistency not in (None, "strong", "bounded", "eventual"):
-            raise ConfigurationError(f"consistency is strong, bounded or eventual, not {self.consistency!r}")
+            raise ConfigurationError(f"consistency must be strong, bounded or eventual, not {self.consistency!r}")
         if self.max_lag_ms is not None:
             if self.consistency != "bounded":
-                raise ConfigurationError("max_lag_ms goes with consistency='bounded'")
+                raise ConfigurationError("max_lag_ms requires consistency='bounded'")
             if not 0 <= self.max_lag_ms <= LAG_MS_MAX:
-                raise ConfigurationError(f"max_lag_ms is 0 to {LAG_MS_MAX}, not {self.max_lag_ms}")
+                raise ConfigurationError(f"max_lag_ms must be 0 to {LAG_MS_MAX}, not {self.max_lag_ms}")
 
-    def over(self, consistency: Consistency | None, max_lag_ms: int | None) -> ReadOptions:
-        """What a call asks for, where these are the client's own."""
+    def override(self, consistency: Consistency | None, max_lag_ms: int | None) -> ReadOptions:
+        """Return these defaults overridden by a call's arguments."""
         wanted = self.consistency if consistency is None else consistency
         lag_ms = self.max_lag_ms if max_lag_ms is None and wanted == "bounded" else max_lag_ms
         return ReadOptions(wanted, lag_ms)
 
     @property
     def any_replica(self) -> bool:
-        """Whether a lagging replica may answer; one that may not lag at all is the leader."""
+        """Whether a follower may serve the read. A bound of zero requires the leader."""
         return self.consistency == "eventual" or (self.consistency == "bounded" and self.max_lag_ms != 0)
 
     def parameters(self) -> list[str]:
@@ -94,20 +93,20 @@ class ReadOptions(msgspec.Struct, frozen=True):
             found.append(f"max_lag_ms={self.max_lag_ms}")
         return found
 
-    def strengthened(self, target: str) -> str:
-        """A target that ends in these parameters, as that of a strong read."""
+    def to_strong_target(self, target: str) -> str:
+        """Rewrite a target that ends in these parameters as a strong read."""
         return target.removesuffix("&".join(self.parameters())) + "consistency=strong"
 
 
 STRONG: Final = ReadOptions()
-"""What a read is when nobody says otherwise."""
+"""The default read options."""
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """What both clients are made from. `__post_init__` refuses what cannot work.
+    """The validated options of a client.
 
-    `query` is what queries are asked with, beside their text and their parameters.
+    `query` is the template for query requests, without the text and parameters.
     """
 
     endpoints: tuple[Endpoint, ...]
@@ -137,16 +136,16 @@ class Options:
         if self.query_idempotency_key is not None:
             check_idempotency_key(self.query_idempotency_key)
         if self.parallel < 1:
-            raise ConfigurationError("parallel is 1 or more")
+            raise ConfigurationError("parallel must be at least 1")
         if self.refresh_interval_s <= 0:
-            raise ConfigurationError("refresh_interval is positive")
+            raise ConfigurationError("refresh_interval must be positive")
         check_header_value(self.user_agent, "user_agent")
         if self.datacenter is not None:
             check_name(self.datacenter, "datacenter")
         if self.rack is not None:
             check_name(self.rack, "rack")
             if self.datacenter is None:
-                raise ConfigurationError("rack goes with datacenter")
+                raise ConfigurationError("rack requires datacenter")
         if self.model is not None:
             check_choice(self.model, "model", MODELS)
         if isinstance(self.token, str):
@@ -161,7 +160,7 @@ def parse_endpoints(endpoints: str | Sequence[str] | None) -> tuple[Endpoint, ..
         endpoints = DEFAULT_URL if variable is None else os.environ[variable]
         origin = "" if variable is None else f"{variable}: "
     if isinstance(endpoints, str):
-        # Quotes come along from files that a shell does not read.
+        # Strip quotes left by env files that no shell has parsed.
         endpoints = [url for part in endpoints.split(",") if (url := part.strip(" \t\r\n'\""))]
     if not endpoints:
         raise ConfigurationError(f"at least one endpoint is needed, such as {DEFAULT_URL!r}")
@@ -175,13 +174,13 @@ def check_name(name: str, what: str) -> str:
     """A namespace or collection name, unchanged; raises ConfigurationError."""
     if not _NAME.fullmatch(name):
         raise ConfigurationError(
-            f"{name!r} is no {what}: 1 to 63 letters, digits, _ . and -, the first not one of . and -"
+            f"{name!r} is not a valid {what}: 1 to 63 letters, digits, _ . and -, the first not one of . and -"
         )
     return name
 
 
 def check_text(value: str, what: str, pattern: str) -> str:
-    """A text of a certain form, unchanged; raises ConfigurationError."""
+    """Validate a string against a pattern and return it. Raises ConfigurationError."""
     if not re.fullmatch(pattern, value):
         raise ConfigurationError(f"{what} must be {rule_of(pattern)}, not {value!r:.80}")
     return value
@@ -190,28 +189,30 @@ def check_text(value: str, what: str, pattern: str) -> str:
 def check_choice(value: _T, what: str, choices: Sequence[str]) -> _T:
     """One of several words, unchanged; raises ConfigurationError."""
     if value not in choices:
-        raise ConfigurationError(f"the {what} is one of {', '.join(choices)}, not {value!r}")
+        raise ConfigurationError(f"the {what} must be one of {', '.join(choices)}, not {value!r}")
     return value
 
 
 def check_timeout(timeout_s: float) -> float:
     """A time limit in seconds, unchanged; raises ConfigurationError."""
     if not 0 < timeout_s <= TIMEOUT_S_MAX or math.isnan(timeout_s):
-        raise ConfigurationError(f"a timeout is more than 0 and at most {TIMEOUT_S_MAX:.0f} seconds, not {timeout_s}")
+        raise ConfigurationError(
+            f"timeout must be more than 0 and at most {TIMEOUT_S_MAX:.0f} seconds, not {timeout_s}"
+        )
     return timeout_s
 
 
 def check_token(token: str) -> str:
     """A bearer token, unchanged; raises ConfigurationError, which does not repeat it."""
     if not _VISIBLE.fullmatch(token):
-        raise ConfigurationError("a token is one or more visible ASCII characters")
+        raise ConfigurationError("a token must be one or more visible ASCII characters")
     return token
 
 
 def check_header_value(value: str, what: str) -> str:
     """What goes into a header, unchanged; raises ConfigurationError."""
     if not value or not value.isascii() or not value.isprintable():
-        raise ConfigurationError(f"{what} is printable ASCII")
+        raise ConfigurationError(f"{what} must be printable ASCII")
     return value
 
 
@@ -219,5 +220,5 @@ def check_idempotency_key(key: str | UUID) -> str:
     """An idempotency key, as text; raises ConfigurationError."""
     key = str(key)
     if len(key) > 255 or not _VISIBLE.fullmatch(key):
-        raise ConfigurationError("an idempotency key is 1 to 255 visible ASCII characters")
+        raise ConfigurationError("an idempotency key must be 1 to 255 visible ASCII characters")
     return key

@@ -1,4 +1,4 @@
-"""Points of time series on their way to the server, as flows: from rows or columns to a few requests."""
+"""Appends time-series points, as flows: converts rows or columns to series and splits them into requests."""
 
 from __future__ import annotations
 
@@ -8,15 +8,15 @@ from math import inf
 from typing import Any, Final, TypeAlias, cast
 
 from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
+from themis.arguments import namespace_of
 from themis.arrays import as_builtin
-from themis.calls import ask
+from themis.calls import call_operation
 from themis.core import Core
 from themis.errors import ConfigurationError
 from themis.flow import Flow
 from themis.options import check_name
-from themis.surface import namespace_of
 
-__all__ = ["Points", "Tags", "append", "collection_named", "decode_series", "parted"]
+__all__ = ["Points", "Tags", "append", "decode_series", "resolve_collection_arguments", "split_arguments"]
 
 Points: TypeAlias = Mapping[str, Any] | Iterable[Mapping[str, Any]] | list[SeriesFound]
 """Columns (`{"time": [...], "usage": [...]}`), or rows (`[{"time": ..., "usage": ...}]`), or whole series."""
@@ -28,30 +28,32 @@ _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _MICROSECOND: Final = timedelta(microseconds=1)
 _NANOSECONDS: Final[dict[str, int]] = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 _VALUES_MAX: Final = 250_000
-"""So many values go in one request, times included: about 4 MiB."""
+"""Values per request, including timestamps: about 4 MiB."""
 _POINTS_MAX: Final = 50_000
 _INFINITIES: Final = {inf: "Infinity", -inf: "-Infinity"}
 
 _Columns: TypeAlias = dict[str, list[Any]]
 
 
-def collection_named(names: Sequence[Any], namespace: str | None, collection: str | None) -> tuple[str | None, str]:
-    """The namespace and the collection of a call, which gives each by position or by name, and only once."""
+def resolve_collection_arguments(
+    names: Sequence[Any], namespace: str | None, collection: str | None
+) -> tuple[str | None, str]:
+    """Resolve a call's namespace and collection, each given once, by position or by keyword."""
     match (*names, namespace, collection):
         case (_, str(name)) | (str(name), _, None):
             return namespace, name
         case (str(space), str(name), None, None):
             return space, name
         case _:
-            raise ConfigurationError("name a collection, or a namespace and a collection, each once")
+            raise ConfigurationError("pass a collection, or a namespace and a collection, each only once")
 
 
-def parted(given: Sequence[Any], points: Points | None) -> tuple[Sequence[Any], Points]:
-    """The names among what was given by position, and the points: they stand last, unless they were given by name."""
+def split_arguments(given: Sequence[Any], points: Points | None) -> tuple[Sequence[Any], Points]:
+    """Split the positional arguments into names and points. Points come last unless given by keyword."""
     if points is not None:
         return given, points
     if not given or given[-1] is None or isinstance(given[-1], str):
-        raise ConfigurationError("there are no points: give them behind the collection, or as points=")
+        raise ConfigurationError("no points given: pass them after the collection, or as points=")
     return given[:-1], given[-1]
 
 
@@ -64,14 +66,14 @@ def append(
     namespace: str | None,
     timeout_s: float | None,
 ) -> Flow[int]:
-    """Append points, in as many requests as it takes; how many they were."""
+    """Append points in as many requests as needed. Returns the number appended."""
     check_name(collection, "collection")
     space = namespace_of(core, namespace)
     began, appended = core.clock(), 0
     for series in _requests(_timed_series(points, tags), unit or "ms"):
         body = PointsToAppend(collection=collection, series=series, unit=unit, namespace=space)
-        answer = yield from ask(core, "appendPoints", PointsAppended, timeout_s, body=body, began=began)
-        appended += answer.points
+        result = yield from call_operation(core, "appendPoints", PointsAppended, timeout_s, body=body, began=began)
+        appended += result.points
     return appended
 
 
@@ -79,10 +81,10 @@ def _timed_series(points: Points, tags: Tags) -> list[tuple[dict[str, str], list
     """The tags, times and fields of each series."""
     if isinstance(points, list) and points and isinstance(points[0], SeriesFound):
         if tags is not None:
-            raise ConfigurationError("these series have their tags: leave out tags=")
-        return [(one.tags, one.time, one.values) for one in cast("list[SeriesFound]", points)]
+            raise ConfigurationError("these series already have tags: omit tags=")
+        return [(series.tags, series.time, series.values) for series in cast("list[SeriesFound]", points)]
     found = _series(cast("Iterable[Mapping[str, Any]]", points), tags)
-    return [(of_series, columns.pop(_TIME), columns) for of_series, columns in found]
+    return [(series_tags, columns.pop(_TIME), columns) for series_tags, columns in found]
 
 
 def _series(
@@ -91,7 +93,7 @@ def _series(
     """Points as columns, series by series."""
     names = () if tags is None or isinstance(tags, Mapping) else tuple(tags)
     if isinstance(tags, str):
-        raise ConfigurationError(f"tags are a mapping or a list of names, not the text {tags!r}")
+        raise ConfigurationError(f"tags must be a mapping or a list of names, not the string {tags!r}")
     if not names:
         given = dict(tags) if isinstance(tags, Mapping) else {}
         return [
@@ -111,14 +113,14 @@ def _series(
         found = groups.setdefault(tuple([row.get(name) for name in names]), [])
         found.append({name: value for name, value in row.items() if name not in names})
     return [
-        ({name: value for name, value in zip(names, key, strict=True) if value is not None}, _from_rows(some))
-        for key, some in groups.items()
+        ({name: value for name, value in zip(names, key, strict=True) if value is not None}, _from_rows(subset))
+        for key, subset in groups.items()
     ]
 
 
 def _from_columns(points: Mapping[str, Any]) -> _Columns:
     if _TIME not in points:
-        raise ConfigurationError("points have a column `time`")
+        raise ConfigurationError("points must have a column `time`")
     columns = {name: _column(values) for name, values in points.items()}
     for name, values in columns.items():
         if len(values) != len(columns[_TIME]):
@@ -136,7 +138,7 @@ def _from_rows(points: Iterable[Mapping[str, Any]]) -> _Columns:
     names = dict.fromkeys([_TIME])
     for row in rows:
         if _TIME not in row:
-            raise ConfigurationError("a point has a `time`")
+            raise ConfigurationError("every point must have a `time`")
         names.update(dict.fromkeys(row))
     return {name: [as_builtin(row.get(name)) for row in rows] for name in names}
 
@@ -144,27 +146,27 @@ def _from_rows(points: Iterable[Mapping[str, Any]]) -> _Columns:
 def _requests(
     series: Iterable[tuple[dict[str, str], list[Any], _Columns]], unit: str
 ) -> Iterator[list[SeriesToAppend]]:
-    """Series in portions that fit into a request."""
+    """Split series into request-sized portions."""
     portion: list[SeriesToAppend] = []
     points = values = 0
     for tags, moments, columns in series:
         times = [_time(time, unit) for time in moments]
         step = max(min(_VALUES_MAX // (len(columns) + 1), _POINTS_MAX), 1)
         for start in range(0, len(times), step):
-            some = times[start : start + step]
-            size = len(some) * (len(columns) + 1)
-            if portion and (values + size > _VALUES_MAX or points + len(some) > _POINTS_MAX):
+            subset = times[start : start + step]
+            size = len(subset) * (len(columns) + 1)
+            if portion and (values + size > _VALUES_MAX or points + len(subset) > _POINTS_MAX):
                 yield portion
                 portion, points, values = [], 0, 0
             cut = {name: column[start : start + step] for name, column in columns.items()}
-            portion.append(_encode_series(tags, some, cut))
-            points, values = points + len(some), values + size
+            portion.append(_encode_series(tags, subset, cut))
+            points, values = points + len(subset), values + size
     if portion:
         yield portion
 
 
 def _encode_series(tags: dict[str, str], times: list[Any], columns: _Columns) -> SeriesToAppend:
-    """A series with its infinities as texts: JSON has no numbers for them."""
+    """Encode a series, writing infinities as strings because JSON has no numbers for them."""
     infinite = {
         name: [_INFINITIES[value] if _is_infinite(value) else value for value in column]
         for name, column in columns.items()
@@ -178,7 +180,7 @@ def _is_infinite(value: object) -> bool:
 
 
 def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
-    """Series with numbers where JSON needs texts: times in nanoseconds, and infinities."""
+    """Decode the values that JSON carries as strings: nanosecond timestamps and infinities."""
     return [
         SeriesFound(
             tags=series.tags,
@@ -194,7 +196,7 @@ def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
 
 
 def _time(time: Any, unit: str) -> Any:
-    """A moment as a number, which is read ten times as fast as a text; what has no zone is in UTC."""
+    """Convert a datetime to a number, which parses ten times faster than a string. Naive datetimes are UTC."""
     if not isinstance(time, datetime):
         return time
     moment = time if time.tzinfo is not None else time.replace(tzinfo=UTC)

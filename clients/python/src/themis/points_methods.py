@@ -1,4 +1,4 @@
-"""What `ThemisClient` does with points of time series, beyond what is one operation each."""
+"""The hand-written time-series methods of `ThemisClient`."""
 
 from __future__ import annotations
 
@@ -23,31 +23,30 @@ class PointsMethods(Methods):
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> int:
-        """Append points to time series; returns how many.
+        """Append points to time series. Returns the number appended.
 
             client.append_points("cpu", [{"time": datetime.now(UTC), "usage": 12.5}], tags={"host": "a"})
             client.append_points("cpu", {"time": times, "host": hosts, "usage": values}, tags=["host"])
             client.append_points("metrics", "cpu", tags={"host": "a"}, points=points)  # in the namespace metrics
 
-        A series is made with its first points, and so is the collection. Points may come late, and in any order. Of the
-        same series and time the last value of each field counts, so appending them again changes nothing. Many points
-        go in several requests; when one fails, those before it are written.
+        The first points create the series and the collection. Points may arrive late and in any order. For the same
+        series and time, the last value of each field wins, so appending is idempotent. Large inputs are split into
+        several requests; if one fails, the earlier ones remain written.
 
         Args:
-            *given: The collection, or its namespace and the collection; then the points.
+            *given: The collection, or the namespace and the collection; then the points.
             collection: A collection of model timeseries.
-            points: Rows, `[{"time": ..., "usage": ...}]`, or columns, `{"time": [...], "usage": [...]}`. A time is a
-                datetime (in UTC, if it has no zone), a number of milliseconds since 1970, or a text as ISO 8601 has it.
-                Values are numbers, texts or booleans; None where a point has none. Or whole series, as `query_points`
-                returns them.
-            tags: What tells the series from others; or the names of the members of each point that do.
-            unit: What a number stands for that is a time: s, ms, us or ns. By default ms.
-            namespace: Where the collection is, instead of the client's.
-            timeout: Seconds for all of it.
+            points: Rows, `[{"time": ..., "usage": ...}]`, or columns, `{"time": [...], "usage": [...]}`, or whole
+                series as `query_points` returns them. A time is a datetime (UTC if naive), milliseconds since 1970,
+                or an ISO 8601 string. Values are numbers, strings or booleans, or None if missing.
+            tags: The tags that identify the series, or the names of the point attributes that hold them.
+            unit: The unit of numeric times: s, ms (the default), us or ns.
+            namespace: The namespace; by default the client's.
+            timeout: Seconds for all requests together.
 
         Raises:
-            ConfigurationError: These are no points.
+            ConfigurationError: The points are malformed.
         """
-        names, points = flows.parted(given, points)
-        namespace, collection = flows.collection_named(names, namespace, collection)
+        names, points = flows.split_arguments(given, points)
+        namespace, collection = flows.resolve_collection_arguments(names, namespace, collection)
         return self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))

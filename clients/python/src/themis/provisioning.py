@@ -1,15 +1,15 @@
-"""What creating a collection or an index may do beyond its one request, as flows around that request."""
+"""Flows that wrap the creation of a collection (`exist_ok`) or an index (`wait`)."""
 
 from __future__ import annotations
 
 from typing import Final
 
 from themis._generated.models import Collection, Index
-from themis.calls import ask, timeout_of
+from themis.arguments import namespace_of
+from themis.calls import call_operation, timeout_of
 from themis.core import Core
 from themis.errors import AlreadyExists, TimeoutError
 from themis.flow import Flow, Sleep
-from themis.surface import namespace_of
 
 __all__ = ["or_existing", "until_ready"]
 
@@ -28,7 +28,7 @@ def or_existing(
         if not exist_ok:
             raise
     path = {"namespace": namespace_of(core, namespace), "collection": name}
-    return (yield from ask(core, "getCollection", Collection, timeout_s, path=path, began=began))
+    return (yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began))
 
 
 def until_ready(
@@ -40,13 +40,11 @@ def until_ready(
     index = yield from creation
     path = {"namespace": namespace_of(core, namespace), "collection": collection, "index": index.name}
     while wait and index.state != "ready":
-        # Time for the request after the pause has to be left, too.
+        # Leave time for the request after the pause.
         if core.clock() + 2 * pause_s >= deadline:
-            message = (
-                f"the index {index.name} is {index.progress:.0%} built, and the build goes on: give a longer timeout"
-            )
+            message = f"the index {index.name} is {index.progress:.0%} built and still building: use a longer timeout"
             raise TimeoutError(message, attempts=1, request_id="-")
         yield Sleep(pause_s)
-        index = yield from ask(core, "getIndex", Index, timeout_s, path=path, began=began)
+        index = yield from call_operation(core, "getIndex", Index, timeout_s, path=path, began=began)
         pause_s = min(2 * pause_s, _PAUSE_S_MAX)
     return index

@@ -1,4 +1,4 @@
-"""What `ThemisClient` does with a query, but for streams of rows."""
+"""The query methods of `ThemisClient`, except for streaming."""
 
 from __future__ import annotations
 
@@ -7,44 +7,43 @@ from typing import Any
 
 from themis import queries
 from themis.methods import Methods
-from themis.query_result import Plan, Rows, tell
+from themis.query_result import Plan, Rows, emit_warnings
 
 __all__ = ["QueryMethods"]
 
 
 class QueryMethods(Methods):
-    """Asking in AQL."""
+    """Running and explaining AQL queries."""
 
     def query(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
-        """Ask in AQL, or change data; returns all rows, as a list.
+        """Run an AQL query and return all rows as a list.
 
             client.query("FOR u IN users FILTER u.age > @age RETURN u", age=25)
             client.query("FOR d IN @@where RETURN d", {"@where": "users"})
 
-        `with_options` says how: its `timeout` is that of the whole query. What does not fit into memory is for
-        `stream`. A query without INSERT, UPDATE, REPLACE, REMOVE and UPSERT only reads, and is asked again when its
-        answer is lost; others are never sent twice.
+        Set query options with `with_options`; its `timeout` covers the whole query. Use `stream` for results that do
+        not fit in memory. A query without INSERT, UPDATE, REPLACE, REMOVE or UPSERT is retried if its response is lost;
+        others are never sent twice.
 
-        A value that cannot be had (a quotient by zero) is null, and a warning: `warnings` of the rows has it, and
-        Python shows it as a `QueryWarning`.
+        A value that cannot be computed (a division by zero) is null and adds a warning, which is listed in the result's
+        `warnings` and issued as a `QueryWarning`.
 
         Args:
-            text: The query. Values belong into its parameters, `@name`, never into the text.
-            mapping: Parameters by name; that of a collection, `@@name`, has one `@`.
-            params: Parameters whose names are Python's, too.
+            text: The query. Pass values as bind parameters (`@name`), never in the text.
+            mapping: Bind parameters by name; the key for a collection parameter `@@name` is `@name`.
+            params: Bind parameters whose names are valid Python identifiers.
 
         Raises:
-            QueryError: The query is wrong, broke off or was stopped; the text of the error shows where.
-            QueryConflict: What it was to write is there already, or was changed meanwhile.
+            QueryError: The query is invalid, failed or was stopped; the message shows the position.
+            QueryConflict: A write hit an existing key or a concurrent change.
         """
-        rows = self._run(queries.query(self._core, text, queries.merged(mapping, params)))
-        tell(rows.warnings)
+        rows = self._run(queries.query(self._core, text, queries.merge_params(mapping, params)))
+        emit_warnings(rows.warnings)
         return rows
 
     def explain(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Plan:
-        """Ask how a query would be carried out; printed, it is a step a line.
+        """Return a query's execution plan, which prints as one step per line.
 
-        With `with_options(profile=True)` the query is run, and each step says how many rows it gave and how long it
-        took.
+        With `with_options(profile=True)` the query is run, and each step reports its row count and time.
         """
-        return self._run(queries.explain(self._core, text, queries.merged(mapping, params)))
+        return self._run(queries.explain(self._core, text, queries.merge_params(mapping, params)))

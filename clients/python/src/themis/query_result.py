@@ -1,4 +1,4 @@
-"""What a query gives: rows, with what was said beside them, and plans."""
+"""Query results: rows with their warnings and statistics, and execution plans."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ __all__ = ["Plan", "QueryWarning", "Rows"]
 
 
 class QueryWarning(UserWarning):
-    """A value that a query could not have; it is null in the rows.
+    """A query could not compute a value and used null instead.
 
-    Each is in `warnings` of the rows, and a Python warning at the line that asked: shown once, an error under
-    `warnings.simplefilter("error", QueryWarning)`, silent under `"ignore"`.
+    Each is listed in the result's `warnings` and issued as a Python warning at the calling line: shown once by default,
+    an error under `warnings.simplefilter("error", QueryWarning)`, silent under `"ignore"`.
 
     Attributes:
-        code: Its number in the public table of AQL.
-        message: What happened.
+        code: The AQL error number.
+        message: The description.
     """
 
     def __init__(self, code: int, message: str) -> None:
@@ -32,13 +32,12 @@ class QueryWarning(UserWarning):
 
 
 class Rows(list[Any]):
-    """All rows of a query: a list, which also knows what was said beside them.
+    """All rows of a query: a list that also carries warnings and statistics.
 
     Attributes:
-        warnings: Values that could not be had, in the order in which they came.
-        stats: What the query took; `stats.full_count`, if that was asked, is how many rows there would be without the
-            last LIMIT.
-        plan: The plan, with what each step did, if a profile was asked.
+        warnings: The query's warnings, in order.
+        stats: Execution statistics. `stats.full_count`, if requested, is the row count without the last LIMIT.
+        plan: The plan with per-step measurements, if profiling was requested.
     """
 
     def __init__(self, rows: Iterable[Any], extra: QueryExtra) -> None:
@@ -49,11 +48,11 @@ class Rows(list[Any]):
 
 
 class Plan(QueryPlan, frozen=True, kw_only=True):
-    """How a query is carried out. As text it is the plan for people; its members are for programs."""
+    """A query's execution plan. Its string form is human-readable; its attributes are for programs."""
 
     @classmethod
     def of(cls, plan: QueryPlan) -> Plan:
-        """The same plan."""
+        """Wrap a decoded plan."""
         return cls(**{name: getattr(plan, name) for name in plan.__struct_fields__})
 
     def __str__(self) -> str:
@@ -64,11 +63,11 @@ class Plan(QueryPlan, frozen=True, kw_only=True):
 
 
 def warnings_of(extra: QueryExtra) -> list[QueryWarning]:
-    """The warnings of an answer."""
+    """Return the warnings of a response."""
     return [QueryWarning(warning.code, warning.message) for warning in extra.warnings]
 
 
-def tell(found: Sequence[QueryWarning]) -> None:
-    """Give warnings to Python, as of the line that called whoever calls this."""
+def emit_warnings(found: Sequence[QueryWarning]) -> None:
+    """Issue Python warnings, attributed to the caller's caller."""
     for warning in found:
         warnings.warn(warning, stacklevel=3)

@@ -1,4 +1,4 @@
-"""Loading the topology: the one call that goes from node to node by itself, for it brings what routes the others."""
+"""Loads the topology. This call iterates over nodes itself, because routing depends on its result."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ _ATTEMPT_S: Final = 0.5
 
 
 def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
-    """Ask one node after another for the topology, in random order, until one answers; False if none did.
+    """Try the nodes in random order until one returns the topology. Returns False if none did.
 
-    Nothing is raised: without a topology, requests go to any node and are forwarded.
+    Never raises: without a topology, requests go to any node and are forwarded.
     """
     router = core.router
     deadline = core.clock() + timeout_s
     operation = OPERATION["getTopology"]
     order = router.refresh_order()
-    for place, endpoint in enumerate(order):
+    for index, endpoint in enumerate(order):
         headers = {**core.headers, "X-Request-Id": core.new_id()}
         if core.token is not None:
             headers["Authorization"] = f"Bearer {core.token}"
         if router.view is not None and router.view.etag is not None:
             headers["If-None-Match"] = router.view.etag
-        # A node that hangs must leave time to ask the others.
+        # Split the time so that a hanging node cannot use it all.
         remaining = deadline - core.clock()
-        share = min(remaining / (len(order) - place), timeout_s / 2)
+        share = min(remaining / (len(order) - index), timeout_s / 2)
         allowed = min(remaining, max(share, _ATTEMPT_S))
         if allowed <= 0:
             break
@@ -40,10 +40,10 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
             response: Response = yield Send(Request(operation.method, endpoint, operation.path, headers), allowed)
         except TransportFailure as failure:
             if not failure.reused:
-                router.failed(endpoint)
+                router.record_failure(endpoint)
             logger.debug("no topology from %s: %s", endpoint.url, failure)
             continue
-        router.answered(endpoint)
+        router.record_response(endpoint)
         if response.status == 304:
             if router.stale:
                 continue
@@ -54,7 +54,7 @@ def load_topology(core: Core, timeout_s: float) -> Flow[bool]:
         try:
             view = TopologyView.decode(response.body, response.headers.get("etag"))
         except ValueError as error:
-            logger.warning("the topology of %s makes no sense: %s", endpoint.url, error)
+            logger.warning("invalid topology from %s: %s", endpoint.url, error)
             continue
         if router.install(view, endpoint):
             router.saw_epoch(view.epoch)

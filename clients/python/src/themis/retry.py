@@ -1,11 +1,11 @@
-"""When a call is tried again, and after how long.
+"""The retry policy and the retry budget.
 
-Pure decisions: the clock and the random source are handed in. Three limits hold at once: the number of retries, the
-call's total deadline, and the *retry budget*, which all calls of a client share so that retries cannot multiply the
-load of a cluster that is in trouble.
+The functions are pure: the clock and the random source are passed in. Three limits apply together: the retry count, the
+call's deadline, and the *retry budget*, which all calls of a client share so that retries cannot multiply the load on a
+struggling cluster.
 
-Waits are drawn with full jitter (uniform between 0 and an exponentially growing cap): many clients that failed together
-then do not return together. See "Exponential Backoff And Jitter", AWS Architecture Blog, 2015.
+Backoff uses full jitter (uniform between 0 and an exponentially growing cap), so that clients that failed together do
+not retry together. See "Exponential Backoff And Jitter", AWS Architecture Blog, 2015.
 """
 
 from __future__ import annotations
@@ -28,14 +28,14 @@ _SHORT_YEAR: Final = re.compile(r"-\d\d ")
 
 @dataclass(frozen=True, slots=True)
 class RetryPolicy:
-    """How often and how patiently one call is tried again.
+    """The retry count, backoff and per-attempt timeout of a call.
 
     Args:
-        retries_max: Retries after the first attempt. Following a 421 to the owner is not one.
-        backoff_base_s: The first wait is drawn between 0 and this.
-        backoff_max_s: No drawn wait is longer.
-        attempt_timeout_s: One attempt may take this long (or what is left of the deadline), so that a node that hangs
-            does not use up the whole call. The last one, after which there is no retry, may take all that is left.
+        retries_max: Retries after the first attempt. Following a 421 redirect does not count.
+        backoff_base_s: The first wait is random between 0 and this.
+        backoff_max_s: The upper limit of a random wait.
+        attempt_timeout_s: The timeout of one attempt, so that a hanging node does not use up the whole call. The last
+            attempt may use all the remaining time.
     """
 
     retries_max: int = 3
@@ -45,12 +45,12 @@ class RetryPolicy:
 
     def __post_init__(self) -> None:
         if self.retries_max < 0:
-            raise ConfigurationError("max_retries is 0 or more")
-        # Written so that NaN, which compares with nothing, is refused.
+            raise ConfigurationError("max_retries must be at least 0")
+        # Negated so that NaN is rejected too.
         if not (self.backoff_base_s >= 0 and self.backoff_max_s >= 0):
-            raise ConfigurationError("waits between attempts are 0 seconds or more")
+            raise ConfigurationError("backoff_base_s and backoff_max_s must be at least 0 seconds")
         if not self.attempt_timeout_s > 0:
-            raise ConfigurationError("an attempt may take more than 0 seconds")
+            raise ConfigurationError("attempt_timeout_s must be more than 0 seconds")
 
     def wait_s(self, retry: int, retry_after_s: float | None, random: Callable[[], float]) -> float:
         """The wait before retry number `retry` (from 1), never shorter than the server asked for."""
@@ -75,21 +75,21 @@ class RetryBudget:
 
     def __init__(self, ratio: float = 0.2, reserve: float = 20.0) -> None:
         if not (ratio >= 0 and reserve >= 0):
-            raise ConfigurationError("a retry budget has no negative parts")
+            raise ConfigurationError("the ratio and reserve of a retry budget must not be negative")
         self.ratio = ratio
         self.reserve = reserve
         self._tokens = reserve
         self._lock = threading.Lock()
 
     def earn(self) -> None:
-        """A call begins."""
-        # Unlocked on purpose while full: that is nearly always, and an outdated look costs a fifth of a token.
+        """Credit the start of a call."""
+        # Deliberately unlocked while full, the usual case; a stale read costs only a fraction of a token.
         if self._tokens < self.reserve:
             with self._lock:
                 self._tokens = min(self.reserve, self._tokens + self.ratio)
 
     def spend(self) -> bool:
-        """A retry wants to begin; False when there is nothing left to pay it with."""
+        """Pay for one retry. Returns False if the budget is exhausted."""
         with self._lock:
             if self._tokens < 1.0:
                 return False
@@ -98,7 +98,7 @@ class RetryBudget:
 
     @property
     def tokens(self) -> float:
-        """What is saved."""
+        """The current balance."""
         return self._tokens
 
 

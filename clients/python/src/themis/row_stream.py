@@ -1,8 +1,8 @@
-"""Rows of a large result, one after the other: a query's cursor behind an ordinary (or async) iterator.
+"""Streams large query results: a server-side cursor behind a sync or async iterator.
 
-A server ends a query whose rows nobody asks for. So while a stream is open, a *keeper* (a thread, or a task) looks
-after it: it renews the cursor while its user is busy with a row, and closes it when the stream is forgotten halfway.
-The keeper never holds the stream itself, or that could not be forgotten.
+The server expires idle cursors. While a stream is open, a keep-alive thread or task renews the cursor while the
+application is busy, and closes it if the stream is abandoned. The keep-alive holds no reference to the stream, so that
+the stream can be garbage-collected.
 """
 
 from __future__ import annotations
@@ -19,24 +19,24 @@ from themis.core import Core
 from themis.errors import ClientClosed, NotFound, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger
-from themis.queries import RowReader
-from themis.query_result import QueryWarning, tell, warnings_of
+from themis.queries import CursorReader
+from themis.query_result import QueryWarning, emit_warnings, warnings_of
 
 __all__ = ["AsyncRowStream", "RowStream"]
 
 _IDLE_TTL_S: Final = 60
-"""After how many seconds a server ends a query that nobody asks, unless an option says otherwise."""
+"""The server's default idle timeout for cursors."""
 _RENEWALS_PER_TTL: Final = 3
-_NOTHING_TO_KEEP: Final = (ClientClosed, NotFound)
+_CURSOR_GONE: Final = (ClientClosed, NotFound)
 
 _Run: TypeAlias = Callable[[Flow[Any]], Any]
 _AsyncRun: TypeAlias = Callable[[Flow[Any]], Awaitable[Any]]
 
 
 class _Stream:
-    """What both streams know."""
+    """The state shared by the sync and async streams."""
 
-    def __init__(self, core: Core, reader: RowReader) -> None:
+    def __init__(self, core: Core, reader: CursorReader) -> None:
         options = core.options.query.options
         ttl_s = options.idle_ttl_s if options is not None and options.idle_ttl_s is not None else _IDLE_TTL_S
         self._renew_after_s = ttl_s / _RENEWALS_PER_TTL
@@ -46,29 +46,29 @@ class _Stream:
 
     @property
     def warnings(self) -> list[QueryWarning]:
-        """Values that could not be had, in the rows fetched so far. Each is a Python warning, too."""
+        """The warnings for the rows fetched so far. Each is also issued as a Python warning."""
         return self._warnings
 
     @property
     def stats(self) -> QueryStats | None:
-        """What the query has taken so far; None before its first row."""
+        """The query's statistics so far; None before the first row."""
         return self._stats
 
     def _note(self, extra: QueryExtra) -> list[QueryWarning]:
-        """Take what was said beside rows; returns the warnings that are new. (Each answer repeats those before it.)"""
-        news = warnings_of(extra)[len(self._warnings) :]
-        self._warnings += news
+        """Record a response's statistics and return its new warnings. Each response repeats the earlier ones."""
+        new_warnings = warnings_of(extra)[len(self._warnings) :]
+        self._warnings += new_warnings
         self._stats = extra.stats
-        return news
+        return new_warnings
 
 
 class RowStream(_Stream, Iterator[Any]):
     """The rows of a query, fetched as they are taken. Also a context manager, which closes it."""
 
-    def __init__(self, core: Core, run: _Run, reader: RowReader) -> None:
+    def __init__(self, core: Core, run: _Run, reader: CursorReader) -> None:
         super().__init__(core, reader)
         self._run = run
-        self._keeper: _Keeper | None = None
+        self._keep_alive: _KeepAlive | None = None
 
     def __iter__(self) -> Self:
         return self
@@ -76,24 +76,24 @@ class RowStream(_Stream, Iterator[Any]):
     def __next__(self) -> Any:
         reader = self._reader
         while not reader.rows:
-            if reader.is_read:
+            if reader.is_exhausted:
                 raise StopIteration
-            tell(self._note(self._fetch()))
+            emit_warnings(self._note(self._fetch()))
         return reader.rows.popleft()
 
     def _fetch(self) -> QueryExtra:
-        if self._keeper is not None:
-            return self._keeper.fetch()
+        if self._keep_alive is not None:
+            return self._keep_alive.fetch()
         extra: QueryExtra = self._run(self._reader.fetch())
         if self._reader.is_open:
-            self._keeper = _Keeper(self._run, self._reader, self._renew_after_s)
-            weakref.finalize(self, self._keeper.leave).atexit = False
+            self._keep_alive = _KeepAlive(self._run, self._reader, self._renew_after_s)
+            weakref.finalize(self, self._keep_alive.stop).atexit = False
         return extra
 
     def close(self) -> None:
         """End the query; the stream is at its end."""
-        if self._keeper is not None:
-            self._keeper.close()
+        if self._keep_alive is not None:
+            self._keep_alive.close()
         else:
             self._run(self._reader.close())
 
@@ -104,63 +104,63 @@ class RowStream(_Stream, Iterator[Any]):
         self.close()
 
 
-class _Keeper:
-    """Looks after a cursor in a thread, until the cursor is closed or forgotten."""
+class _KeepAlive:
+    """A thread that keeps a cursor alive until it is closed or abandoned."""
 
-    def __init__(self, run: _Run, reader: RowReader, renew_after_s: float) -> None:
+    def __init__(self, run: _Run, reader: CursorReader, renew_after_s: float) -> None:
         self._run = run
         self._reader = reader
         self._renew_after_s = renew_after_s
-        self._turn = threading.Lock()
+        self._lock = threading.Lock()
         self._is_fresh = False
-        self._leaving = threading.Event()
-        threading.Thread(target=self._keep, name="themis-rows", daemon=True).start()
+        self._stopping = threading.Event()
+        threading.Thread(target=self._maintain, name="themis-rows", daemon=True).start()
 
     def fetch(self) -> QueryExtra:
-        """Fetch rows, when the keeper is not asking for some."""
-        with self._turn:
+        """Fetch rows, serialized with renewals."""
+        with self._lock:
             self._is_fresh = True
             extra: QueryExtra = self._run(self._reader.fetch())
         if not self._reader.is_open:
-            self.leave()
+            self.stop()
         return extra
 
     def close(self) -> None:
         """Close the cursor."""
-        with self._turn:
+        with self._lock:
             self._run(self._reader.close())
-        self.leave()
+        self.stop()
 
-    def leave(self) -> None:
-        """End the keeper, which closes what is still open."""
-        self._leaving.set()
+    def stop(self) -> None:
+        """Stop the thread, which closes the cursor if it is still open."""
+        self._stopping.set()
 
-    def _keep(self) -> None:
-        with suppress(*_NOTHING_TO_KEEP):
-            while not self._leaving.wait(self._renew_after_s):
-                with self._turn:
+    def _maintain(self) -> None:
+        with suppress(*_CURSOR_GONE):
+            while not self._stopping.wait(self._renew_after_s):
+                with self._lock:
                     if not self._is_fresh:
                         self._try(self._reader.renew())
                     self._is_fresh = False
-            with self._turn:
+            with self._lock:
                 self._try(self._reader.release())
 
     def _try(self, flow: Flow[None]) -> None:
         try:
             self._run(flow)
-        except _NOTHING_TO_KEEP:
+        except _CURSOR_GONE:
             raise
         except ThemisError as error:
-            _not_kept(error)
+            _log_keep_alive_failure(error)
 
 
 class AsyncRowStream(_Stream, AsyncIterator[Any]):
     """The rows of a query, fetched as they are taken. Also an async context manager, which closes it."""
 
-    def __init__(self, core: Core, run: _AsyncRun, reader: RowReader) -> None:
+    def __init__(self, core: Core, run: _AsyncRun, reader: CursorReader) -> None:
         super().__init__(core, reader)
         self._run = run
-        self._keeper: _AsyncKeeper | None = None
+        self._keep_alive: _AsyncKeepAlive | None = None
 
     def __aiter__(self) -> Self:
         return self
@@ -168,24 +168,24 @@ class AsyncRowStream(_Stream, AsyncIterator[Any]):
     async def __anext__(self) -> Any:
         reader = self._reader
         while not reader.rows:
-            if reader.is_read:
+            if reader.is_exhausted:
                 raise StopAsyncIteration
-            tell(self._note(await self._fetch()))
+            emit_warnings(self._note(await self._fetch()))
         return reader.rows.popleft()
 
     async def _fetch(self) -> QueryExtra:
-        if self._keeper is not None:
-            return await self._keeper.fetch()
+        if self._keep_alive is not None:
+            return await self._keep_alive.fetch()
         extra: QueryExtra = await self._run(self._reader.fetch())
         if self._reader.is_open:
-            self._keeper = _AsyncKeeper(self._run, self._reader, self._renew_after_s)
-            weakref.finalize(self, self._keeper.leave).atexit = False
+            self._keep_alive = _AsyncKeepAlive(self._run, self._reader, self._renew_after_s)
+            weakref.finalize(self, self._keep_alive.stop).atexit = False
         return extra
 
     async def aclose(self) -> None:
         """End the query; the stream is at its end."""
-        if self._keeper is not None:
-            await self._keeper.close()
+        if self._keep_alive is not None:
+            await self._keep_alive.close()
         else:
             await self._run(self._reader.close())
 
@@ -196,22 +196,22 @@ class AsyncRowStream(_Stream, AsyncIterator[Any]):
         await self.aclose()
 
 
-class _AsyncKeeper:
-    """Looks after a cursor in a task, until the cursor is closed or forgotten."""
+class _AsyncKeepAlive:
+    """A task that keeps a cursor alive until it is closed or abandoned."""
 
-    def __init__(self, run: _AsyncRun, reader: RowReader, renew_after_s: float) -> None:
+    def __init__(self, run: _AsyncRun, reader: CursorReader, renew_after_s: float) -> None:
         self._run = run
         self._reader = reader
         self._renew_after_s = renew_after_s
-        self._turn = asyncio.Lock()
+        self._lock = asyncio.Lock()
         self._is_fresh = False
-        self._leaving = asyncio.Event()
+        self._stopping = asyncio.Event()
         self._loop = asyncio.get_running_loop()
-        self._task = self._loop.create_task(self._keep(), name="themis-rows")
+        self._task = self._loop.create_task(self._maintain(), name="themis-rows")
 
     async def fetch(self) -> QueryExtra:
-        """Fetch rows, when the keeper is not asking for some."""
-        async with self._turn:
+        """Fetch rows, serialized with renewals."""
+        async with self._lock:
             self._is_fresh = True
             extra: QueryExtra = await self._run(self._reader.fetch())
         if not self._reader.is_open:
@@ -220,44 +220,44 @@ class _AsyncKeeper:
 
     async def close(self) -> None:
         """Close the cursor."""
-        async with self._turn:
+        async with self._lock:
             await self._run(self._reader.close())
         await self._end()
 
     async def _end(self) -> None:
-        self._leaving.set()
+        self._stopping.set()
         await asyncio.wait({self._task})
 
-    def leave(self) -> None:
-        """End the keeper, which closes what is still open. From any thread: so the garbage collector calls it."""
-        # The event loop may be gone, and the keeper with it.
+    def stop(self) -> None:
+        """Stop the task, which closes the cursor if it is open. Thread-safe, since the garbage collector calls it."""
+        # The event loop, and the task with it, may be gone.
         with suppress(RuntimeError):
-            self._loop.call_soon_threadsafe(self._leaving.set)
+            self._loop.call_soon_threadsafe(self._stopping.set)
 
-    async def _keep(self) -> None:
-        with suppress(*_NOTHING_TO_KEEP):
-            while not await self._left():
-                async with self._turn:
+    async def _maintain(self) -> None:
+        with suppress(*_CURSOR_GONE):
+            while not await self._wait_for_stop():
+                async with self._lock:
                     if not self._is_fresh:
                         await self._try(self._reader.renew())
                     self._is_fresh = False
-            async with self._turn:
+            async with self._lock:
                 await self._try(self._reader.release())
 
-    async def _left(self) -> bool:
+    async def _wait_for_stop(self) -> bool:
         with suppress(TimeoutError):
-            return await asyncio.wait_for(self._leaving.wait(), self._renew_after_s)
+            return await asyncio.wait_for(self._stopping.wait(), self._renew_after_s)
         return False
 
     async def _try(self, flow: Flow[None]) -> None:
         try:
             await self._run(flow)
-        except _NOTHING_TO_KEEP:
+        except _CURSOR_GONE:
             raise
         except ThemisError as error:
-            _not_kept(error)
+            _log_keep_alive_failure(error)
 
 
-def _not_kept(error: ThemisError) -> None:
-    # Whoever takes the next row is told, if anybody does.
-    logger.debug("the rows of a query could not be kept: %s", error)
+def _log_keep_alive_failure(error: ThemisError) -> None:
+    # The next fetch, if there is one, raises the error.
+    logger.debug("could not renew or close a query cursor: %s", error)

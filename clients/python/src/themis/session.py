@@ -1,9 +1,8 @@
-"""What a client has seen: up to which version of which shard.
+"""Session consistency: the highest version of each shard that a client has seen.
 
-Servers tell it with every answer (`Themis-Session: shard_001:347839217664000,...`), the client keeps the greatest
-version of each shard, and sends it with reads that a lagging replica may answer. That replica then waits until it has
-what the client has seen: its own writes (read-your-writes), and nothing older than what it read before (monotonic
-reads), whichever replica answers.
+Every response reports versions (`Themis-Session: shard_001:347839217664000,...`). The client keeps the maximum per
+shard and sends it with replica reads. The replica waits until it has caught up, which gives read-your-writes and
+monotonic reads on any replica.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ __all__ = ["HEADER", "HEADER_BYTES_MAX", "Session"]
 
 HEADER: Final = "Themis-Session"
 HEADER_BYTES_MAX: Final = 8000
-"""What of a session fits into a header line, with its name and room to spare."""
+"""The largest session token that fits in a header line, with a margin."""
 
 _SHARDS_MAX: Final = 4096
 _VERSION_MAX: Final = (1 << 53) - 1
@@ -35,12 +34,12 @@ class Session:
         self._seen: dict[str, int] = {}
 
     def note(self, text: str) -> None:
-        """Merge what an answer says; entries of another form are passed over."""
+        """Merge the session header of a response, ignoring malformed entries."""
         for part in text.split(","):
             entry = _entry(part)
-            # Looked at without the lock first: mostly there is nothing new in it, and versions only grow.
+            # Check without the lock first: usually nothing is new, and versions only grow.
             if entry is not None and entry[1] > self._seen.get(entry[0], 0):
-                self._raise(*entry)
+                self._advance(*entry)
 
     def merge(self, token: str) -> None:
         """Merge a token as `token()` gives it; raises ConfigurationError, and merges nothing, if it is none."""
@@ -50,18 +49,20 @@ class Session:
         for part in token.split(","):
             entry = _entry(part)
             if entry is None:
-                raise ConfigurationError(f"a session token is shard_id:version, separated by commas; not {part[:80]!r}")
+                raise ConfigurationError(
+                    f"invalid session token: expected comma-separated shard_id:version, not {part[:80]!r}"
+                )
             entries.append(entry)
         for entry in entries:
-            self._raise(*entry)
+            self._advance(*entry)
 
     def forget(self) -> None:
-        """Begin anew."""
+        """Reset the session."""
         with self._lock:
             self._seen = {}
 
     def token(self) -> str:
-        """All of it, in the order of shard ids; empty if there is nothing."""
+        """Return the session token, ordered by shard ID; empty if nothing was seen."""
         with self._lock:
             entries = sorted(self._seen.items())
         return ",".join([f"{shard_id}:{version}" for shard_id, version in entries])
@@ -71,7 +72,7 @@ class Session:
         version = self._seen.get(shard_id)
         return "" if version is None else f"{shard_id}:{version}"
 
-    def _raise(self, shard_id: str, version: int) -> None:
+    def _advance(self, shard_id: str, version: int) -> None:
         with self._lock:
             known = self._seen.get(shard_id)
             if known is None and len(self._seen) >= _SHARDS_MAX:

@@ -1,4 +1,4 @@
-"""Carries out effects by blocking: the driver behind `ThemisClient`."""
+"""The blocking driver behind `ThemisClient`: executes the effects that flows yield (see `themis.flow`)."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from typing import Any, Final, TypeVar
 
-from themis.acquaintance import look_around
 from themis.core import Core
+from themis.endpoint_verification import verify_endpoints
 from themis.errors import ClientClosed, ConfigurationError
 from themis.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
 from themis.hooks import logger
@@ -29,14 +29,14 @@ _REFRESH_PAUSE_S: Final = 1.0
 _T = TypeVar("_T")
 
 
-class _Question:
-    """The token callback, asked by one thread: whether it has answered, and until when others wait for that."""
+class _TokenFetch:
+    """A call of the token callback in progress, and the deadline until which other threads wait for it."""
 
-    __slots__ = ("answered", "patience_until")
+    __slots__ = ("deadline", "done")
 
-    def __init__(self, patience_until: float) -> None:
-        self.answered = threading.Event()
-        self.patience_until = patience_until
+    def __init__(self, deadline: float) -> None:
+        self.done = threading.Event()
+        self.deadline = deadline
 
 
 class SyncDriver:
@@ -46,32 +46,32 @@ class SyncDriver:
         self.core = core
         self._transport = transport
         self._closed = False
-        self._begin()
+        self._init_threading()
         core.refresh_wanted = self._wake_refresher
 
-    def _begin(self) -> None:
-        """Everything that has to do with threads: new for each process."""
+    def _init_threading(self) -> None:
+        """Create the threading state, which is per process."""
         self._loading = threading.Lock()
         self._token_lock = threading.Lock()
-        # A signal's handler may close the client in the thread that holds it.
+        # Reentrant: a signal handler may close the client in the thread that holds it.
         self._start_lock = threading.RLock()
-        self._question: _Question | None = None
+        self._token_fetch: _TokenFetch | None = None
         self._workers: ThreadPoolExecutor | None = None
         self._refresher: _Refresher | None = None
-        # Last: who finds it right uses what is above.
+        # Set last: a thread that sees the current PID uses the state above.
         self._pid = os.getpid()
 
-    def _notice_fork(self) -> None:
-        """A forked child has none of its parent's threads, and nobody who gives back what they held."""
+    def _check_fork(self) -> None:
+        """Reset the state in a forked child, which lacks the parent's threads and could never release their locks."""
         if self._pid != os.getpid():
-            self._begin()
+            self._init_threading()
 
-    def run(self, flow: Flow[_T], *, is_part: bool = False) -> _T:
-        """Drive a flow to its end; returns its value or raises what it raises.
+    def run(self, flow: Flow[_T], *, is_subflow: bool = False) -> _T:
+        """Run a flow to completion and return its value.
 
-        A flow that is part of another one has to be told itself that the client was closed: it knows what it was for.
+        A subflow starts even if the client is closed: ClientClosed is thrown into it, so it can record its outcome.
         """
-        if self._closed and not is_part:
+        if self._closed and not is_subflow:
             flow.close()
             raise ClientClosed("the client is closed")
         try:
@@ -80,7 +80,7 @@ class SyncDriver:
                 failure: Exception | None = None
                 result = None
                 try:
-                    result = self._carry_out(effect)
+                    result = self._execute(effect)
                 except Exception as error:
                     failure = error
                 # Outside of the except clause, so that what the flow raises has its own context and not this one.
@@ -89,29 +89,29 @@ class SyncDriver:
             value: _T = stop.value
             return value
         finally:
-            # After KeyboardInterrupt the flow still has its end to report to the hooks.
+            # Lets an interrupted flow report its end to the hooks.
             flow.close()
 
     def close(self) -> None:
         """Stop the background refresh and close the connections.
 
-        A request that is under way is still answered; a call that needs another one ends in ClientClosed.
+        In-flight requests complete; a call that needs another request raises ClientClosed.
         """
         self._closed = True
-        self._notice_fork()
+        self._check_fork()
         with self._start_lock:
             if self._refresher is not None:
                 self._refresher.stop()
-            # Its threads end with it. (`shutdown` takes a lock that this very thread may hold, in a signal's handler.)
+            # Dropping the pool ends its threads. `shutdown` takes a lock that this thread may hold in a signal handler.
             self._workers = None
         self._transport.close()
 
-    def _carry_out(self, effect: Effect) -> Any:
+    def _execute(self, effect: Effect) -> Any:
         if self._closed:
             raise ClientClosed("the client was closed during the call")
         if isinstance(effect, Send):
             return self._transport.send(effect.request, effect.timeout_s)
-        self._notice_fork()
+        self._check_fork()
         if isinstance(effect, Sleep):
             return time.sleep(effect.seconds)
         if isinstance(effect, LoadTopology):
@@ -121,9 +121,9 @@ class SyncDriver:
         return self._gather(effect)
 
     def _load_topology(self, timeout_s: float) -> None:
-        """One thread loads; those that come meanwhile wait for it and find it done."""
+        """Load the topology in one thread; concurrent callers wait for it and reuse the result."""
         if timeout_s <= 0:
-            return  # it has no time for its request either, and the others' topology is not to suffer for that
+            return  # the caller is out of time; a doomed load would only delay the other callers' load
         deadline = self.core.clock() + timeout_s
         before = self.core.router.view
         loading = self._loading
@@ -134,10 +134,10 @@ class SyncDriver:
             if router.wants_topology or (router.view is not None and router.view is before):
                 self.run(load_topology(self.core, deadline - self.core.clock()))
         except ClientClosed:
-            # The request itself will be told.
+            # The request itself raises ClientClosed.
             return
         except Exception:
-            # The user's transport: the request itself will meet it and raise it to them.
+            # A failure in a custom transport; the request itself will hit it and raise it.
             self.core.router.load_failed()
             logger.warning("the topology could not be loaded", exc_info=True)
         finally:
@@ -145,7 +145,7 @@ class SyncDriver:
         self._start_refresher()
 
     def _fetch_token(self, stale: str | None, timeout_s: float) -> str | None:
-        """One thread asks; those that come meanwhile wait for it, and then find its token or ask themselves."""
+        """Fetch the token in one thread; concurrent callers wait, then use its token or fetch their own."""
         core = self.core
         deadline = core.clock() + timeout_s
         while True:
@@ -154,20 +154,20 @@ class SyncDriver:
                 if current is not None and current != stale:
                     # Another thread has fetched a new one meanwhile.
                     return current
-                now, question = core.clock(), self._question
-                # One that has hung for longer than calls wait is given up: asked anew, it may fare better.
-                if question is None or question.answered.is_set() or now >= question.patience_until:
-                    question = self._question = _Question(now + core.options.timeout_s)
+                now, pending = core.clock(), self._token_fetch
+                # Abandon a fetch that has hung for longer than the call timeout; a new one may succeed.
+                if pending is None or pending.done.is_set() or now >= pending.deadline:
+                    pending = self._token_fetch = _TokenFetch(now + core.options.timeout_s)
                     break
             if now >= deadline:
                 return None
-            question.answered.wait(min(deadline, question.patience_until) - now)
+            pending.done.wait(min(deadline, pending.deadline) - now)
         try:
-            return self._ask_for_token()
+            return self._call_token_callback()
         finally:
-            question.answered.set()
+            pending.done.set()
 
-    def _ask_for_token(self) -> str:
+    def _call_token_callback(self) -> str:
         fetch = self.core.options.token
         token = fetch() if callable(fetch) else fetch
         if inspect.isawaitable(token):
@@ -180,27 +180,27 @@ class SyncDriver:
         return token
 
     def _gather(self, effect: Gather) -> Sequence[Any]:
-        """The calling thread carries the flows out, and workers that are free help it.
+        """Run the flows in the calling thread, helped by idle workers.
 
-        All batches share the workers. One whose nodes hang may have taken them all, and no other must wait for that.
+        All batches share the workers. A batch whose nodes hang may occupy them all, and must not block the others.
         """
         results: list[Any] = [None] * len(effect.flows)
-        # Shared: each flow goes to whoever asks next, which is one step of the interpreter.
-        left = enumerate(effect.flows)
+        # A shared work queue: advancing the iterator is atomic in CPython.
+        queue = enumerate(effect.flows)
 
         def work() -> None:
-            for place, flow in left:
-                results[place] = self._value_or_error(flow)
+            for index, flow in queue:
+                results[index] = self._value_or_error(flow)
 
         helpers = self._start_helpers(work, min(effect.parallel, len(effect.flows)) - 1, effect.parallel)
         try:
             work()
         finally:
-            # After KeyboardInterrupt, nobody begins another one.
-            for _, flow in left:
+            # After KeyboardInterrupt, start no further flows.
+            for _, flow in queue:
                 flow.close()
         for helper in helpers:
-            # One that has not begun by now has nothing to do any more.
+            # A helper that has not started has no work left.
             if not helper.cancel():
                 helper.result()
         return results
@@ -212,12 +212,12 @@ class SyncDriver:
             workers = self._workers
             if workers is None:
                 workers = self._workers = ThreadPoolExecutor(parallel, thread_name_prefix="themis-batch")
-            # In the caller's context: it has the span that OpenTelemetry hangs those of the requests below.
+            # Copy the caller's context, which holds the OpenTelemetry parent span.
             return [workers.submit(copy_context().run, work) for _ in range(count)]
 
     def _value_or_error(self, flow: Flow[Any]) -> Any:
         try:
-            return self.run(flow, is_part=True)
+            return self.run(flow, is_subflow=True)
         except Exception as error:
             return error
 
@@ -227,16 +227,16 @@ class SyncDriver:
                 self._refresher = _Refresher(self)
 
     def _wake_refresher(self) -> None:
-        self._notice_fork()
+        self._check_fork()
         self._start_refresher()
         if self._refresher is not None:
             self._refresher.wake()
 
 
 class _Refresher:
-    """A daemon thread that refreshes the topology now and then, and soon after it was woken; then it looks around.
+    """A daemon thread that refreshes the topology periodically or when woken, then verifies new endpoints.
 
-    It holds its driver weakly: a client that is forgotten without being closed takes its thread along.
+    It references its driver weakly, so the thread ends when an unclosed client is garbage-collected.
     """
 
     def __init__(self, driver: SyncDriver) -> None:
@@ -257,7 +257,7 @@ class _Refresher:
         self._woken.set()
 
     def _work(self) -> None:
-        is_fresh = True  # it begins when a topology was loaded
+        is_fresh = True  # the thread starts right after a load
         while not self._stopped.is_set():
             driver = self._driver()
             if driver is None:
@@ -265,16 +265,16 @@ class _Refresher:
             try:
                 if not is_fresh:
                     driver.run(load_topology(driver.core, _REFRESH_TIMEOUT_S))
-                driver.run(look_around(driver.core))
+                driver.run(verify_endpoints(driver.core))
             except ClientClosed:
                 return
             except Exception:
-                # The user's transport: the next call will meet it and raise it to them.
+                # A failure in a custom transport; the next call will hit it and raise it.
                 logger.warning("the topology could not be refreshed", exc_info=True)
             del driver
             if not is_fresh:
                 self._stopped.wait(_REFRESH_PAUSE_S * (0.5 + self._uniform() / 2))
             is_fresh = False
-            # Drawn around the interval, so that clients which started together do not refresh together.
+            # Jittered, so that clients that started together do not refresh together.
             self._woken.wait(self._interval_s * (0.75 + self._uniform() / 2))
             self._woken.clear()

@@ -1,8 +1,7 @@
-"""What the cluster looks like, as a client needs it: who owns a hash, and where that is.
+"""The client's indexed view of the cluster topology: which shard owns a hash, and which nodes hold it.
 
-`TopologyView` is one epoch's picture, immutable and ready to be asked; the router holds the newest one and replaces it
-as a whole. A view is built from the answer of GET /topology and never changed. Who leads is only a claim here: leaders
-move without a new epoch, and `themis.leaders` decides whose claim is the later one.
+A `TopologyView` is an immutable snapshot of one epoch, built from GET /topology; the router holds the newest. Its
+leaders are only claims, because leadership changes without a new epoch: `themis.leaders` decides which is current.
 """
 
 from __future__ import annotations
@@ -12,19 +11,19 @@ from typing import NamedTuple
 import msgspec
 
 from themis._generated.models import Node, Shard, Topology
-from themis.leaders import Claim
+from themis.leaders import LeaderClaim
 from themis.placement import TokenTable
 from themis.transport.message import Endpoint
 
-__all__ = ["NodePlace", "ShardPlaces", "TopologyView"]
+__all__ = ["NodeInfo", "ShardNodes", "TopologyView"]
 
 _decoder = msgspec.json.Decoder(Topology)
 
 
-class NodePlace(NamedTuple):
-    """Where a node is, and how it is.
+class NodeInfo(NamedTuple):
+    """A node's location and health.
 
-    `is_down`: the cluster has not heard of it. `is_degraded`: it serves, but something is wrong with it.
+    `is_down`: the cluster has lost contact with it. `is_degraded`: it serves requests but has a problem.
     """
 
     endpoint: Endpoint
@@ -34,12 +33,12 @@ class NodePlace(NamedTuple):
     is_degraded: bool
 
 
-class ShardPlaces(NamedTuple):
-    """The nodes of one shard: who is said to lead it, all that have a replica, and those of them that vote."""
+class ShardNodes(NamedTuple):
+    """The nodes of one shard: its claimed leader, all replicas, and the voters."""
 
-    claim: Claim
-    replicas: tuple[NodePlace, ...]
-    voters: tuple[NodePlace, ...]
+    claim: LeaderClaim
+    replicas: tuple[NodeInfo, ...]
+    voters: tuple[NodeInfo, ...]
 
 
 class TopologyView:
@@ -52,17 +51,17 @@ class TopologyView:
         self.topology = topology
         self.epoch = topology.epoch
         self.cluster_id = topology.cluster_id
-        self._by_id = {node.node_id: _place(node) for node in topology.nodes}
-        self.nodes: tuple[NodePlace, ...] = tuple(self._by_id.values())
+        self._by_id = {node.node_id: _node_info(node) for node in topology.nodes}
+        self.nodes: tuple[NodeInfo, ...] = tuple(self._by_id.values())
         self._table = TokenTable.from_wire(topology.tokens)
-        self.shards = {shard.shard_id: self._places(shard) for shard in topology.shards}
-        strangers = [shard_id for shard_id in self._table.shard_ids() if shard_id not in self.shards]
-        if strangers:
-            raise ValueError(f"the token table names shards that are not listed: {', '.join(strangers[:3])}")
+        self.shards = {shard.shard_id: self._shard_nodes(shard) for shard in topology.shards}
+        unlisted = [shard_id for shard_id in self._table.shard_ids() if shard_id not in self.shards]
+        if unlisted:
+            raise ValueError(f"the token table names shards that are not listed: {', '.join(unlisted[:3])}")
 
     @classmethod
     def decode(cls, body: bytes, etag: str | None = None) -> TopologyView:
-        """Read the body of GET /topology; raises ValueError (as msgspec's errors are) when it makes no sense."""
+        """Decode the body of GET /topology. Raises ValueError (which includes msgspec's errors) if it is invalid."""
         return cls(_decoder.decode(body), etag)
 
     def shard_of(self, key_hash: int) -> str:
@@ -70,20 +69,20 @@ class TopologyView:
         return self._table.shard_for_hash(key_hash)
 
     def endpoint_of(self, node_id: str) -> Endpoint | None:
-        """Where a node is reached; None for a stranger."""
-        place = self._by_id.get(node_id)
-        return None if place is None else place.endpoint
+        """Return the endpoint of a node; None if it is unknown."""
+        node = self._by_id.get(node_id)
+        return None if node is None else node.endpoint
 
-    def _places(self, shard: Shard) -> ShardPlaces:
+    def _shard_nodes(self, shard: Shard) -> ShardNodes:
         known = [
             (self._by_id[replica.node_id], replica.role) for replica in shard.replicas if replica.node_id in self._by_id
         ]
-        replicas = tuple(place for place, _ in known)
+        replicas = tuple(node for node, _ in known)
         leader = None if shard.leader is None else self.endpoint_of(shard.leader)
-        claim = Claim(shard.shard_id, leader, shard.leader_term or 0, tuple(place.endpoint for place in replicas))
-        return ShardPlaces(claim, replicas, tuple(place for place, role in known if role != "learner"))
+        claim = LeaderClaim(shard.shard_id, leader, shard.leader_term or 0, tuple(node.endpoint for node in replicas))
+        return ShardNodes(claim, replicas, tuple(node for node, role in known if role != "learner"))
 
 
-def _place(node: Node) -> NodePlace:
+def _node_info(node: Node) -> NodeInfo:
     is_down = "down" in (node.health, node.state)
-    return NodePlace(Endpoint.parse(node.endpoint), node.datacenter, node.rack, is_down, node.health == "degraded")
+    return NodeInfo(Endpoint.parse(node.endpoint), node.datacenter, node.rack, is_down, node.health == "degraded")

@@ -70,7 +70,7 @@ def test_a_key_names_documents_and_a_second_run_changes_nothing(run: Run, db: Th
     load = ("import", "users.csv", "--collection", "users", "--key", "email")
     assert "2 stored" in run(*load).stdout
     versions = [found.version for found in db.iterate("users")]
-    assert "0 stored, 2 were there already" in run(*load).stdout
+    assert "0 stored, 2 unchanged" in run(*load).stdout
     assert versions == [found.version for found in db.iterate("users")]
     assert stored(db, "users")["ann@x.org"] == {"email": "ann@x.org", "name": "Ann", "age": 31}
 
@@ -78,7 +78,7 @@ def test_a_key_names_documents_and_a_second_run_changes_nothing(run: Run, db: Th
 def test_rows_without_a_key_get_one_of_their_own_equal_ones_too(run: Run, db: ThemisClient) -> None:
     text = "a,b\n1,x\n2,y\n1,x\n1,x\n"
     assert "4 stored" in run("import", "-", "-c", "rows", stdin=text).stdout
-    assert "0 stored, 4 were there already" in run("import", "-", "-c", "rows", stdin=text.replace(",", ";")).stdout
+    assert "0 stored, 4 unchanged" in run("import", "-", "-c", "rows", stdin=text.replace(",", ";")).stdout
     assert sorted(document["a"] for document in stored(db, "rows").values()) == [1, 1, 1, 2]
 
 
@@ -100,7 +100,7 @@ def test_what_happens_when_a_key_is_taken(
     run("import", "-", "-c", "users", *flags, stdin=text, status=status)
     assert stored(db, "users") == {"Ann": ann, "Bob": {"name": "Bob", "age": 24}}
     rejected = [json.loads(line) for line in (tmp_path / "no.jsonl").read_text().splitlines()]
-    assert [(one["row"], one["reason"]) for one in rejected] == [(2, "another document is called Ann")] * status
+    assert [(one["row"], one["reason"]) for one in rejected] == [(2, "a different document with key Ann already exists")] * status
 
 
 def test_of_two_rows_with_one_key_the_last_one_replaces(run: Run, db: ThemisClient) -> None:
@@ -127,7 +127,7 @@ def test_columns_may_be_named_in_another_letter_case(run: Run, db: ThemisClient)
     run("import", "-", "-c", "e", "--edge", "t/From", "t/to", stdin="FROM,TO\nA1,A1\n")
     assert db.query("FOR e IN e RETURN e._to") == ["t/A1"]
     two = run("import", "-", "-c", "t", "--key", "sku", stdin="SKU,Sku\nA1,B1\n", status=1)
-    assert "There is no column sku. There are: SKU, Sku" in two.stderr
+    assert "There is no column sku. Available: SKU, Sku" in two.stderr
 
 
 def test_edges_lead_to_documents(run: Run, db: ThemisClient) -> None:
@@ -217,4 +217,4 @@ def test_a_file_can_become_a_table(run: Run, db: ThemisClient, tmp_path: Path) -
     run("import", "products.csv", "-c", "products", "--key", "sku", "--table")
     assert db.query("RETURN LENGTH(products)") == [2]
     db.put("document", "notes", "n1", {})
-    assert "is no table" in run("import", "products.csv", "-c", "notes", "--table", status=1).stderr
+    assert "is not a table" in run("import", "products.csv", "-c", "notes", "--table", status=1).stderr

@@ -145,7 +145,7 @@ def test_a_workbook_is_read_whichever_program_wrote_it(way: str, tmp_path: Path)
 
 @pytest.mark.parametrize("damage", [{"</sheetData>": ""}, {"<v>3</v>": "<v>9</v>"}, {'r="3"': 'r="9999999999"'}])
 def test_a_damaged_workbook_is_called_so(damage: dict[str, str], tmp_path: Path) -> None:
-    with pytest.raises(FileError, match="is a damaged workbook"):
+    with pytest.raises(FileError, match="is a corrupt workbook"):
         read(package(damage, tmp_path / "t.xlsx"))
 
 

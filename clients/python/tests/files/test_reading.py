@@ -159,8 +159,8 @@ def test_names_are_given_where_there_are_none_or_two(csv: Any) -> None:
     [
         ("", "is empty"),
         ("a,b\n", "no rows"),
-        ('a,b\n1,"x\n2,y\n', "a quote opens a text that does not end"),
-        ('a,b\n1,"x" y\n', "line 2: behind a quote"),
+        ('a,b\n1,"x\n2,y\n', "unterminated quoted cell"),
+        ('a,b\n1,"x" y\n', "line 2: expected a separator after the closing quote"),
         ("a,b\n1,2\n3,4,5\n6,7\n", "row 3 has more cells"),
     ],
 )
@@ -175,7 +175,7 @@ def test_rows_that_do_not_fit_are_rejected_if_there_is_a_place_for_them(csv: Any
     rejects = [reject for piece in table.chunks() for reject in piece.rejects]
     assert [(reject.row, reject.reason) for reject in rejects] == [
         (22, "n: 'many' is no number"),
-        (23, "it has more cells than there are columns (2)"),
+        (23, "the row has more cells than there are columns (2)"),
     ]
     assert rejects[0].record == {"n": "many", "t": "x"}
 
@@ -232,7 +232,7 @@ def test_json_numbers_with_more_digits_than_are_kept_are_told(csv: Any) -> None:
     )
     assert rows.notes == []
     assert [*rows.chunks()][-1].documents[-2:] == [{"a": 0.12345678901234568}, {"a": 5.123456789012345}]
-    assert rows.notes == ["numbers are rounded to 17 digits, 0.1234567890123456789 first; as texts they keep all"]
+    assert rows.notes == ["numbers such as 0.1234567890123456789 are rounded to 17 digits; quote them to keep all"]
 
 
 @pytest.mark.parametrize(("text", "value"), [("1e-9999999999999999999", 0.0), ("0e99999999999999999999", 0.0)])

@@ -67,7 +67,7 @@ def contents(db: ThemisClient, name: str) -> Any:
 
 
 def copied(themis: Themis, name: str, form: str) -> str:
-    assert "Not kept" not in themis("export", f"{name}.{form}", "-c", name)
+    assert "Not preserved" not in themis("export", f"{name}.{form}", "-c", name)
     themis("import", f"{name}.{form}", "-c", f"{name}-copy", "--yes")
     return f"{name}-copy"
 
@@ -145,11 +145,11 @@ def test_a_faulty_point_costs_no_other(themis: Themis, db: ThemisClient) -> None
 def test_a_definition_goes_with_its_file(themis: Themis, db: ThemisClient) -> None:
     db.put("vector", "texts", "a", {"embedding": [1]})
     db.put("document", "notes", "a", {"due": None})
-    assert "Not kept: the collection's model (vector)" in themis("export", "-c", "texts")
+    assert "Not preserved: the collection's model (vector)" in themis("export", "-c", "texts")
     themis("export", "x.csv", "-c", "texts")
     themis("import", "x.csv", "x.csv.collection.json", "-c", "both")
     assert contents(db, "both") == contents(db, "texts")
-    assert "Not kept: due: null" in themis("export", "x.csv", "-c", "notes", "--overwrite")
+    assert "Not preserved: due: null" in themis("export", "x.csv", "-c", "notes", "--overwrite")
     assert not Path("x.csv.collection.json").exists()
 
 

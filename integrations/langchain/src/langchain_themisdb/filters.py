@@ -1,6 +1,7 @@
-"""Metadata filters as conditions in AQL. Names and values are bind parameters, never parts of the query's text.
+"""Translates metadata filters to AQL conditions. Names and values are always bind parameters.
 
-The language is that of the server's vector search. Searches and deletes share this translation, so they always agree.
+The filter syntax is that of the server's vector search. Searches and deletes share this translation, so they always
+agree.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ class Condition:
 
     def _filter(self, where: object) -> str:
         if not isinstance(where, Mapping):
-            raise TypeError(f'a filter is a dict such as {{"lang": "en"}}, not {where!r}')
+            raise TypeError(f'a filter must be a dict such as {{"lang": "en"}}, not {where!r}')
         if not where:
             raise ValueError("a filter inside $and, $or or $not needs at least one condition")
         return f"({' && '.join(self._member(str(name), operand) for name, operand in where.items())})"
@@ -55,14 +56,14 @@ class Condition:
         names = path.split(".")
         if any(name in _COMPARISONS for name in names):
             raise ValueError(f'{path!r} has an operator in its path: write {{"year": {{"$gte": 2020}}}}')
-        whole = f"d.metadata[{self._bind(path)}]"
+        flat = f"d.metadata[{self._bind(path)}]"
         if len(names) == 1:
-            return whole
+            return flat
         # Loaders also write flat keys with dots in them.
-        return f"NOT_NULL({whole}, d.metadata{''.join(f'[{self._bind(name)}]' for name in names)})"
+        return f"NOT_NULL({flat}, d.metadata{''.join(f'[{self._bind(name)}]' for name in names)})"
 
     def _comparisons(self, attribute: str, operators: Mapping[str, Any]) -> str:
-        return f"({' && '.join(self._comparison(attribute, *one) for one in operators.items())})"
+        return f"({' && '.join(self._comparison(attribute, *item) for item in operators.items())})"
 
     def _comparison(self, attribute: str, operator: str, value: Any) -> str:
         if operator == "$not":
@@ -70,8 +71,8 @@ class Condition:
                 raise ValueError(f'$not of an attribute needs comparisons such as {{"$gt": 5}}, not {value!r}')
             return f"!{self._comparisons(attribute, value)}"
         if operator not in _COMPARISONS:
-            raise ValueError(f"{operator!r} is no comparison: there are {', '.join(_COMPARISONS)}")
-        _refuse_operators_in(value)
+            raise ValueError(f"unknown comparison {operator!r}: expected one of {', '.join(_COMPARISONS)}")
+        _reject_nested_operators(value)
         if operator in _EQUALITIES:
             return f"{attribute} {_EQUALITIES[operator]} {self._bind(value)}"
         if isinstance(value, Mapping) or (value is None and operator in _MEMBERSHIPS):
@@ -80,7 +81,7 @@ class Condition:
             values = [value] if isinstance(value, str) or not hasattr(value, "__iter__") else list(value)
             return f"{attribute} {_MEMBERSHIPS[operator]} {self._bind(values)}"
         bound = self._bind(value)
-        # AQL orders values of different types, too: a missing year would be less than 2020, and any text greater.
+        # AQL also orders values across types: a missing year would be less than 2020, and any string greater.
         same_type = "" if value is None else f"TYPENAME({attribute}) == TYPENAME({bound}) && "
         return f"{same_type}{attribute} {_RANGES[operator]} {bound}"
 
@@ -91,18 +92,18 @@ class Condition:
 
 
 def _has_operators(operand: object) -> bool:
-    """Whether an operand is meant as comparisons, also where their `$` was forgotten."""
+    """Whether an operand is a set of comparisons, even if their `$` was omitted."""
     if not isinstance(operand, Mapping) or not operand:
         return False
     return any(str(name).startswith("$") for name in operand) or all(f"${name}" in _COMPARISONS for name in operand)
 
 
-def _refuse_operators_in(value: object) -> None:
+def _reject_nested_operators(value: object) -> None:
     if isinstance(value, Mapping):
         for name, member in value.items():
             if name in _COMPARISONS or name in _JUNCTIONS:
                 raise ValueError(f'{name} is inside a value: name members by their path, as in "author.name"')
-            _refuse_operators_in(member)
+            _reject_nested_operators(member)
     elif isinstance(value, list | tuple):
         for member in value:
-            _refuse_operators_in(member)
+            _reject_nested_operators(member)

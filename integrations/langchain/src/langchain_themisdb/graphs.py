@@ -1,4 +1,4 @@
-"""The graph store. It needs `langchain-themisdb[graph]`."""
+"""The LangChain graph store. Requires `langchain-themisdb[graph]`."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from themis import AlreadyExists, ThemisClient
 
 __all__ = ["ThemisGraph"]
 
-_AT_ONCE: Final = 100
-_USUAL_TYPE: Final = "Node"
-"""What a node is that LangChain knows no type of."""
+_BATCH_SIZE: Final = 100
+_DEFAULT_TYPE: Final = "Node"
+"""LangChain's type for nodes whose type is unknown."""
 
 _AQL: Final = PromptTemplate.from_template(
     """Write a query in AQL, the language of ArangoDB and ThemisDB, that answers a question about a graph.
@@ -35,20 +35,18 @@ The question: {question}
 
 
 class ThemisGraph(GraphStore):
-    """Two collections of ThemisDB that hold the nodes and the relations of a graph.
+    """A graph stored in two ThemisDB collections, one of nodes and one of relations.
 
-    They can be asked for in AQL like any others, also by a chain that lets a language model write the query:
+    Both can be queried with AQL, including by a chain in which a language model writes the query:
 
         GraphCypherQAChain.from_llm(llm, graph=graph, cypher_prompt=graph.aql_prompt, allow_dangerous_requests=True)
 
-    A node is known by its id: of two with the same one the properties come together, and of a property
-    that both have the later value stays.
+    Nodes are identified by ID. Nodes with the same ID are merged, and the later value of a property wins.
 
     Args:
-        client: Whom to ask; without one, the node that THEMIS_URL names, else `http://127.0.0.1:8080`. It is not closed
-            here.
-        name: What the names of the collections begin with: `{name}_nodes`, `{name}_relations`. They are made if they
-            are not there.
+        client: The client, which the store does not close. By default it connects to THEMIS_URL, else
+            `http://127.0.0.1:8080`.
+        name: The prefix of the collections `{name}_nodes` and `{name}_relations`, which are created if missing.
     """
 
     def __init__(self, *, client: ThemisClient | None = None, name: str = "langchain") -> None:
@@ -65,17 +63,17 @@ class ThemisGraph(GraphStore):
     # Writing
 
     def add_graph_documents(self, graph_documents: list[GraphDocument], include_source: bool = False) -> None:
-        """Store the nodes and relations of texts; with `include_source` also the texts, which MENTION the nodes."""
-        for one in graph_documents:
-            ends = [end for relation in one.relationships for end in (relation.source, relation.target)]
-            nodes = [_node(node) for node in (*ends, *one.nodes)]
+        """Store the nodes and relations. `include_source` also stores the source texts, with MENTIONS edges."""
+        for item in graph_documents:
+            ends = [end for relation in item.relationships for end in (relation.source, relation.target)]
+            nodes = [_node(node) for node in (*ends, *item.nodes)]
             relations = [
                 self._relation(str(relation.source.id), relation.type, str(relation.target.id), relation.properties)
-                for relation in one.relationships
+                for relation in item.relationships
             ]
             if include_source:
-                source = _source(one.source)
-                relations += [self._relation(source["id"], "MENTIONS", str(node.id), {}) for node in one.nodes]
+                source = _source(item.source)
+                relations += [self._relation(source["id"], "MENTIONS", str(node.id), {}) for node in item.nodes]
                 nodes.append(source)
             self._merge(self.nodes, nodes)
             self._merge(self.relations, relations)
@@ -96,42 +94,42 @@ class ThemisGraph(GraphStore):
               UPDATE MERGE(e, {
                 type: e.type == @usual ? OLD.type : e.type, properties: MERGE(OLD.properties, e.properties)
               }) IN @@into OPTIONS {mergeObjects: false}"""
-        for begin in range(0, len(entities), _AT_ONCE):
-            piece = entities[begin : begin + _AT_ONCE]
-            self._client.query(text, {"@into": collection, "entities": piece, "usual": _USUAL_TYPE})
+        for begin in range(0, len(entities), _BATCH_SIZE):
+            batch = entities[begin : begin + _BATCH_SIZE]
+            self._client.query(text, {"@into": collection, "entities": batch, "usual": _DEFAULT_TYPE})
 
     # Reading
 
     def query(self, query: str, params: dict[str, Any] | None = None) -> list[Any]:
-        """The rows of a query in AQL."""
+        """Run an AQL query and return its rows."""
         return self._client.query(query, params or {})
 
     @property
     def aql_prompt(self) -> BasePromptTemplate[str]:
-        """What asks a language model for a query; `schema` and `question` are left open."""
+        """The prompt that asks a language model for a query; its variables are `schema` and `question`."""
         return _AQL.partial(nodes=self.nodes, relations=self.relations)
 
     @property
     def get_schema(self) -> str:
-        """The types of nodes and relations, and their properties, as a text."""
+        """The node and relation types with their properties, as text."""
         schema = self.get_structured_schema
         return "\n".join(
             [
-                *_described("Nodes", schema["node_props"]),
-                *_described("Relations", schema["rel_props"]),
-                *(f"{one['start']} -{one['type']}-> {one['end']}" for one in schema["relationships"]),
+                *_format_types("Nodes", schema["node_props"]),
+                *_format_types("Relations", schema["rel_props"]),
+                *(f"{item['start']} -{item['type']}-> {item['end']}" for item in schema["relationships"]),
             ]
         )
 
     @property
     def get_structured_schema(self) -> dict[str, Any]:
-        """The same as the chains of LangChain take it: `node_props`, `rel_props` and `relationships`."""
+        """The schema as LangChain's chains expect it: `node_props`, `rel_props` and `relationships`."""
         if self._schema is None:
             self.refresh_schema()
         return self._schema or {}
 
     def refresh_schema(self) -> None:
-        """Look at the graph anew, to say which types and properties there are."""
+        """Scan the graph again for its types and properties."""
         text = """
             FOR r IN @@all
               COLLECT start = DOCUMENT(r._from).type, type = r.type, end = DOCUMENT(r._to).type
@@ -162,12 +160,12 @@ def _node(node: Node) -> dict[str, Any]:
 
 def _source(document: Document) -> dict[str, Any]:
     id_ = document.id or sha256(document.page_content.encode()).hexdigest()
-    said = {"type": "Document", "text": document.page_content, "properties": document.metadata}
-    return {"_key": key_of_id(id_), "id": id_, **said}
+    fields = {"type": "Document", "text": document.page_content, "properties": document.metadata}
+    return {"_key": key_of_id(id_), "id": id_, **fields}
 
 
-def _described(what: str, types: dict[str, list[dict[str, str]]]) -> Iterator[str]:
+def _format_types(what: str, types: dict[str, list[dict[str, str]]]) -> Iterator[str]:
     yield f"{what}:"
     for name, properties in types.items():
-        members = ", ".join(f"{one['property']}: {one['type']}" for one in properties)
+        members = ", ".join(f"{item['property']}: {item['type']}" for item in properties)
         yield f"{name} {{{members}}}"

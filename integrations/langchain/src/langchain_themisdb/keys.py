@@ -1,4 +1,4 @@
-"""Ids of LangChain as keys of entities."""
+"""Maps LangChain IDs to entity keys."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ __all__ = ["key_of_id"]
 
 
 def key_of_id(id_: str) -> str:
-    """The key of what has this id: the id, or what stands for it where that can be no key, as a path or an address."""
+    """Return the ID itself if it is a valid key, or else (as for a path or URL) its SHA-256 hash."""
     return id_ if _is_key(id_) else f"sha256:{sha256(id_.encode()).hexdigest()}"
 
 

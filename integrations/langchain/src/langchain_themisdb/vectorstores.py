@@ -1,4 +1,4 @@
-"""The vector store."""
+"""The LangChain vector store."""
 
 from __future__ import annotations
 
@@ -23,25 +23,25 @@ __all__ = ["ThemisVectorStore"]
 _NO_COMPARABLE_VECTOR: Final = 1554
 """The AQL error number for a dimension that no stored vector has."""
 _HINTS: Final = frozenset({"batch_size", "fetch_k", "lambda_mult"})
-"""Arguments that LangChain and its retrievers pass along, and that change no result where they are not declared."""
+"""Arguments that LangChain and its retrievers pass along, and that can safely be ignored."""
 
 
 class ThemisVectorStore(VectorStore):
-    """A collection of ThemisDB, searched by what texts mean.
+    """A vector store backed by a ThemisDB collection.
 
-    Each entity has `text`, `metadata` and `embedding`, and can be asked for in AQL like any other:
+    Each entity has `text`, `metadata` and `embedding`, and can be queried with AQL:
     `FOR d IN articles FILTER d.metadata.year > 2020 RETURN d.text`.
 
-    `filter` of the searches and of `delete` says what the metadata must have: `{"lang": "en"}`, or with `$eq`, `$ne`,
-    `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. `$and`, `$or` and `$not` join filters.
-    Members of objects have paths: `{"author.name": "A"}`. All searches take `score_threshold`, the least relevance
-    from 0 to 1. An argument that the store does not know raises `TypeError`.
+    The `filter` of the searches and of `delete` matches metadata: `{"lang": "en"}`, or with `$eq`, `$ne`, `$gt`,
+    `$gte`, `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. `$and`, `$or` and `$not` combine filters.
+    Nested attributes use paths: `{"author.name": "A"}`. All searches accept `score_threshold`, the minimum relevance
+    from 0 to 1. An unknown argument raises `TypeError`.
 
     Args:
-        embedding: The model that makes vectors of texts.
-        client: Whom to ask; without one, the node that THEMIS_URL names, else `http://127.0.0.1:8080`. It serves the
-            async methods, too, and is not closed here.
-        collection: The collection, which is made if it is not there. Its model is vector.
+        embedding: The embedding model.
+        client: The client, which also serves the async methods and which the store does not close. By default it
+            connects to THEMIS_URL, else `http://127.0.0.1:8080`.
+        collection: The collection, of model vector; created if missing.
     """
 
     def __init__(
@@ -55,7 +55,7 @@ class ThemisVectorStore(VectorStore):
 
     @property
     def embeddings(self) -> Embeddings:
-        """The model that makes vectors of texts."""
+        """The embedding model."""
         return self._embedding
 
     # Writing
@@ -68,9 +68,9 @@ class ThemisVectorStore(VectorStore):
         ids: Sequence[str | None] | None = None,
         **kwargs: Any,
     ) -> list[str]:
-        """Store texts, in place of those with the same ids; returns the ids, new ones where none are given."""
-        _refuse_unknown(kwargs)
-        texts = _listed(texts, "texts")
+        """Store texts, replacing those with the same IDs. Returns the IDs, generating any that are missing."""
+        _reject_unknown(kwargs)
+        texts = _as_list(texts, "texts")
         return self._store(texts, self._embedding.embed_documents(texts), metadatas, ids)
 
     async def aadd_texts(
@@ -82,8 +82,8 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> list[str]:
         """Like `add_texts`."""
-        _refuse_unknown(kwargs)
-        texts = _listed(texts, "texts")
+        _reject_unknown(kwargs)
+        texts = _as_list(texts, "texts")
         vectors = await self._embedding.aembed_documents(texts)
         return await run_in_executor(None, self._store, texts, vectors, metadatas, ids)
 
@@ -95,28 +95,31 @@ class ThemisVectorStore(VectorStore):
         ids: Sequence[str | None] | None,
     ) -> list[str]:
         metadatas = [{}] * len(texts) if metadatas is None else metadatas
-        ids = [None] * len(texts) if ids is None else _listed(ids, "ids")
+        ids = [None] * len(texts) if ids is None else _as_list(ids, "ids")
         for name, given in (("metadatas", metadatas), ("ids", ids), ("embeddings", vectors)):
             if len(given) != len(texts):
                 raise ValueError(f"there are {len(texts)} texts and {len(given)} {name}")
-        chosen = [str(uuid4() if one in (None, "") else one) for one in ids]
-        # LangChain's validation refuses now what could not be read back later.
+        chosen = [str(uuid4() if item in (None, "") else item) for item in ids]
+        # Let LangChain's validation reject now what could not be read back later.
         documents = [
-            Document(id=one, page_content=text, metadata=metadata or {})
-            for one, text, metadata in zip(chosen, texts, metadatas, strict=True)
+            Document(id=item, page_content=text, metadata=metadata or {})
+            for item, text, metadata in zip(chosen, texts, metadatas, strict=True)
         ]
         self._collection.put_many(
-            (key, {"id": one.id, "text": one.page_content, "metadata": one.metadata, "embedding": _plain(vector)})
-            for key, one, vector in zip(_keys(chosen), documents, vectors, strict=True)
+            (
+                key,
+                {"id": item.id, "text": item.page_content, "metadata": item.metadata, "embedding": _as_floats(vector)},
+            )
+            for key, item, vector in zip(_keys(chosen), documents, vectors, strict=True)
         )
         return chosen
 
     def delete(self, ids: list[str] | None = None, *, filter: Mapping[str, Any] | None = None, **kwargs: Any) -> bool:
-        """Delete the texts that have one of these ids and meet the filter; without either, all.
+        """Delete the texts that have one of the IDs and match the filter; with neither, delete all.
 
-        Ids that are not there are passed over. An empty filter without ids raises `ValueError`.
+        Missing IDs are ignored. An empty filter without IDs raises `ValueError`.
         """
-        _refuse_unknown(kwargs)
+        _reject_unknown(kwargs)
         if ids is not None and filter is None:
             self._client.batch_delete("vector", self._collection.name, _keys(ids)).raise_for_errors()
             return True
@@ -126,21 +129,21 @@ class ThemisVectorStore(VectorStore):
         params = {"@all": self._collection.name, **condition.params}
         among = ""
         if ids is not None:
-            among, params["ids"] = "FILTER d.id IN @ids", [str(one) for one in _listed(ids, "ids")]
+            among, params["ids"] = "FILTER d.id IN @ids", [str(item) for item in _as_list(ids, "ids")]
         self._client.query(f"FOR d IN @@all {among} {condition.text} REMOVE d IN @@all", params)
         return True
 
     # Reading
 
     def get_by_ids(self, ids: Sequence[str], /) -> list[Document]:
-        """The texts with these ids, without those that are not there."""
+        """Return the documents with these IDs, omitting missing ones."""
         found = self._client.batch_get("vector", self._collection.name, _keys(ids))
         return [_document(entity) for entity in found if entity is not None]
 
     def similarity_search(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Document]:
-        """The texts that are most similar to another one."""
+        """Return the documents most similar to the query."""
         return [document for document, _ in self.similarity_search_with_score(query, k, filter, **kwargs)]
 
     async def asimilarity_search(
@@ -152,7 +155,7 @@ class ThemisVectorStore(VectorStore):
     def similarity_search_with_score(
         self, query: str, k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[tuple[Document, float]]:
-        """The texts that are most similar to another one, each with the cosine between them."""
+        """Return the documents most similar to the query, each with its cosine similarity."""
         return _scored(self._nearest(self._embedding.embed_query(query), k, filter, **kwargs))
 
     async def asimilarity_search_with_score(
@@ -165,7 +168,7 @@ class ThemisVectorStore(VectorStore):
     def similarity_search_by_vector(
         self, embedding: list[float], k: int = 4, filter: Mapping[str, Any] | None = None, **kwargs: Any
     ) -> list[Document]:
-        """The texts whose vectors are nearest to one."""
+        """Return the documents nearest to an embedding."""
         return [_document(row) for row in self._nearest(embedding, k, filter, **kwargs)]
 
     def max_marginal_relevance_search(
@@ -177,7 +180,7 @@ class ThemisVectorStore(VectorStore):
         filter: Mapping[str, Any] | None = None,
         **kwargs: Any,
     ) -> list[Document]:
-        """Texts that are similar to another one and not to each other, chosen among the `fetch_k` most similar."""
+        """Select relevant but diverse documents from the `fetch_k` most similar."""
         vector = self._embedding.embed_query(query)
         return self.max_marginal_relevance_search_by_vector(vector, k, fetch_k, lambda_mult, filter, **kwargs)
 
@@ -194,7 +197,7 @@ class ThemisVectorStore(VectorStore):
         found = self._nearest(embedding, max(k, fetch_k), filter, with_vectors=True, **kwargs)
         vectors = [row["embedding"] for row in found]
         chosen = maximal_marginal_relevance(np.array(embedding, np.float32), vectors, lambda_mult, k) if found else []
-        return [_document(found[place]) for place in chosen]
+        return [_document(found[index]) for index in chosen]
 
     def _select_relevance_score_fn(self) -> Callable[[float], float]:
         return _relevance
@@ -210,8 +213,8 @@ class ThemisVectorStore(VectorStore):
         score_threshold: float | None = None,
         **kwargs: Any,
     ) -> list[dict[str, Any]]:
-        _refuse_unknown(kwargs)
-        wanted, condition = _plain(vector), Condition(where)
+        _reject_unknown(kwargs)
+        wanted, condition = _as_floats(vector), Condition(where)
         if not any(wanted):
             raise ValueError("the query's embedding is empty or all zeros, so it has no cosine with any other")
         text = f"""
@@ -258,29 +261,29 @@ class ThemisVectorStore(VectorStore):
         **kwargs: Any,
     ) -> Self:
         """A store with these texts."""
-        _refuse_unknown(kwargs)
+        _reject_unknown(kwargs)
         store = cls(embedding, client=client, collection=collection)
         store.add_texts(texts, metadatas, ids=ids)
         return store
 
 
-def _refuse_unknown(arguments: Mapping[str, Any]) -> None:
+def _reject_unknown(arguments: Mapping[str, Any]) -> None:
     if unknown := sorted(arguments.keys() - _HINTS):
         raise TypeError(f"ThemisVectorStore does not support the argument {', '.join(unknown)}")
 
 
-def _listed(values: Iterable[Any], name: str) -> list[Any]:
-    if isinstance(values, str):  # it would be taken letter by letter
-        raise TypeError(f"{name} is a list, not the string {values[:50]!r}")
+def _as_list(values: Iterable[Any], name: str) -> list[Any]:
+    if isinstance(values, str):  # it would be iterated character by character
+        raise TypeError(f"{name} must be a list, not the string {values[:50]!r}")
     return list(values)
 
 
 def _keys(ids: Iterable[str]) -> list[str]:
-    return [key_of_id(str(one)) for one in _listed(ids, "ids")]
+    return [key_of_id(str(item)) for item in _as_list(ids, "ids")]
 
 
 def _relevance(cosine: float) -> float:
-    # What points away is as good as unrelated: scores are to be between 0 and 1.
+    # Relevance is from 0 to 1, so a negative cosine counts as unrelated.
     return min(max(cosine, 0.0), 1.0)
 
 
@@ -288,8 +291,8 @@ def _scored(rows: Iterable[Mapping[str, Any]]) -> list[tuple[Document, float]]:
     return [(_document(row), float(row["score"])) for row in rows]
 
 
-def _plain(vector: Iterable[float]) -> list[float]:
-    """A vector without numbers of numpy, which some models give."""
+def _as_floats(vector: Iterable[float]) -> list[float]:
+    """Convert to Python floats; some models return numpy's."""
     return [float(number) for number in vector]
 
 

@@ -100,7 +100,7 @@ class TokenTable:
         return sorted(set(self._owners))
 
     def ranges(self, shard_id: str) -> list[tuple[int, int]]:
-        """What a shard owns: inclusive (start, end) hash ranges, ascending and merged, empty for a stranger.
+        """What a shard owns: inclusive (start, end) hash ranges, ascending and merged, empty for an unknown shard.
 
         The range that wraps past 2^64 - 1 is reported as its two halves.
         """
@@ -109,7 +109,7 @@ class TokenTable:
         return list(self._ranges.get(shard_id, ()))
 
     def _all_ranges(self) -> dict[str, list[tuple[int, int]]]:
-        """The ranges of all shards in one pass: one for each would take seconds where they are hundreds."""
+        """Compute the ranges of all shards in one pass; a pass per shard takes seconds with hundreds of shards."""
         owned: dict[str, list[tuple[int, int]]] = {}
         start = 0
         for end, owner in zip([*self._tokens, HASH_MAX], self._owners, strict=True):

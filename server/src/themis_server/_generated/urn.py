@@ -1,16 +1,15 @@
 # Copied from clients/python/src/themis/urn.py by `python -m tools.codegen`: do not edit.
-"""Names of entities: `urn:themis:{model}:{namespace}:{collection}:{uuid}`.
+"""Entity URNs: `urn:themis:{model}:{namespace}:{collection}:{uuid}`.
 
-One definition for the server and for this SDK. A URN is parsed once per request on the server's hot path, so the
-happy way is kept short: the part before the uuid (the *prefix*) repeats from call to call and is remembered in a
-bounded dictionary, the uuid is checked by one `bytes.translate`. Only a refused URN takes the slow way, which finds out
-what is wrong and where.
+The server uses a generated copy of this module and parses a URN on every request, so the fast path is short: the part
+before the UUID (the *prefix*) repeats and is cached in a bounded dictionary, and the UUID is checked with one
+`bytes.translate`. Only an invalid URN takes the slow path, which locates the error.
 
-Invariant: an `Urn` that exists is valid and normalised; two URNs that name the same entity are equal as objects and as
-text. RFC 8141 makes `urn` and the namespace identifier case-insensitive, RFC 9562 the uuid: these are lowered. Model,
-namespace and collection keep their case and are compared exactly.
+Invariant: every `Urn` is valid and normalized, so two URNs of the same entity are equal as objects and as strings.
+`urn` and the namespace identifier (RFC 8141) and the UUID (RFC 9562) are case-insensitive and are lowercased. Model,
+namespace and collection are case-sensitive.
 
-This module knows neither HTTP nor asyncio.
+This module depends on neither HTTP nor asyncio.
 """
 
 from __future__ import annotations
@@ -53,7 +52,7 @@ _UUID_SHAPE: Final = NIL_UUID.encode()
 
 
 class InvalidUrnReason(StrEnum):
-    """Which part of a URN was refused (or is missing); the same words in every SDK and in spec/vectors."""
+    """The invalid or missing part of a URN. The values are the same in every SDK and in spec/vectors."""
 
     SCHEME = "scheme"
     NID = "nid"
@@ -65,13 +64,12 @@ class InvalidUrnReason(StrEnum):
 
 
 class InvalidUrn(ValueError):
-    """The text is not the URN of an entity.
+    """The string is not a valid entity URN.
 
     Attributes:
-        reason: What is wrong, in the words of spec/vectors.
-        position: The index of the first character that cannot stay (the length of the text when something is missing
-            at its end).
-        detail: What is wrong, for people.
+        reason: The invalid part, as named in spec/vectors.
+        position: The index of the first invalid character, or the string's length if something is missing at the end.
+        detail: A human-readable description.
     """
 
     def __init__(self, reason: InvalidUrnReason, position: int, detail: str = "") -> None:
@@ -133,12 +131,12 @@ class Urn:
         uuid = text[-36:]
         prefix = _prefixes.get(text[:-36])
         if prefix is None:
-            prefix = _learn_prefix(text)
+            prefix = _cache_prefix(text)
         try:
             if uuid.encode("ascii").translate(_UUID_SHAPE_TABLE) != _UUID_SHAPE or uuid == NIL_UUID:
-                _refuse(text)
+                _reject(text)
         except UnicodeEncodeError:
-            _refuse(text)
+            _reject(text)
         # The member descriptors write through the frozen dataclass: the generated __init__ would cost four times as
         # much and would validate what has just been validated.
         urn = _new(cls)
@@ -184,26 +182,26 @@ def split_urn(text: str) -> tuple[str, str]:
     uuid = text[-36:]
     prefix = _normal_prefixes.get(text[:-36])
     if prefix is None:
-        prefix = _learn_prefix(text).text
+        prefix = _cache_prefix(text).text
     try:
         if uuid.encode("ascii").translate(_UUID_SHAPE_TABLE) != _UUID_SHAPE or uuid == NIL_UUID:
-            _refuse(text)
+            _reject(text)
     except UnicodeEncodeError:
-        _refuse(text)
+        _reject(text)
     return prefix, uuid.lower()
 
 
 def parse_prefix(text: str) -> UrnPrefix:
     """Read a prefix as `split_urn` returns it; raises `InvalidUrn`."""
     prefix = _prefixes.get(text)
-    return prefix if prefix is not None else _learn_prefix(text + NIL_UUID)
+    return prefix if prefix is not None else _cache_prefix(text + NIL_UUID)
 
 
 def normalize_uuid(text: str) -> str:
     """The uuid in lower case; raises `InvalidUrn` (positions count from the uuid's start) when it is none, or nil."""
     shape = text.encode("ascii", "replace").translate(_UUID_SHAPE_TABLE)
     if shape != _UUID_SHAPE or text == NIL_UUID:
-        _refuse_uuid(text, 0)
+        _reject_uuid(text, 0)
     return text.lower()
 
 
@@ -219,7 +217,7 @@ def uuid_from_bytes(raw: bytes) -> str:
 
 
 def check_texts(model: object, namespace: object, collection: object) -> None:
-    """Refuse names that are no texts: a forgotten value would be written out, as the collection "None"."""
+    """Reject parts that are not strings; None would otherwise become the collection "None"."""
     position = len(_PREFIX_START)
     for part, reason in (
         (model, InvalidUrnReason.MODEL),
@@ -231,12 +229,12 @@ def check_texts(model: object, namespace: object, collection: object) -> None:
         position += len(part) + 1
 
 
-def _learn_prefix(text: str) -> UrnPrefix:
-    """Validate what stands before the last 36 characters of `text`, and remember it."""
+def _cache_prefix(text: str) -> UrnPrefix:
+    """Validate and cache the part before the last 36 characters of `text`."""
     parts = text.split(":", 5)
     _check_prefix(parts, text)
     if len(parts[5]) != _UUID_CHARS:
-        _refuse_uuid(parts[5], len(text) - len(parts[5]))
+        _reject_uuid(parts[5], len(text) - len(parts[5]))
     prefix = UrnPrefix(parts[2], parts[3], parts[4])
     if len(_prefixes) >= _PREFIXES_MAX:
         _prefixes.clear()
@@ -248,7 +246,7 @@ def _learn_prefix(text: str) -> UrnPrefix:
 
 
 def _check_prefix(parts: list[str], text: str) -> None:
-    """Judge the parts from left to right: the first mistake is the one to name."""
+    """Check the parts from left to right and report the first error."""
     if parts[0].lower() != "urn":
         _fail(InvalidUrnReason.SCHEME, 0, "a URN starts with urn:")
     if len(parts) < 2 or parts[1].lower() != "themis":
@@ -282,12 +280,12 @@ def _check_name(name: str, start: int, reason: InvalidUrnReason) -> None:
     _fail(reason, start + NAME_MAX_CHARS, f"a {what} has at most {NAME_MAX_CHARS} characters")
 
 
-def _refuse(text: str) -> NoReturn:
-    """The uuid of `text`, whose prefix is known to be good, is not acceptable."""
-    _refuse_uuid(text[-_UUID_CHARS:], len(text) - _UUID_CHARS)
+def _reject(text: str) -> NoReturn:
+    """Raise the error for an invalid UUID after a valid prefix."""
+    _reject_uuid(text[-_UUID_CHARS:], len(text) - _UUID_CHARS)
 
 
-def _refuse_uuid(uuid: str, start: int) -> NoReturn:
+def _reject_uuid(uuid: str, start: int) -> NoReturn:
     if uuid == NIL_UUID:
         _fail(InvalidUrnReason.NIL_UUID, start, "the nil UUID names nothing")
     for offset, char in enumerate(uuid[:_UUID_CHARS]):

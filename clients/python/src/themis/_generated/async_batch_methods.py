@@ -1,4 +1,4 @@
-"""What `AsyncThemisClient` does with many entities at once.
+"""The batch methods of `AsyncThemisClient`.
 
 Generated from its sync twin by `python -m tools.codegen`: do not edit.
 """
@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 
 from themis import batch
 from themis._generated.models import Model
+from themis.arguments import delete_entries, keys_of, namespace_of, put_entries, read_options
 from themis.batch import PutItems
 from themis.batch_result import BatchGetResult, BatchResult
 from themis.entities import WriteResult
@@ -16,7 +17,6 @@ from themis.json_codec import Document
 from themis.keys import EntityKey, keys_in
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey
-from themis.surface import delete_entries, keys_of, namespace_of, put_entries, read_options
 from themis.urn import Urn
 
 __all__ = ["AsyncBatchMethods"]
@@ -36,7 +36,7 @@ class AsyncBatchMethods(AsyncMethods):
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> BatchGetResult:
-        """Read many entities of a collection: a list of documents in the order asked, None where there is none."""
+        """Read many entities of a collection. Returns their documents in input order, with None for missing ones."""
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
         read = read_options(self._core, consistency, max_lag_ms)
         return await self._run(batch.batch_get(self._core, keys, keys_of(uuids), read, timeout))

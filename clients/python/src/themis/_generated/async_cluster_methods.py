@@ -1,4 +1,4 @@
-"""What `AsyncThemisClient` asks of the cluster, beyond what is one operation each.
+"""The hand-written cluster methods of `AsyncThemisClient`.
 
 Generated from its sync twin by `python -m tools.codegen`: do not edit.
 """
@@ -14,14 +14,14 @@ __all__ = ["AsyncClusterMethods"]
 
 
 class AsyncClusterMethods(AsyncMethods):
-    """Where data is, and how the nodes are."""
+    """Topology, health and metrics."""
 
     async def topology(self, *, timeout: float | None = None) -> Topology:
         """Nodes, shards and the token table, as a node knows them now."""
         return await self._run(cluster.topology(self._core, timeout))
 
     async def health(self, *, endpoint: str | None = None, timeout: float | None = None) -> NodeHealth:
-        """Ask one node (any, or the one named) whether it takes requests: truthy when it does, and never an error."""
+        """Check whether a node (`endpoint`, or any) accepts requests. An unreachable node is falsy, not an error."""
         return await self._run(cluster.health(self._core, endpoint, timeout))
 
     async def metrics(self, *, timeout: float | None = None) -> str:

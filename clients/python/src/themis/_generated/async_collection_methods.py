@@ -1,4 +1,4 @@
-"""What a handle of `AsyncThemisClient` does with one entity, and with all: what the client does, told where.
+"""The methods of a collection handle, which delegate to `AsyncThemisClient`.
 
 Generated from its sync twin by `python -m tools.codegen`: do not edit.
 """
@@ -9,24 +9,24 @@ from collections.abc import Iterable
 from typing import Any, Literal, TypeVar, overload
 
 from themis._generated.models import TimeUnit
+from themis.arguments import delete_entries, keys_of, put_entries
 from themis.batch import PutItems
 from themis.batch_result import BatchGetResult, BatchResult
-from themis.documents import named, without_names
+from themis.documents import split_address, strip_system_attributes
 from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
 from themis.errors import CollectionNotFound, NamespaceNotFound, PreconditionFailed, duplicate_key
 from themis.json_codec import Document
 from themis.keys import EntityKey
-from themis.methods import AsyncOfCollection
+from themis.methods import AsyncHandleMethods
 from themis.options import Consistency, IdempotencyKey
 from themis.points import Points, Tags
-from themis.surface import delete_entries, keys_of, put_entries
 
 __all__ = ["AsyncCollectionMethods"]
 
 _T = TypeVar("_T")
 
 
-class AsyncCollectionMethods(AsyncOfCollection):
+class AsyncCollectionMethods(AsyncHandleMethods):
     """Reading and writing in one collection."""
 
     @overload
@@ -60,9 +60,9 @@ class AsyncCollectionMethods(AsyncOfCollection):
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> dict[str, Any] | _T | None:
-        """Read a document by its key; None when there is none. With a `type`, as one of that."""
+        """Read a document by key, decoded as `type` if given. Returns None if it does not exist."""
         found: dict[str, Any] | _T | None
-        form: Any = type  # one of two signatures, and not known which
+        form: Any = type  # the overload is not known statically
         found = await self._run(
             lambda client, model: client.get(
                 model,
@@ -88,8 +88,8 @@ class AsyncCollectionMethods(AsyncOfCollection):
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> WriteResult:
-        """Create or replace a document. What says its own key (`_key`, `_id`, `_rev`, as it was read) is not stored."""
-        document = without_names(data, key, self._keys(key), self._client.formats)
+        """Create or replace a document. Its system attributes (`_key`, `_id`, `_rev`) are not stored."""
+        document = strip_system_attributes(data, key, self._keys(key), self._client.formats)
         return await self._run(
             lambda client, model: client.put(
                 model,
@@ -107,11 +107,11 @@ class AsyncCollectionMethods(AsyncOfCollection):
     async def insert(
         self, data: Document, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
     ) -> str:
-        """Create a document; returns its key: the `_key` that it has, its primary key, else a new uuid.
+        """Create a document and return its key: its `_key`, else its primary key, else a new UUID.
 
-        Raises DuplicateKey when there is one of that key.
+        Raises DuplicateKey if the key exists.
         """
-        where, document = named(data, self._keys(), self._client.formats)
+        where, document = split_address(data, self._keys(), self._client.formats)
         if where is None:
             return await self._run(
                 lambda client, model: client.insert(
@@ -153,7 +153,7 @@ class AsyncCollectionMethods(AsyncOfCollection):
 
         Raises EntityNotFound when there is no such document.
         """
-        document = without_names(changes, key, self._keys(key), self._client.formats)
+        document = strip_system_attributes(changes, key, self._keys(key), self._client.formats)
         return await self._run(
             lambda client, model: client.patch(
                 model,
@@ -192,7 +192,7 @@ class AsyncCollectionMethods(AsyncOfCollection):
     async def count(
         self, *, consistency: Consistency | None = None, max_lag_ms: int | None = None, timeout: float | None = None
     ) -> int:
-        """How many documents there are; 0 where nothing was ever written."""
+        """Return the number of documents; 0 if the collection does not exist."""
         try:
             found = await self._client.count_collection(
                 self.name, namespace=self.namespace, consistency=consistency, max_lag_ms=max_lag_ms, timeout=timeout
@@ -234,7 +234,7 @@ class AsyncCollectionMethods(AsyncOfCollection):
     ) -> Entity | NotModified | None:
         """Read a document with its version; None when there is none, NOT_MODIFIED when it is at `if_none_match`."""
         found: Entity | NotModified | None
-        versions: Any = if_none_match  # one of two signatures, and not known which
+        versions: Any = if_none_match  # the overload is not known statically
         found = await self._run(
             lambda client, model: client.get_entity(
                 model,
@@ -280,19 +280,19 @@ class AsyncCollectionMethods(AsyncOfCollection):
         max_lag_ms: int | None = None,
         timeout: float | None = None,
     ) -> BatchGetResult:
-        """Read many documents: a list in the order asked, None where there is none."""
-        asked = keys_of(keys)
+        """Read many documents. Returns them in input order, with None for missing ones."""
+        requested = keys_of(keys)
         return await self._run(
             lambda client, model: client.batch_get(
                 model,
                 self.name,
-                asked,
+                requested,
                 namespace=self.namespace,
                 consistency=consistency,
                 max_lag_ms=max_lag_ms,
                 timeout=timeout,
             ),
-            next(iter(asked), None),
+            next(iter(requested), None),
         )
 
     async def batch_put(

@@ -1,4 +1,4 @@
-"""What `AsyncThemisClient` answers as data frames.
+"""The methods of `AsyncThemisClient` that return data frames.
 
 Generated from its sync twin by `python -m tools.codegen`: do not edit.
 """
@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from themis import frames
 from themis.methods import AsyncMethods
-from themis.queries import merged
-from themis.query_result import tell
+from themis.queries import merge_params
+from themis.query_result import emit_warnings
 
 if TYPE_CHECKING:
     import pandas
@@ -22,38 +22,38 @@ __all__ = ["AsyncFrameMethods"]
 
 
 class AsyncFrameMethods(AsyncMethods):
-    """Asking in AQL for columns instead of rows."""
+    """AQL queries with columnar results."""
 
     async def query_arrow(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> pyarrow.Table:
-        """Ask in AQL as `query` does; returns a table of Arrow.
+        """Run an AQL query like `query`, and return an Arrow table.
 
-        Attributes are columns, and null where a row has none of that name; rows that are no objects are the column
-        `value`. Where the values of a column have no type in common, it is one of texts: each value's JSON.
+        Attributes become columns, with null where a row lacks one; rows that are not objects form the column `value`. A
+        column whose values have no common type holds each value's JSON as a string.
 
         Raises:
-            ImportError: pyarrow is not installed; the query was not asked.
-            EncodingError: Some rows are objects, and some are not.
+            ImportError: pyarrow is not installed; the query was not run.
+            EncodingError: Some rows are objects and some are not.
         """
-        columns = await self._run(frames.query(self._core, text, merged(mapping, params), "pyarrow"))
-        tell(columns.warnings)
+        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "pyarrow"))
+        emit_warnings(columns.warnings)
         return columns.table()
 
     async def query_pandas(
         self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any
     ) -> pandas.DataFrame:
-        """Ask in AQL as `query` does; returns a frame of pandas.
+        """Run an AQL query like `query`, and return a pandas DataFrame.
 
-        Like `query_arrow`, but that a column of several types, of objects or of arrays holds Python's values. Integers
-        stay integers where some are missing (`Int64`).
+        Like `query_arrow`, except that mixed-type, object and array columns hold Python values. Integer columns with
+        missing values stay integers (`Int64`).
         """
-        columns = await self._run(frames.query(self._core, text, merged(mapping, params), "pandas"))
-        tell(columns.warnings)
+        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "pandas"))
+        emit_warnings(columns.warnings)
         return columns.to_pandas()
 
     async def query_polars(
         self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any
     ) -> polars.DataFrame:
-        """Ask in AQL as `query` does; returns a frame of Polars, with the columns of `query_arrow`."""
-        columns = await self._run(frames.query(self._core, text, merged(mapping, params), "polars"))
-        tell(columns.warnings)
+        """Run an AQL query like `query`, and return a Polars DataFrame with the columns of `query_arrow`."""
+        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "polars"))
+        emit_warnings(columns.warnings)
         return columns.to_polars()

@@ -25,14 +25,14 @@ from themis._generated.models import (
 )
 from typing import Any
 from themis.arrays import Array
-from themis.methods import AsyncOfCollection
+from themis.methods import AsyncHandleMethods
 from themis.options import IdempotencyKey
-from themis.shapes import Shape
+from themis.schemas import Shape
 
 __all__ = ["AsyncHandleOperations"]
 
 
-class AsyncHandleOperations(AsyncOfCollection):
+class AsyncHandleOperations(AsyncHandleMethods):
     """What takes one operation."""
 
     async def create(

@@ -92,13 +92,13 @@ from themis._generated.models import (
 )
 from typing import Any
 from themis.arrays import Array, as_builtin
-from themis.calls import ask, ask_all
+from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import collection_named, decode_series
+from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import or_existing, until_ready
-from themis.shapes import Shape, shape_of
-from themis.surface import encoded, namespace_of, read_options
+from themis.schemas import Shape, to_json_schema
+from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["AsyncOperationMethods"]
 
@@ -111,7 +111,7 @@ class AsyncOperationMethods(AsyncMethods):
 
         In the order of their names, page by page.
         """
-        return await self._run(ask_all(self._core, "listNamespaces", NamespaceList, timeout))
+        return await self._run(fetch_all_pages(self._core, "listNamespaces", NamespaceList, timeout))
 
     async def create_namespace(
         self,
@@ -134,7 +134,7 @@ class AsyncOperationMethods(AsyncMethods):
             AlreadyExists: A namespace of this name exists already.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createNamespace",
                 Namespace,
@@ -159,7 +159,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return await self._run(
-            ask(self._core, "getNamespace", Namespace, timeout, path={"namespace": check_name(name, "name")})
+            call_operation(self._core, "getNamespace", Namespace, timeout, path={"namespace": check_name(name, "name")})
         )
 
     async def alter_namespace(
@@ -183,7 +183,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "alterNamespace",
                 Namespace,
@@ -210,7 +210,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotEmpty: The namespace still has collections, and the request did not say force=true.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropNamespace",
                 Dropped,
@@ -231,7 +231,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return await self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listCollections",
                 CollectionList,
@@ -278,7 +278,7 @@ class AsyncOperationMethods(AsyncMethods):
         return await self._run(
             or_existing(
                 self._core,
-                ask(
+                call_operation(
                     self._core,
                     "createCollection",
                     Collection,
@@ -318,7 +318,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getCollection",
                 Collection,
@@ -356,7 +356,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "alterCollection",
                 Collection,
@@ -395,7 +395,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropCollection",
                 Dropped,
@@ -421,7 +421,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "listIndexes",
                 IndexList,
@@ -482,7 +482,7 @@ class AsyncOperationMethods(AsyncMethods):
         return await self._run(
             until_ready(
                 self._core,
-                ask(
+                call_operation(
                     self._core,
                     "createIndex",
                     Index,
@@ -526,7 +526,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The collection has no index of this name.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getIndex",
                 Index,
@@ -562,7 +562,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The collection has no index of this name.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropIndex",
                 Dropped,
@@ -596,7 +596,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The collection has no index of this name.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "verifyIndex",
                 IndexVerified,
@@ -627,7 +627,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "sampleFields",
                 FieldSample,
@@ -656,7 +656,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The collection has no schema.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getSchema",
                 CollectionSchema,
@@ -701,7 +701,7 @@ class AsyncOperationMethods(AsyncMethods):
                 is the model it has.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "setSchema",
                 CollectionSchema,
@@ -711,7 +711,7 @@ class AsyncOperationMethods(AsyncMethods):
                     "collection": check_name(collection, "collection"),
                 },
                 body=CollectionSchemaChange(
-                    schema=shape_of(schema),
+                    schema=to_json_schema(schema),
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,
@@ -741,7 +741,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The collection has no schema.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropSchema",
                 Dropped,
@@ -776,7 +776,7 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "countCollection",
                 CollectionCount,
@@ -795,7 +795,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return await self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core, "listGraphs", GraphList, timeout, path={"namespace": namespace_of(self._core, namespace)}
             )
         )
@@ -827,7 +827,7 @@ class AsyncOperationMethods(AsyncMethods):
                 is the model it has.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createGraph",
                 Graph,
@@ -853,7 +853,7 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return await self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listSavedQueries",
                 SavedQueryList,
@@ -890,7 +890,7 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: The namespace has as many saved queries as it may have.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "saveQuery",
                 SavedQuery,
@@ -899,7 +899,7 @@ class AsyncOperationMethods(AsyncMethods):
                 body=QueryToSave(
                     query=query,
                     title=title,
-                    params=None if params is None else encoded(self._core, params, "params"),
+                    params=None if params is None else encode_values(self._core, params, "params"),
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
@@ -928,7 +928,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no saved query of this name in the namespace.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropSavedQuery",
                 Dropped,
@@ -952,7 +952,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no graph of this name in the namespace.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getGraph",
                 Graph,
@@ -981,7 +981,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no graph of this name in the namespace.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropGraph",
                 Dropped,
@@ -1027,7 +1027,7 @@ class AsyncOperationMethods(AsyncMethods):
             QueryError: Somebody has stopped the query.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "graphTraverse",
                 GraphNodes,
@@ -1082,7 +1082,7 @@ class AsyncOperationMethods(AsyncMethods):
             QueryError: Somebody has stopped the query.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "graphPaths",
                 GraphPathList,
@@ -1148,7 +1148,7 @@ class AsyncOperationMethods(AsyncMethods):
             QueryError: Somebody has stopped the query.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "vectorSearch",
                 VectorMatches,
@@ -1156,7 +1156,9 @@ class AsyncOperationMethods(AsyncMethods):
                 body=VectorSearch(
                     embedding=as_builtin(embedding),
                     k=top_k,
-                    filter=None if metadata_filter is None else encoded(self._core, metadata_filter, "metadata_filter"),
+                    filter=None
+                    if metadata_filter is None
+                    else encode_values(self._core, metadata_filter, "metadata_filter"),
                     collection=None if collection is None else check_name(collection, "collection"),
                     attribute=attribute,
                     metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
@@ -1210,7 +1212,7 @@ class AsyncOperationMethods(AsyncMethods):
                 is the model it has.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "downsamplePoints",
                 PointsAppended,
@@ -1279,9 +1281,9 @@ class AsyncOperationMethods(AsyncMethods):
             ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
                 is the model it has.
         """
-        namespace, collection = collection_named(names, namespace, collection)
+        namespace, collection = resolve_collection_arguments(names, namespace, collection)
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "queryPoints",
                 PointsFound,
@@ -1309,7 +1311,7 @@ class AsyncOperationMethods(AsyncMethods):
 
         Those of all nodes that answer; `missing` names the others.
         """
-        return await self._run(ask(self._core, "queryRunning", QueryList, timeout))
+        return await self._run(call_operation(self._core, "queryRunning", QueryList, timeout))
 
     async def stop_query(self, query_id: str, *, timeout: float | None = None) -> QueryStopped:
         """Stop a query.
@@ -1321,7 +1323,7 @@ class AsyncOperationMethods(AsyncMethods):
             query_id: The id of the query.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "queryStop",
                 QueryStopped,
@@ -1336,14 +1338,14 @@ class AsyncOperationMethods(AsyncMethods):
         Of each node that answers those that took longer than `query.slow_s`, the latest first; `missing` names the
         nodes that did not answer. Each is in the log of its node, too.
         """
-        return await self._run(ask(self._core, "querySlow", QueryList, timeout))
+        return await self._run(call_operation(self._core, "querySlow", QueryList, timeout))
 
     async def query_language(self, *, timeout: float | None = None) -> QueryLanguage:
         """Ask for the words of the language.
 
         What an editor needs to highlight, complete and explain, as this server understands it.
         """
-        return await self._run(ask(self._core, "queryLanguage", QueryLanguage, timeout))
+        return await self._run(call_operation(self._core, "queryLanguage", QueryLanguage, timeout))
 
     async def create_export(
         self,
@@ -1378,14 +1380,14 @@ class AsyncOperationMethods(AsyncMethods):
             QueryError: Somebody has stopped the query.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createExport",
                 FileExport,
                 timeout,
                 body=ExportRequest(
                     query=query,
-                    params=None if params is None else encoded(self._core, params, "params"),
+                    params=None if params is None else encode_values(self._core, params, "params"),
                     format=None if format is None else check_choice(format, "format", ("json", "ndjson", "csv")),
                     file_name=file_name,
                     separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
@@ -1409,7 +1411,9 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: The node does not take this file.
         """
         return await self._run(
-            ask(self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size))
+            call_operation(
+                self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size)
+            )
         )
 
     async def get_import(self, import_id: str, *, max_wait_ms: int = 0, timeout: float | None = None) -> FileImport:
@@ -1426,7 +1430,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no import of this id (any more).
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getImport",
                 FileImport,
@@ -1448,7 +1452,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no import of this id (any more).
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "deleteImport",
                 FileImport,
@@ -1475,7 +1479,7 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: The import is not in a state in which this can be done. The node does not take this file.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "sendImportPart",
                 FileImport,
@@ -1543,7 +1547,7 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: The import is not in a state in which this can be done.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "previewImport",
                 FileImport,
@@ -1639,7 +1643,7 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: The import is not in a state in which this can be done.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "startImport",
                 FileImport,
@@ -1688,7 +1692,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no import of this id (any more).
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "cancelImport",
                 FileImport,
@@ -1709,7 +1713,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no import of this id (any more).
         """
         return await self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listImportRejects",
                 RejectList,
@@ -1726,7 +1730,7 @@ class AsyncOperationMethods(AsyncMethods):
         answered and kept; `cluster`: the operations on nodes, shards and join tokens are there; `query`: so is AQL;
         `names`: entities may be called by names, which waits until all nodes of a cluster have been upgraded.
         """
-        return await self._run(ask(self._core, "getVersion", VersionInfo, timeout))
+        return await self._run(call_operation(self._core, "getVersion", VersionInfo, timeout))
 
     async def admin_topology(self, *, timeout: float | None = None) -> AdminTopology:
         """Read the shards as an operator sees them.
@@ -1735,7 +1739,7 @@ class AsyncOperationMethods(AsyncMethods):
         is an object with the list in it, so that members can be added. Nodes that are down are named in `unreachable`;
         where nobody could count the keys of a shard, `key_count_known` is false.
         """
-        return await self._run(ask(self._core, "adminTopology", AdminTopology, timeout))
+        return await self._run(call_operation(self._core, "adminTopology", AdminTopology, timeout))
 
     async def admin_metrics(
         self,
@@ -1760,7 +1764,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The cluster has no node of this id.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminMetrics",
                 AdminMetrics,
@@ -1783,7 +1787,9 @@ class AsyncOperationMethods(AsyncMethods):
         Args:
             minutes: How far to look back. The rows are the finest that reach so far.
         """
-        return await self._run(ask(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes}))
+        return await self._run(
+            call_operation(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes})
+        )
 
     async def admin_status(self, *, timeout: float | None = None) -> ClusterStatus:
         """Read how the cluster is.
@@ -1791,7 +1797,7 @@ class AsyncOperationMethods(AsyncMethods):
         One look at everything: how many nodes and shards there are and are well, whether the metadata can be changed,
         and in `findings` what an operator should look at, the gravest first. An empty list means that all is well.
         """
-        return await self._run(ask(self._core, "adminStatus", ClusterStatus, timeout))
+        return await self._run(call_operation(self._core, "adminStatus", ClusterStatus, timeout))
 
     async def admin_nodes(self, *, timeout: float | None = None) -> ClusterNodeList:
         """List the nodes.
@@ -1799,7 +1805,7 @@ class AsyncOperationMethods(AsyncMethods):
         Each node with its place, its health as the cluster sees it, how many replicas it holds and leads, and its disk.
         All nodes are asked at once; one that does not answer has `reachable: false` and keeps what it last reported.
         """
-        return await self._run(ask(self._core, "adminNodes", ClusterNodeList, timeout))
+        return await self._run(call_operation(self._core, "adminNodes", ClusterNodeList, timeout))
 
     async def admin_node(self, node_id: str, *, timeout: float | None = None) -> ClusterNodeDetail:
         """Describe a node.
@@ -1814,7 +1820,9 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The cluster has no node of this id.
         """
         return await self._run(
-            ask(self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     async def admin_remove_node(
@@ -1837,7 +1845,7 @@ class AsyncOperationMethods(AsyncMethods):
                 what. Nothing was changed.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminRemoveNode",
                 NodeRemoved,
@@ -1863,7 +1871,9 @@ class AsyncOperationMethods(AsyncMethods):
                 what. Nothing was changed.
         """
         return await self._run(
-            ask(self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     async def admin_undrain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
@@ -1879,7 +1889,9 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The cluster has no node of this id.
         """
         return await self._run(
-            ask(self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     async def admin_shards(self, *, timeout: float | None = None) -> ClusterShardList:
@@ -1888,7 +1900,7 @@ class AsyncOperationMethods(AsyncMethods):
         Each shard with its leader, and each of its replicas with how far it is. Only a leader knows how far the others
         are: where none answered, `match` and `lag_entries` are missing, and the nodes that did not answer are named.
         """
-        return await self._run(ask(self._core, "adminShards", ClusterShardList, timeout))
+        return await self._run(call_operation(self._core, "adminShards", ClusterShardList, timeout))
 
     async def admin_shard(self, shard_id: str, *, timeout: float | None = None) -> ClusterShard:
         """Describe a shard.
@@ -1904,7 +1916,9 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: The topology has no shard of this id.
         """
         return await self._run(
-            ask(self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")})
+            call_operation(
+                self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")}
+            )
         )
 
     async def admin_transfer_leader(
@@ -1927,7 +1941,7 @@ class AsyncOperationMethods(AsyncMethods):
                 it was, or where the shard has since put it.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminTransferLeader",
                 LeaderTransferred,
@@ -1966,7 +1980,7 @@ class AsyncOperationMethods(AsyncMethods):
             Conflict: A replica cannot be placed as the request wants; `detail` says why. Nothing was changed.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminReplaceReplica",
                 ShardChanged,
@@ -1991,7 +2005,7 @@ class AsyncOperationMethods(AsyncMethods):
             replicas: How many voting replicas each shard shall have.
         """
         return await self._run(
-            ask(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
+            call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
 
     async def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
@@ -2000,7 +2014,7 @@ class AsyncOperationMethods(AsyncMethods):
         Those that have neither expired nor been revoked, by the time they were made. The tokens themselves are not
         kept.
         """
-        answer = await self._run(ask(self._core, "adminJoinTokens", JoinTokenList, timeout))
+        answer = await self._run(call_operation(self._core, "adminJoinTokens", JoinTokenList, timeout))
         return answer.items
 
     async def admin_create_join_token(
@@ -2017,7 +2031,7 @@ class AsyncOperationMethods(AsyncMethods):
             description: What it is for.
         """
         return await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminCreateJoinToken",
                 JoinTokenCreated,
@@ -2038,7 +2052,7 @@ class AsyncOperationMethods(AsyncMethods):
             NotFound: There is no join token of this id, or none any more.
         """
         answer = await self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminRevokeJoinToken",
                 JoinTokenRevoked,

@@ -25,14 +25,14 @@ from themis._generated.models import (
 )
 from typing import Any
 from themis.arrays import Array
-from themis.methods import OfCollection
+from themis.methods import HandleMethods
 from themis.options import IdempotencyKey
-from themis.shapes import Shape
+from themis.schemas import Shape
 
 __all__ = ["HandleOperations"]
 
 
-class HandleOperations(OfCollection):
+class HandleOperations(HandleMethods):
     """What takes one operation."""
 
     def create(

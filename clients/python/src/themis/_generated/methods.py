@@ -92,13 +92,13 @@ from themis._generated.models import (
 )
 from typing import Any
 from themis.arrays import Array, as_builtin
-from themis.calls import ask, ask_all
+from themis.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import collection_named, decode_series
+from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import or_existing, until_ready
-from themis.shapes import Shape, shape_of
-from themis.surface import encoded, namespace_of, read_options
+from themis.schemas import Shape, to_json_schema
+from themis.arguments import encode_values, namespace_of, read_options
 
 __all__ = ["OperationMethods"]
 
@@ -111,7 +111,7 @@ class OperationMethods(Methods):
 
         In the order of their names, page by page.
         """
-        return self._run(ask_all(self._core, "listNamespaces", NamespaceList, timeout))
+        return self._run(fetch_all_pages(self._core, "listNamespaces", NamespaceList, timeout))
 
     def create_namespace(
         self,
@@ -134,7 +134,7 @@ class OperationMethods(Methods):
             AlreadyExists: A namespace of this name exists already.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createNamespace",
                 Namespace,
@@ -159,7 +159,7 @@ class OperationMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return self._run(
-            ask(self._core, "getNamespace", Namespace, timeout, path={"namespace": check_name(name, "name")})
+            call_operation(self._core, "getNamespace", Namespace, timeout, path={"namespace": check_name(name, "name")})
         )
 
     def alter_namespace(
@@ -183,7 +183,7 @@ class OperationMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "alterNamespace",
                 Namespace,
@@ -210,7 +210,7 @@ class OperationMethods(Methods):
             NamespaceNotEmpty: The namespace still has collections, and the request did not say force=true.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropNamespace",
                 Dropped,
@@ -231,7 +231,7 @@ class OperationMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listCollections",
                 CollectionList,
@@ -278,7 +278,7 @@ class OperationMethods(Methods):
         return self._run(
             or_existing(
                 self._core,
-                ask(
+                call_operation(
                     self._core,
                     "createCollection",
                     Collection,
@@ -316,7 +316,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getCollection",
                 Collection,
@@ -354,7 +354,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "alterCollection",
                 Collection,
@@ -393,7 +393,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropCollection",
                 Dropped,
@@ -419,7 +419,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "listIndexes",
                 IndexList,
@@ -480,7 +480,7 @@ class OperationMethods(Methods):
         return self._run(
             until_ready(
                 self._core,
-                ask(
+                call_operation(
                     self._core,
                     "createIndex",
                     Index,
@@ -524,7 +524,7 @@ class OperationMethods(Methods):
             NotFound: The collection has no index of this name.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getIndex",
                 Index,
@@ -560,7 +560,7 @@ class OperationMethods(Methods):
             NotFound: The collection has no index of this name.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropIndex",
                 Dropped,
@@ -594,7 +594,7 @@ class OperationMethods(Methods):
             NotFound: The collection has no index of this name.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "verifyIndex",
                 IndexVerified,
@@ -625,7 +625,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "sampleFields",
                 FieldSample,
@@ -654,7 +654,7 @@ class OperationMethods(Methods):
             NotFound: The collection has no schema.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getSchema",
                 CollectionSchema,
@@ -699,7 +699,7 @@ class OperationMethods(Methods):
                 is the model it has.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "setSchema",
                 CollectionSchema,
@@ -709,7 +709,7 @@ class OperationMethods(Methods):
                     "collection": check_name(collection, "collection"),
                 },
                 body=CollectionSchemaChange(
-                    schema=shape_of(schema),
+                    schema=to_json_schema(schema),
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,
@@ -739,7 +739,7 @@ class OperationMethods(Methods):
             NotFound: The collection has no schema.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropSchema",
                 Dropped,
@@ -774,7 +774,7 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "countCollection",
                 CollectionCount,
@@ -793,7 +793,7 @@ class OperationMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core, "listGraphs", GraphList, timeout, path={"namespace": namespace_of(self._core, namespace)}
             )
         )
@@ -825,7 +825,7 @@ class OperationMethods(Methods):
                 is the model it has.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createGraph",
                 Graph,
@@ -849,7 +849,7 @@ class OperationMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
         """
         return self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listSavedQueries",
                 SavedQueryList,
@@ -886,7 +886,7 @@ class OperationMethods(Methods):
             Conflict: The namespace has as many saved queries as it may have.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "saveQuery",
                 SavedQuery,
@@ -895,7 +895,7 @@ class OperationMethods(Methods):
                 body=QueryToSave(
                     query=query,
                     title=title,
-                    params=None if params is None else encoded(self._core, params, "params"),
+                    params=None if params is None else encode_values(self._core, params, "params"),
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
@@ -924,7 +924,7 @@ class OperationMethods(Methods):
             NotFound: There is no saved query of this name in the namespace.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropSavedQuery",
                 Dropped,
@@ -948,7 +948,7 @@ class OperationMethods(Methods):
             NotFound: There is no graph of this name in the namespace.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getGraph",
                 Graph,
@@ -977,7 +977,7 @@ class OperationMethods(Methods):
             NotFound: There is no graph of this name in the namespace.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "dropGraph",
                 Dropped,
@@ -1023,7 +1023,7 @@ class OperationMethods(Methods):
             QueryError: Somebody has stopped the query.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "graphTraverse",
                 GraphNodes,
@@ -1078,7 +1078,7 @@ class OperationMethods(Methods):
             QueryError: Somebody has stopped the query.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "graphPaths",
                 GraphPathList,
@@ -1144,7 +1144,7 @@ class OperationMethods(Methods):
             QueryError: Somebody has stopped the query.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "vectorSearch",
                 VectorMatches,
@@ -1152,7 +1152,9 @@ class OperationMethods(Methods):
                 body=VectorSearch(
                     embedding=as_builtin(embedding),
                     k=top_k,
-                    filter=None if metadata_filter is None else encoded(self._core, metadata_filter, "metadata_filter"),
+                    filter=None
+                    if metadata_filter is None
+                    else encode_values(self._core, metadata_filter, "metadata_filter"),
                     collection=None if collection is None else check_name(collection, "collection"),
                     attribute=attribute,
                     metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
@@ -1206,7 +1208,7 @@ class OperationMethods(Methods):
                 is the model it has.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "downsamplePoints",
                 PointsAppended,
@@ -1275,9 +1277,9 @@ class OperationMethods(Methods):
             ModelMismatch: The collection exists with another model than the one in the URN or the request; `expected`
                 is the model it has.
         """
-        namespace, collection = collection_named(names, namespace, collection)
+        namespace, collection = resolve_collection_arguments(names, namespace, collection)
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "queryPoints",
                 PointsFound,
@@ -1305,7 +1307,7 @@ class OperationMethods(Methods):
 
         Those of all nodes that answer; `missing` names the others.
         """
-        return self._run(ask(self._core, "queryRunning", QueryList, timeout))
+        return self._run(call_operation(self._core, "queryRunning", QueryList, timeout))
 
     def stop_query(self, query_id: str, *, timeout: float | None = None) -> QueryStopped:
         """Stop a query.
@@ -1317,7 +1319,7 @@ class OperationMethods(Methods):
             query_id: The id of the query.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "queryStop",
                 QueryStopped,
@@ -1332,14 +1334,14 @@ class OperationMethods(Methods):
         Of each node that answers those that took longer than `query.slow_s`, the latest first; `missing` names the
         nodes that did not answer. Each is in the log of its node, too.
         """
-        return self._run(ask(self._core, "querySlow", QueryList, timeout))
+        return self._run(call_operation(self._core, "querySlow", QueryList, timeout))
 
     def query_language(self, *, timeout: float | None = None) -> QueryLanguage:
         """Ask for the words of the language.
 
         What an editor needs to highlight, complete and explain, as this server understands it.
         """
-        return self._run(ask(self._core, "queryLanguage", QueryLanguage, timeout))
+        return self._run(call_operation(self._core, "queryLanguage", QueryLanguage, timeout))
 
     def create_export(
         self,
@@ -1374,14 +1376,14 @@ class OperationMethods(Methods):
             QueryError: Somebody has stopped the query.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "createExport",
                 FileExport,
                 timeout,
                 body=ExportRequest(
                     query=query,
-                    params=None if params is None else encoded(self._core, params, "params"),
+                    params=None if params is None else encode_values(self._core, params, "params"),
                     format=None if format is None else check_choice(format, "format", ("json", "ndjson", "csv")),
                     file_name=file_name,
                     separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
@@ -1405,7 +1407,9 @@ class OperationMethods(Methods):
             Conflict: The node does not take this file.
         """
         return self._run(
-            ask(self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size))
+            call_operation(
+                self._core, "createImport", FileImport, timeout, body=ImportToCreate(file_name=file_name, size=size)
+            )
         )
 
     def get_import(self, import_id: str, *, max_wait_ms: int = 0, timeout: float | None = None) -> FileImport:
@@ -1422,7 +1426,7 @@ class OperationMethods(Methods):
             NotFound: There is no import of this id (any more).
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "getImport",
                 FileImport,
@@ -1444,7 +1448,7 @@ class OperationMethods(Methods):
             NotFound: There is no import of this id (any more).
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "deleteImport",
                 FileImport,
@@ -1469,7 +1473,7 @@ class OperationMethods(Methods):
             Conflict: The import is not in a state in which this can be done. The node does not take this file.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "sendImportPart",
                 FileImport,
@@ -1537,7 +1541,7 @@ class OperationMethods(Methods):
             Conflict: The import is not in a state in which this can be done.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "previewImport",
                 FileImport,
@@ -1633,7 +1637,7 @@ class OperationMethods(Methods):
             Conflict: The import is not in a state in which this can be done.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "startImport",
                 FileImport,
@@ -1682,7 +1686,7 @@ class OperationMethods(Methods):
             NotFound: There is no import of this id (any more).
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "cancelImport",
                 FileImport,
@@ -1703,7 +1707,7 @@ class OperationMethods(Methods):
             NotFound: There is no import of this id (any more).
         """
         return self._run(
-            ask_all(
+            fetch_all_pages(
                 self._core,
                 "listImportRejects",
                 RejectList,
@@ -1720,7 +1724,7 @@ class OperationMethods(Methods):
         answered and kept; `cluster`: the operations on nodes, shards and join tokens are there; `query`: so is AQL;
         `names`: entities may be called by names, which waits until all nodes of a cluster have been upgraded.
         """
-        return self._run(ask(self._core, "getVersion", VersionInfo, timeout))
+        return self._run(call_operation(self._core, "getVersion", VersionInfo, timeout))
 
     def admin_topology(self, *, timeout: float | None = None) -> AdminTopology:
         """Read the shards as an operator sees them.
@@ -1729,7 +1733,7 @@ class OperationMethods(Methods):
         is an object with the list in it, so that members can be added. Nodes that are down are named in `unreachable`;
         where nobody could count the keys of a shard, `key_count_known` is false.
         """
-        return self._run(ask(self._core, "adminTopology", AdminTopology, timeout))
+        return self._run(call_operation(self._core, "adminTopology", AdminTopology, timeout))
 
     def admin_metrics(
         self,
@@ -1754,7 +1758,7 @@ class OperationMethods(Methods):
             NotFound: The cluster has no node of this id.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminMetrics",
                 AdminMetrics,
@@ -1777,7 +1781,7 @@ class OperationMethods(Methods):
         Args:
             minutes: How far to look back. The rows are the finest that reach so far.
         """
-        return self._run(ask(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes}))
+        return self._run(call_operation(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes}))
 
     def admin_status(self, *, timeout: float | None = None) -> ClusterStatus:
         """Read how the cluster is.
@@ -1785,7 +1789,7 @@ class OperationMethods(Methods):
         One look at everything: how many nodes and shards there are and are well, whether the metadata can be changed,
         and in `findings` what an operator should look at, the gravest first. An empty list means that all is well.
         """
-        return self._run(ask(self._core, "adminStatus", ClusterStatus, timeout))
+        return self._run(call_operation(self._core, "adminStatus", ClusterStatus, timeout))
 
     def admin_nodes(self, *, timeout: float | None = None) -> ClusterNodeList:
         """List the nodes.
@@ -1793,7 +1797,7 @@ class OperationMethods(Methods):
         Each node with its place, its health as the cluster sees it, how many replicas it holds and leads, and its disk.
         All nodes are asked at once; one that does not answer has `reachable: false` and keeps what it last reported.
         """
-        return self._run(ask(self._core, "adminNodes", ClusterNodeList, timeout))
+        return self._run(call_operation(self._core, "adminNodes", ClusterNodeList, timeout))
 
     def admin_node(self, node_id: str, *, timeout: float | None = None) -> ClusterNodeDetail:
         """Describe a node.
@@ -1808,7 +1812,9 @@ class OperationMethods(Methods):
             NotFound: The cluster has no node of this id.
         """
         return self._run(
-            ask(self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     def admin_remove_node(self, node_id: str, *, force: bool = False, timeout: float | None = None) -> NodeRemoved:
@@ -1829,7 +1835,7 @@ class OperationMethods(Methods):
                 what. Nothing was changed.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminRemoveNode",
                 NodeRemoved,
@@ -1855,7 +1861,9 @@ class OperationMethods(Methods):
                 what. Nothing was changed.
         """
         return self._run(
-            ask(self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     def admin_undrain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
@@ -1871,7 +1879,9 @@ class OperationMethods(Methods):
             NotFound: The cluster has no node of this id.
         """
         return self._run(
-            ask(self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")})
+            call_operation(
+                self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
         )
 
     def admin_shards(self, *, timeout: float | None = None) -> ClusterShardList:
@@ -1880,7 +1890,7 @@ class OperationMethods(Methods):
         Each shard with its leader, and each of its replicas with how far it is. Only a leader knows how far the others
         are: where none answered, `match` and `lag_entries` are missing, and the nodes that did not answer are named.
         """
-        return self._run(ask(self._core, "adminShards", ClusterShardList, timeout))
+        return self._run(call_operation(self._core, "adminShards", ClusterShardList, timeout))
 
     def admin_shard(self, shard_id: str, *, timeout: float | None = None) -> ClusterShard:
         """Describe a shard.
@@ -1896,7 +1906,9 @@ class OperationMethods(Methods):
             NotFound: The topology has no shard of this id.
         """
         return self._run(
-            ask(self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")})
+            call_operation(
+                self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")}
+            )
         )
 
     def admin_transfer_leader(
@@ -1919,7 +1931,7 @@ class OperationMethods(Methods):
                 it was, or where the shard has since put it.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminTransferLeader",
                 LeaderTransferred,
@@ -1958,7 +1970,7 @@ class OperationMethods(Methods):
             Conflict: A replica cannot be placed as the request wants; `detail` says why. Nothing was changed.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminReplaceReplica",
                 ShardChanged,
@@ -1983,7 +1995,7 @@ class OperationMethods(Methods):
             replicas: How many voting replicas each shard shall have.
         """
         return self._run(
-            ask(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
+            call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
         )
 
     def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
@@ -1992,7 +2004,7 @@ class OperationMethods(Methods):
         Those that have neither expired nor been revoked, by the time they were made. The tokens themselves are not
         kept.
         """
-        answer = self._run(ask(self._core, "adminJoinTokens", JoinTokenList, timeout))
+        answer = self._run(call_operation(self._core, "adminJoinTokens", JoinTokenList, timeout))
         return answer.items
 
     def admin_create_join_token(
@@ -2009,7 +2021,7 @@ class OperationMethods(Methods):
             description: What it is for.
         """
         return self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminCreateJoinToken",
                 JoinTokenCreated,
@@ -2030,7 +2042,7 @@ class OperationMethods(Methods):
             NotFound: There is no join token of this id, or none any more.
         """
         answer = self._run(
-            ask(
+            call_operation(
                 self._core,
                 "adminRevokeJoinToken",
                 JoinTokenRevoked,

@@ -9,7 +9,7 @@ from typing import Final
 
 from themis import QueryWarning, ThemisError
 from themis.assistants.backend import ToolBackend
-from themis.flags import add_connection_flags, connected
+from themis.flags import add_connection_flags, create_client
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
@@ -36,7 +36,7 @@ def run(options: argparse.Namespace) -> int:
         return 1
     warnings.simplefilter("ignore", QueryWarning)  # included in the tool results instead
     try:
-        with connected(options) as client:
+        with create_client(options) as client:
             limited = client.with_options(timeout=_TIMEOUT_S, max_runtime_ms=_TIMEOUT_S * 1000)
             create_server(ToolBackend(limited, may_write=options.write)).run()
     except ThemisError as error:

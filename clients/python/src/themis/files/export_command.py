@@ -20,7 +20,7 @@ from themis.files.definition import SAMPLE_ROWS, CollectionDefinition, sidecar_p
 from themis.files.errors import FileError, import_optional
 from themis.files.report import Progress
 from themis.files.writers import WRITERS, WriteOptions
-from themis.flags import add_connection_flags, connected
+from themis.flags import add_connection_flags, create_client
 from themis.shell.errors import format_error
 from themis.shell.text import escape_controls
 
@@ -57,7 +57,7 @@ def run(options: argparse.Namespace) -> int:
     """Write the file; returns the exit status."""
     try:
         file_format = _format(options)
-        with connected(options) as client:
+        with create_client(options) as client:
             losses = _export(client, options, file_format)
         for loss in losses:
             print(escape_controls(f"Not preserved: {loss}"), file=sys.stderr)

@@ -27,7 +27,7 @@ from themis.files.import_options import TYPES, ImportOptions, parse_type_option
 from themis.files.loading import ImportCounts, load
 from themis.files.reader import RejectedRow, RowReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
-from themis.flags import add_connection_flags, connected
+from themis.flags import add_connection_flags, create_client
 from themis.shell.errors import format_error
 from themis.shell.text import escape_controls
 from themis.urn import MODELS
@@ -196,7 +196,7 @@ def _dump_jobs(folder: Path, collection: str | None, options: argparse.Namespace
             source = InputFile(path)
             yield _Job(source, DumpReader(source, _make_resolver(options)), dumped.name, dumped.model)
         if not dumped.files and not options.dry_run:
-            with connected(options) as client:
+            with create_client(options) as client:
                 prepare_destination(client, dumped.name, None, KeyColumns([], []), model=dumped.model)
 
 
@@ -259,7 +259,7 @@ def _load(options: argparse.Namespace, job: _Job, *, has_rejects: bool) -> Impor
     for note in [*rows.notes, *(f"{member.name}: {note}" for member in rows.columns for note in member.notes)]:
         print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
     started = time.monotonic()
-    with connected(options) as client:
+    with create_client(options) as client:
         destination = prepare_destination(
             client, job.collection, rows, key_columns, model=job.model, table=options.table, definition=job.definition
         )

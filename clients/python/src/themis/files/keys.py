@@ -11,7 +11,7 @@ from uuid import UUID
 
 import msgspec
 
-from themis.documents import joined_key
+from themis.documents import join_key
 from themis.files.series import is_point
 
 __all__ = ["EdgeBuilder", "KeyExtractor", "MissingKeyError"]
@@ -66,7 +66,7 @@ class KeyExtractor:
         if not self._columns and document.get("_key") is not None:
             return _key_string(document["_key"], "_key")
         if self._columns or (self._primary_key and all(column in document for column in self._primary_key)):
-            return joined_key([_key_string(document.get(column), column) for column in self._primary_key])
+            return join_key([_key_string(document.get(column), column) for column in self._primary_key])
         return None if document.get("_id") is None else _key_string(document["_id"], "_id")
 
     def _uuid(self, row: bytes) -> str:

@@ -10,7 +10,7 @@ from io import TextIOWrapper
 from typing import Any, Final
 
 from themis import QueryWarning, ThemisClient, ThemisError
-from themis.flags import add_connection_flags, connected
+from themis.flags import add_connection_flags, create_client
 from themis.shell import batch, interactive
 from themis.shell.errors import format_error
 from themis.shell.history import HistoryFile
@@ -62,7 +62,7 @@ def run(options: argparse.Namespace) -> int:
     is_interactive = options.command is None and sys.stdin.isatty() and sys.stdout.isatty()
     output_format = options.format or ("table" if sys.stdout.isatty() else "jsonl")
     try:
-        with connected(options) as client:
+        with create_client(options) as client:
             session = Session(client, output_format, dict(options.param))
             if not is_interactive:
                 return batch.run(session, _read_input(options.command))

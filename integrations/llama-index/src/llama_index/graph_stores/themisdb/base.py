@@ -1,4 +1,4 @@
-"""The property graph store."""
+"""The LlamaIndex property graph store."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from llama_index.core.graph_stores.types import (
 )
 from llama_index.core.prompts import PromptTemplate
 from llama_index.core.vector_stores.types import VectorStoreQuery
-from llama_index.vector_stores.themisdb.arguments import listed, refuse_unknown
-from llama_index.vector_stores.themisdb.conditions import Conditions
+from llama_index.vector_stores.themisdb.arguments import as_list, reject_unknown
+from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.nearest import nearest
 
@@ -37,15 +37,14 @@ The question: {question}
 
 
 class ThemisPropertyGraphStore(PropertyGraphStore):
-    """Two collections of ThemisDB that hold the nodes and the relations of a graph.
+    """A property graph stored in two ThemisDB collections, one of nodes and one of relations.
 
-    They can be asked for in AQL like any others, also by a retriever that lets a language model write the query.
+    Both can be queried with AQL, including by a retriever in which a language model writes the query.
 
     Args:
-        client: Whom to ask; without one, the node that THEMIS_URL names, else `http://127.0.0.1:8080`. It is not closed
-            here.
-        name: What the names of the collections begin with: `{name}_nodes`, `{name}_relations`. They are made if they
-            are not there.
+        client: The client, which the store does not close. By default it connects to THEMIS_URL, else
+            `http://127.0.0.1:8080`.
+        name: The prefix of the collections `{name}_nodes` and `{name}_relations`, which are created if missing.
     """
 
     supports_structured_queries = True
@@ -64,34 +63,34 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
 
     @property
     def client(self) -> ThemisClient:
-        """Whom it asks."""
+        """The ThemisDB client."""
         return self._client
 
     # Writing
 
     def upsert_nodes(self, nodes: Sequence[LabelledNode]) -> None:
-        """Store nodes, in place of those with the same ids."""
+        """Store nodes, replacing those with the same IDs."""
         self._client.collection(self.nodes, model="vector").put_many(
-            (key_of_node(node.id), {"id": node.id, **_written(node)}) for node in nodes
+            (key_of_node(node.id), {"id": node.id, **_node_fields(node)}) for node in nodes
         )
 
     def upsert_relations(self, relations: Sequence[Relation]) -> None:
-        """Store relations, in place of those with the same label and ends. Ends that are not there are made."""
-        ends = sorted({end for one in relations for end in (one.source_id, one.target_id)})
-        missing = [{"_key": key_of_node(end), "id": end, **_written(EntityNode(name=end))} for end in ends]
+        """Store relations, replacing those with the same label and endpoints. Missing endpoints are created."""
+        ends = sorted({end for item in relations for end in (item.source_id, item.target_id)})
+        missing = [{"_key": key_of_node(end), "id": end, **_node_fields(EntityNode(name=end))} for end in ends]
         create = 'FOR n IN @missing INSERT n INTO @@nodes OPTIONS {overwriteMode: "ignore"}'
         self._client.query(create, {"@nodes": self.nodes, "missing": missing})
         self._client.collection(self.relations, model="graph").put_many(
             (
-                sha256("\0".join([one.source_id, one.label, one.target_id]).encode()).hexdigest(),
+                sha256("\0".join([item.source_id, item.label, item.target_id]).encode()).hexdigest(),
                 {
-                    "_from": self._place(one.source_id),
-                    "_to": self._place(one.target_id),
-                    "label": one.label,
-                    "properties": one.properties,
+                    "_from": self._vertex_id(item.source_id),
+                    "_to": self._vertex_id(item.target_id),
+                    "label": item.label,
+                    "properties": item.properties,
                 },
             )
-            for one in relations
+            for item in relations
         )
 
     def delete(
@@ -102,28 +101,28 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         ids: list[str] | None = None,
     ) -> None:
         """Delete relations by label; nodes, with all their relations, by name, id or any of some properties."""
-        gone = {*_ids_of(entity_names), *listed(ids)}
+        gone = {*_ids_of(entity_names), *as_list(ids)}
         if relation_names:
             remove = "FOR r IN @@relations FILTER r.label IN @names REMOVE r IN @@relations"
-            self._client.query(remove, {"@relations": self.relations, "names": listed(relation_names)})
+            self._client.query(remove, {"@relations": self.relations, "names": as_list(relation_names)})
         if properties:
             gone |= {node.id for node in self.get(properties)}
         if gone:
-            places = [self._place(one) for one in gone]
-            remove = "FOR place IN @places FOR v, r IN ANY place @@relations RETURN DISTINCT r._key"
-            touching = self._client.query(remove, {"@relations": self.relations, "places": places})
+            starts = [self._vertex_id(item) for item in gone]
+            remove = "FOR start IN @starts FOR v, r IN ANY start @@relations RETURN DISTINCT r._key"
+            touching = self._client.query(remove, {"@relations": self.relations, "starts": starts})
             self._client.query("FOR k IN @keys REMOVE k IN @@from", {"@from": self.relations, "keys": touching})
             remove = "FOR k IN @keys REMOVE k IN @@from OPTIONS {ignoreErrors: true}"
-            self._client.query(remove, {"@from": self.nodes, "keys": [key_of_node(one) for one in gone]})
+            self._client.query(remove, {"@from": self.nodes, "keys": [key_of_node(item) for item in gone]})
 
     # Reading
 
     def get(self, properties: dict[str, Any] | None = None, ids: list[str] | None = None) -> list[LabelledNode]:
         """The nodes that have one of these ids, and any of some properties."""
-        conditions = Conditions("properties")
+        conditions = FilterBuilder("properties")
         if ids:
-            conditions.among("d._key", map(key_of_node, listed(ids)))
-        conditions.have_any(properties or {})
+            conditions.require_in("d._key", map(key_of_node, as_list(ids)))
+        conditions.require_any(properties or {})
         found = self._client.stream(
             f"FOR d IN @@nodes {conditions} RETURN d", {"@nodes": self.nodes, **conditions.params}
         )
@@ -136,23 +135,25 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         properties: dict[str, Any] | None = None,
         ids: list[str] | None = None,
     ) -> list[Triplet]:
-        """The relations with their ends that meet all that is asked: none if nothing is."""
+        """Return the triplets that match all given criteria; none if no criterion is given."""
         if not (entity_names or relation_names or properties or ids):
             return []
         params: dict[str, Any] = {"@relations": self.relations}
         text = "FOR r IN @@relations"
         if entity_names or ids:
-            params["places"] = [self._place(one) for one in _ids_of(entity_names) or listed(ids)]
-            text = "FOR r IN UNIQUE(FLATTEN(FOR p IN @places RETURN (FOR v, e IN ANY p @@relations RETURN e)))"
+            params["starts"] = [self._vertex_id(item) for item in _ids_of(entity_names) or as_list(ids)]
+            text = "FOR r IN UNIQUE(FLATTEN(FOR p IN @starts RETURN (FOR v, e IN ANY p @@relations RETURN e)))"
         if relation_names:
-            params["labels"] = listed(relation_names)
+            params["labels"] = as_list(relation_names)
             text += " FILTER r.label IN @labels"
         triplets = self._triplets(text, params)
         if entity_names and ids:
-            triplets = [one for one in triplets if {one[0].id, one[2].id} & set(listed(ids))]
+            triplets = [item for item in triplets if {item[0].id, item[2].id} & set(as_list(ids))]
         if properties:
             wanted = properties.items()
-            triplets = [one for one in triplets if any(part.properties.get(k) == v for part in one for k, v in wanted)]
+            triplets = [
+                item for item in triplets if any(part.properties.get(k) == v for part in item for k, v in wanted)
+            ]
         return triplets
 
     def get_rel_map(
@@ -162,19 +163,19 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         limit: int = 30,
         ignore_rels: list[str] | None = None,
     ) -> list[Triplet]:
-        """The relations up to so many steps around some nodes, the nearest first."""
-        # One step at a time, from all nodes at once: only so does the limit cut off the farthest.
+        """Return the relations within `depth` hops of the nodes, nearest first."""
+        # Breadth-first from all nodes at once, so that the limit drops the farthest relations.
         step = """
-            FOR place IN @places
-              FOR v, e IN ANY place @@relations
-                RETURN {key: e._key, label: e.label, end: e._from == place ? e._to : e._from}"""
-        ignored, keys = listed(ignore_rels), dict[str, None]()
-        frontier = list(dict.fromkeys(self._place(node.id) for node in graph_nodes))
+            FOR start IN @starts
+              FOR v, e IN ANY start @@relations
+                RETURN {key: e._key, label: e.label, end: e._from == start ? e._to : e._from}"""
+        ignored, keys = as_list(ignore_rels), dict[str, None]()
+        frontier = list(dict.fromkeys(self._vertex_id(node.id) for node in graph_nodes))
         seen = set(frontier)
         for _ in range(depth):
             if not frontier or len(keys) >= limit:
                 break
-            edges = self._client.query(step, {"@relations": self.relations, "places": frontier})
+            edges = self._client.query(step, {"@relations": self.relations, "starts": frontier})
             keys |= dict.fromkeys(edge["key"] for edge in edges if edge["label"] not in ignored)
             frontier = sorted({edge["end"] for edge in edges} - seen)
             seen.update(frontier)
@@ -182,34 +183,34 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
         return self._triplets(text, {"@relations": self.relations, "keys": list(keys)[:limit]})
 
     def vector_query(self, query: VectorStoreQuery, **kwargs: Any) -> tuple[list[LabelledNode], list[float]]:
-        """The nodes whose embeddings are nearest, with the cosine between them."""
-        refuse_unknown(kwargs)
-        conditions = Conditions("properties")
+        """Return the nodes with the nearest embeddings, and their cosine similarities."""
+        reject_unknown(kwargs)
+        conditions = FilterBuilder("properties")
         if query.node_ids:
-            conditions.among("d._key", map(key_of_node, listed(query.node_ids)))
-        conditions.among("d.properties.ref_doc_id", query.doc_ids)
-        conditions.meet(query.filters)
-        conditions.have("embedding")
+            conditions.require_in("d._key", map(key_of_node, as_list(query.node_ids)))
+        conditions.require_in("d.properties.ref_doc_id", query.doc_ids)
+        conditions.require_filters(query.filters)
+        conditions.require_present("embedding")
         found = nearest(self._client, self.nodes, query, conditions)
         return [_node(entity) for entity, _ in found], [score for _, score in found]
 
     def structured_query(self, query: str, param_map: dict[str, Any] | None = None) -> list[Any]:
-        """The rows of a query in AQL."""
+        """Run an AQL query and return its rows."""
         return self._client.query(query, param_map or {})
 
     def get_schema(self, refresh: bool = False) -> str:
-        """What there is, for who writes queries: the collections, and the labels and properties in them."""
+        """Describe the collections, labels and properties, for a language model that writes queries."""
         labels = """
             FOR d IN @@all
               COLLECT label = d.label AGGREGATE names = UNIQUE(ATTRIBUTES(d.properties, true))
               RETURN CONCAT(label, " with properties ", TO_STRING(SORTED_UNIQUE(FLATTEN(names))))"""
-        nodes, relations = [self._client.query(labels, {"@all": one}) for one in (self.nodes, self.relations)]
+        nodes, relations = [self._client.query(labels, {"@all": item}) for item in (self.nodes, self.relations)]
         return f"""\
 Collection {self.nodes}: nodes {{id, label, name or text, properties}}. Labels: {"; ".join(nodes)}.
 Collection {self.relations}: edges {{_from, _to, label, properties}} between them. Labels: {"; ".join(relations)}.
 An edge is followed by: FOR node, edge IN 1..2 ANY start {self.relations}, where start is a node."""
 
-    def _place(self, node_id: str) -> str:
+    def _vertex_id(self, node_id: str) -> str:
         return f"{self.nodes}/{key_of_node(node_id)}"
 
     def _triplets(self, text: str, params: dict[str, Any]) -> list[Triplet]:
@@ -224,11 +225,11 @@ An edge is followed by: FOR node, edge IN 1..2 ANY start {self.relations}, where
 
 
 def _ids_of(names: list[str] | None) -> list[str]:
-    """The ids that nodes with these names may have: LlamaIndex takes quotes out of a name, a relation does not."""
-    return sorted({one for name in listed(names) for one in (name, EntityNode(name=name).id)})
+    """Return the possible IDs of nodes with these names: LlamaIndex strips quotes in nodes but not in relations."""
+    return sorted({item for name in as_list(names) for item in (name, EntityNode(name=name).id)})
 
 
-def _written(node: LabelledNode) -> dict[str, Any]:
+def _node_fields(node: LabelledNode) -> dict[str, Any]:
     written: dict[str, Any] = {"label": node.label, "properties": node.properties}
     if node.embedding is not None:
         written["embedding"] = [float(number) for number in node.embedding]

@@ -1,4 +1,4 @@
-"""ThemisDB as a vector store of LlamaIndex: `ThemisVectorStore`. `conditions` makes AQL of metadata filters."""
+"""ThemisDB as a LlamaIndex vector store: `ThemisVectorStore`. `conditions` translates metadata filters to AQL."""
 
 from llama_index.vector_stores.themisdb.base import ThemisVectorStore
 

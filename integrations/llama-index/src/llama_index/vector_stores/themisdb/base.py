@@ -1,4 +1,4 @@
-"""The vector store."""
+"""The LlamaIndex vector store."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from llama_index.core.vector_stores.types import (
     VectorStoreQueryResult,
 )
 from llama_index.core.vector_stores.utils import metadata_dict_to_node, node_to_metadata_dict
-from llama_index.vector_stores.themisdb.arguments import listed, refuse_unknown
-from llama_index.vector_stores.themisdb.conditions import Conditions
+from llama_index.vector_stores.themisdb.arguments import as_list, reject_unknown
+from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.nearest import nearest
 
@@ -27,21 +27,20 @@ from themis import AlreadyExists, ThemisClient
 __all__ = ["ThemisVectorStore"]
 
 _SOURCE: Final = 'HAS(d, "ref_doc_id") ? d.ref_doc_id : d.metadata.ref_doc_id'
-"""The id of a node's document. What release 0.3 stored has it in the metadata only."""
+"""The ID of a node's source document. Release 0.3 stored it only in the metadata."""
 _SOURCE_KEYS: Final = ("doc_id", "document_id", "ref_doc_id")
-"""Where LlamaIndex writes that id over the node's own metadata."""
+"""The metadata keys that LlamaIndex overwrites with that ID."""
 
 
 class ThemisVectorStore(BasePydanticVectorStore):
-    """A collection of ThemisDB that holds nodes with their vectors.
+    """A vector store backed by a ThemisDB collection.
 
-    Each entity has `text`, `metadata` and `embedding`, and can be asked for in AQL like any other. All metadata
-    filters work.
+    Each entity has `text`, `metadata` and `embedding`, and can be queried with AQL. All metadata filters are supported.
 
     Args:
-        client: Whom to ask; without one, the node that THEMIS_URL names, else `http://127.0.0.1:8080`. It serves the
-            async methods, too, and is not closed here.
-        collection: The collection, which is made if it is not there. Its model is vector.
+        client: The client, which also serves the async methods and which the store does not close. By default it
+            connects to THEMIS_URL, else `http://127.0.0.1:8080`.
+        collection: The collection, of model vector; created if missing.
     """
 
     stores_text: bool = True
@@ -56,19 +55,19 @@ class ThemisVectorStore(BasePydanticVectorStore):
 
     @classmethod
     def class_name(cls) -> str:
-        """What LlamaIndex calls it."""
+        """The class name that LlamaIndex serializes."""
         return "ThemisVectorStore"
 
     @property
     def client(self) -> ThemisClient:
-        """Whom it asks."""
+        """The ThemisDB client."""
         return self._client
 
     # Writing
 
     def add(self, nodes: Sequence[BaseNode], **kwargs: Any) -> list[str]:
-        """Store nodes, in place of those with the same ids; returns the ids."""
-        if kwargs:  # no error: an index hands on whatever its constructor did not know
+        """Store nodes, replacing those with the same IDs. Returns the IDs."""
+        if kwargs:  # not an error: an index forwards the unknown arguments of its constructor
             warnings.warn(f"ThemisVectorStore.add has no use for {', '.join(sorted(kwargs))}", stacklevel=2)
         self._client.collection(self.collection, model="vector").put_many(
             (
@@ -87,41 +86,41 @@ class ThemisVectorStore(BasePydanticVectorStore):
 
     def delete(self, ref_doc_id: str, **kwargs: Any) -> None:
         """Delete the nodes of a document."""
-        refuse_unknown(kwargs)
+        reject_unknown(kwargs)
         if not isinstance(ref_doc_id, str):
-            raise TypeError(f"ref_doc_id is the id of one document, not {ref_doc_id!r}")
-        conditions = Conditions()
-        conditions.among(_SOURCE, [ref_doc_id])
-        self._ask(conditions, "REMOVE d IN @@all")
+            raise TypeError(f"ref_doc_id must be the id of one document, not {ref_doc_id!r}")
+        conditions = FilterBuilder()
+        conditions.require_in(_SOURCE, [ref_doc_id])
+        self._run_query(conditions, "REMOVE d IN @@all")
 
     def delete_nodes(
         self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None, **kwargs: Any
     ) -> None:
         """Delete the nodes that have one of these ids and meet the filters; without either, none."""
-        refuse_unknown(kwargs)
-        if conditions := _chosen(node_ids, filters):
-            self._ask(conditions, "REMOVE d IN @@all")
+        reject_unknown(kwargs)
+        if conditions := _build_conditions(node_ids, filters):
+            self._run_query(conditions, "REMOVE d IN @@all")
         elif filters is not None:
             raise ValueError("the filters are empty: to delete all nodes, call clear()")
 
     def clear(self) -> None:
         """Delete all nodes."""
-        self._ask(Conditions(), "REMOVE d IN @@all")
+        self._run_query(FilterBuilder(), "REMOVE d IN @@all")
 
     # Reading
 
     def get_nodes(self, node_ids: list[str] | None = None, filters: MetadataFilters | None = None) -> list[BaseNode]:
         """The nodes that have one of these ids and meet the filters, in the order of the ids."""
-        places = {node_id: place for place, node_id in enumerate(listed(node_ids))}
-        entities = self._ask(_chosen(node_ids, filters), "RETURN d")
-        return [_node(entity) for entity in sorted(entities, key=lambda entity: places.get(entity["id"], 0))]
+        positions = {node_id: position for position, node_id in enumerate(as_list(node_ids))}
+        entities = self._run_query(_build_conditions(node_ids, filters), "RETURN d")
+        return [_node(entity) for entity in sorted(entities, key=lambda entity: positions.get(entity["id"], 0))]
 
     def query(self, query: VectorStoreQuery, **kwargs: Any) -> VectorStoreQueryResult:
-        """The nodes whose vectors are nearest, with the cosine between them."""
-        refuse_unknown(kwargs)
-        # Its retrievers say by an empty list of nodes that any will do.
-        conditions = _chosen(query.node_ids or None, query.filters)
-        conditions.among(_SOURCE, query.doc_ids)
+        """Return the nodes with the nearest embeddings, and their cosine similarities."""
+        reject_unknown(kwargs)
+        # LlamaIndex's retrievers pass an empty list to mean any node.
+        conditions = _build_conditions(query.node_ids or None, query.filters)
+        conditions.require_in(_SOURCE, query.doc_ids)
         found = nearest(self._client, self.collection, query, conditions)
         return VectorStoreQueryResult(
             nodes=[_node(entity) for entity, _ in found],
@@ -129,10 +128,12 @@ class ThemisVectorStore(BasePydanticVectorStore):
             ids=[entity["id"] for entity, _ in found],
         )
 
-    def _ask(self, conditions: Conditions, what: str) -> list[Any]:
-        return self._client.query(f"FOR d IN @@all {conditions} {what}", {"@all": self.collection, **conditions.params})
+    def _run_query(self, conditions: FilterBuilder, operation: str) -> list[Any]:
+        return self._client.query(
+            f"FOR d IN @@all {conditions} {operation}", {"@all": self.collection, **conditions.params}
+        )
 
-    # The same for event loops
+    # Async variants
 
     async def async_add(self, nodes: Sequence[BaseNode], **kwargs: Any) -> list[str]:
         """Like `add`."""
@@ -163,10 +164,10 @@ class ThemisVectorStore(BasePydanticVectorStore):
         return await asyncio.to_thread(self.query, query, **kwargs)
 
 
-def _chosen(node_ids: list[str] | None, filters: MetadataFilters | None) -> Conditions:
-    conditions = Conditions()
-    conditions.among("d.id", node_ids)
-    conditions.meet(filters)
+def _build_conditions(node_ids: list[str] | None, filters: MetadataFilters | None) -> FilterBuilder:
+    conditions = FilterBuilder()
+    conditions.require_in("d.id", node_ids)
+    conditions.require_filters(filters)
     return conditions
 
 

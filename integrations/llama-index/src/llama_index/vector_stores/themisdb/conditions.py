@@ -1,4 +1,4 @@
-"""Metadata filters as conditions in AQL. Names and values are parameters of the query, never parts of its text."""
+"""Translates LlamaIndex metadata filters to AQL conditions. Names and values are always bind parameters."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from collections.abc import Iterable
 from typing import Any, Final
 
 from llama_index.core.vector_stores.types import FilterCondition, FilterOperator, MetadataFilter, MetadataFilters
-from llama_index.vector_stores.themisdb.arguments import listed
+from llama_index.vector_stores.themisdb.arguments import as_list
 
-__all__ = ["Conditions"]
+__all__ = ["FilterBuilder"]
 
 _HAS: Final = "(IS_STRING({found}) ? IS_STRING({part}) && CONTAINS({found}, {part}) : {part} IN {found})"
-"""Python's `in`, which LlamaIndex goes by: a member of a list, or a part of a text."""
+"""Python's `in`, as LlamaIndex defines it: list membership or substring."""
 _HAS_CURRENT: Final = _HAS.replace("{part}", "CURRENT")
 _RANGES: Final = {FilterOperator.GT: ">", FilterOperator.GTE: ">=", FilterOperator.LT: "<", FilterOperator.LTE: "<="}
 _TESTS: Final = {
     FilterOperator.EQ: "{found} == {value}",
     FilterOperator.NE: "{found} != {value}",
-    # AQL orders values of different types, too: what is missing would be less than any number, and any text greater.
+    # AQL also orders values across types: a missing value would be less than any number, and any string greater.
     **{
         operator: f"(TYPENAME({{found}}) == TYPENAME({{value}}) && {{found}} {sign} {{value}})"
         for operator, sign in _RANGES.items()
@@ -31,18 +31,18 @@ _TESTS: Final = {
     FilterOperator.TEXT_MATCH_INSENSITIVE: "(IS_STRING({found}) && CONTAINS(LOWER({found}), LOWER({value})))",
     FilterOperator.IS_EMPTY: '{found} IN [null, "", []]',
 }
-_OF_LISTS: Final = (FilterOperator.IN, FilterOperator.NIN, FilterOperator.ANY, FilterOperator.ALL)
-_OF_TEXTS: Final = (FilterOperator.TEXT_MATCH, FilterOperator.TEXT_MATCH_INSENSITIVE)
+_LIST_OPERATORS: Final = (FilterOperator.IN, FilterOperator.NIN, FilterOperator.ANY, FilterOperator.ALL)
+_STRING_OPERATORS: Final = (FilterOperator.TEXT_MATCH, FilterOperator.TEXT_MATCH_INSENSITIVE)
 
 
-class Conditions:
-    """What nodes must meet, one condition after the other.
+class FilterBuilder:
+    """Builds a conjunction of AQL conditions on the entity `d`.
 
     Args:
-        within: The attribute of the entity that filters are about.
+        within: The entity attribute that filters apply to.
 
     Attributes:
-        params: The parameters that the conditions have.
+        params: The bind parameters of the conditions.
     """
 
     def __init__(self, within: str = "metadata") -> None:
@@ -58,29 +58,32 @@ class Conditions:
         """Whether there is a condition."""
         return bool(self._tests)
 
-    def among(self, expression: str, values: Iterable[str] | None) -> None:
-        """An expression about the entity `d` is one of these; None sets no condition."""
+    def require_in(self, expression: str, values: Iterable[str] | None) -> None:
+        """Require an expression to be one of the values; None adds no condition."""
         if values is not None:
-            self._tests.append(f"({expression}) IN {self._param(listed(values))}")
+            self._tests.append(f"({expression}) IN {self._param(as_list(values))}")
 
-    def have(self, attribute: str) -> None:
-        """The entity has an attribute."""
+    def require_present(self, attribute: str) -> None:
+        """Require an attribute to be present."""
         self._tests.append(f"d.{attribute} != null")
 
-    def meet(self, filters: MetadataFilters | None) -> None:
-        """The metadata is as filters of LlamaIndex say."""
-        if filters is not None and (test := self._all(filters)):
+    def require_filters(self, filters: MetadataFilters | None) -> None:
+        """Require the metadata to match LlamaIndex filters."""
+        if filters is not None and (test := self._translate_group(filters)):
             self._tests.append(test)
 
-    def have_any(self, wanted: dict[str, Any]) -> None:
-        """One of these names at least has its value."""
+    def require_any(self, wanted: dict[str, Any]) -> None:
+        """Require at least one of the attributes to have its given value."""
         tests = [f"d.{self._within}[{self._param(name)}] == {self._param(value)}" for name, value in wanted.items()]
         if tests:
             self._tests.append(f"({' || '.join(tests)})")
 
-    def _all(self, filters: MetadataFilters) -> str:
-        """The condition of a group of filters; a group without any sets none, and gives the empty text."""
-        parts = [self._all(one) if isinstance(one, MetadataFilters) else self._one(one) for one in filters.filters]
+    def _translate_group(self, filters: MetadataFilters) -> str:
+        """Translate a group of filters; an empty group gives an empty string."""
+        parts = [
+            self._translate_group(item) if isinstance(item, MetadataFilters) else self._translate_filter(item)
+            for item in filters.filters
+        ]
         tests = [part for part in parts if part]
         if not tests:
             return ""
@@ -89,12 +92,12 @@ class Conditions:
             return f"!({' || '.join(tests)})"
         return f"({(' || ' if condition is FilterCondition.OR else ' && ').join(tests)})"
 
-    def _one(self, one: MetadataFilter) -> str:
-        test = _TESTS.get(one.operator)
+    def _translate_filter(self, item: MetadataFilter) -> str:
+        test = _TESTS.get(item.operator)
         if test is None:
-            raise ValueError(f"ThemisDB has no filter {one.operator.value!r}")
-        value = "" if "{value}" not in test else self._param(_operand(one))
-        return test.format(found=f"d.{self._within}[{self._param(one.key)}]", value=value)
+            raise ValueError(f"ThemisDB has no filter {item.operator.value!r}")
+        value = "" if "{value}" not in test else self._param(_operand(item))
+        return test.format(found=f"d.{self._within}[{self._param(item.key)}]", value=value)
 
     def _param(self, value: Any) -> str:
         name = f"p{len(self.params)}"
@@ -102,10 +105,10 @@ class Conditions:
         return f"@{name}"
 
 
-def _operand(one: MetadataFilter) -> Any:
-    operator, value = FilterOperator(one.operator), one.value
-    if operator in _OF_TEXTS and not isinstance(value, str):
-        raise ValueError(f"the filter {operator.value!r} on {one.key!r} needs a text, not {value!r}")
+def _operand(item: MetadataFilter) -> Any:
+    operator, value = FilterOperator(item.operator), item.value
+    if operator in _STRING_OPERATORS and not isinstance(value, str):
+        raise ValueError(f"the filter {operator.value!r} on {item.key!r} needs a string, not {value!r}")
     if value is None and operator not in (FilterOperator.EQ, FilterOperator.NE):
-        raise ValueError(f"the filter {operator.value!r} on {one.key!r} needs a value")
-    return [value] if operator in _OF_LISTS and not isinstance(value, list) else value
+        raise ValueError(f"the filter {operator.value!r} on {item.key!r} needs a value")
+    return [value] if operator in _LIST_OPERATORS and not isinstance(value, list) else value

@@ -1,4 +1,4 @@
-"""Ids of LlamaIndex as keys of entities."""
+"""Maps LlamaIndex IDs to entity keys."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ __all__ = ["key_of_node"]
 
 
 def key_of_node(node_id: str) -> str:
-    """The key of a node: its id, or what stands for it where that can be no key, as a path or an address."""
+    """Return the node's ID if it is a valid key, or else (as for a path or URL) its SHA-256 hash."""
     return node_id if _is_key(node_id) else f"sha256:{sha256(node_id.encode()).hexdigest()}"
 
 

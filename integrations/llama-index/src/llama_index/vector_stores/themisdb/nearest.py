@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from llama_index.core.vector_stores.types import VectorStoreQuery, VectorStoreQueryMode
-from llama_index.vector_stores.themisdb.conditions import Conditions
+from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 
 from themis import ThemisClient
 
@@ -13,12 +13,12 @@ __all__ = ["nearest"]
 
 
 def nearest(
-    client: ThemisClient, collection: str, query: VectorStoreQuery, conditions: Conditions
+    client: ThemisClient, collection: str, query: VectorStoreQuery, conditions: FilterBuilder
 ) -> list[tuple[dict[str, Any], float]]:
-    """The entities that meet some conditions and are nearest to the query's embedding, each with the cosine.
+    """Return the matching entities nearest to the query's embedding, each with its cosine similarity.
 
     Raises:
-        ValueError: The query asks for another kind of search, or its embedding cannot be compared with the stored.
+        ValueError: The search mode is unsupported, or the embedding is not comparable with the stored ones.
     """
     mode = VectorStoreQueryMode(query.mode)
     if mode is not VectorStoreQueryMode.DEFAULT:

@@ -1,4 +1,4 @@
-"""What both clients are built from: how options become a core, and how arguments become flows' arguments."""
+"""Argument handling shared by both clients: builds the core from the options and normalizes call arguments."""
 
 from __future__ import annotations
 
@@ -71,10 +71,10 @@ def build_core(
 
 
 def read_options(core: Core, consistency: Consistency | None, max_lag_ms: int | None) -> ReadOptions:
-    """How fresh a call's read must be: what it says itself, else what the client says; raises ConfigurationError."""
+    """Return a call's read options, defaulting to the client's. Raises ConfigurationError."""
     if consistency is None and max_lag_ms is None:
         return core.options.read
-    return core.options.read.over(consistency, max_lag_ms)
+    return core.options.read.override(consistency, max_lag_ms)
 
 
 def put_entries(items: Mapping[Any, Document] | Iterable[tuple[Any, ...]]) -> list[tuple[Any, Document, int | None]]:
@@ -84,25 +84,25 @@ def put_entries(items: Mapping[Any, Document] | Iterable[tuple[Any, ...]]) -> li
     entries: list[tuple[Any, Document, int | None]] = []
     for item in items:
         if len(item) not in (2, 3):
-            raise ConfigurationError("an item to put is (key, document) or (key, document, if_match)")
+            raise ConfigurationError("each item must be (key, document) or (key, document, if_match)")
         entries.append((item[0], item[1], item[2] if len(item) == 3 else None))
     return entries
 
 
 def delete_entries(items: Iterable[Any]) -> list[tuple[Any, int | None]]:
     """The items of a batch_delete in whichever form they came, as (key, if_match)."""
-    _refuse_single(items)
+    _reject_single_key(items)
     return [item if isinstance(item, tuple) else (item, None) for item in as_builtin(items)]
 
 
 def keys_of(items: Iterable[Any]) -> list[Any]:
     """The keys or addresses to read."""
-    _refuse_single(items)
+    _reject_single_key(items)
     return list(as_builtin(items))
 
 
-def encoded(core: Core, values: Mapping[str, Any], what: str) -> Any:
-    """Values that are compared with those of documents, as JSON in the same formats."""
+def encode_values(core: Core, values: Mapping[str, Any], what: str) -> Any:
+    """Encode values in the client's formats, so that they compare equal to those in documents."""
     return msgspec.Raw(encode_document(values, what, formats=core.options.formats))
 
 
@@ -111,7 +111,7 @@ def namespace_of(core: Core, namespace: str | None) -> str:
     return core.options.namespace if namespace is None else check_name(namespace, "namespace")
 
 
-def _refuse_single(items: Iterable[Any]) -> None:
+def _reject_single_key(items: Iterable[Any]) -> None:
     # A string is an iterable of strings: 36 one-letter uuids are never what was meant.
     if isinstance(items, str | Urn):
         raise ConfigurationError("a batch takes a list, not a single name")

@@ -149,18 +149,18 @@ def of_cluster(cluster_id: str | None, epoch: int = 1) -> TopologyView:
 def test_the_given_endpoints_say_which_cluster_is_meant() -> None:
     router = Router([C], Clock(), lambda: 0.0)
     assert router.install(of_cluster("aa", epoch=5), C)
-    assert (router.known(), set(router.strangers())) == ([C], {A, B})
-    assert router.met(A, "aa")
-    assert not router.met(B, "ee")
-    assert (router.known(), router.strangers(), router.choose(0)) == ([A, C], [], A)
-    assert router.may_ask(A)
-    assert not router.may_ask(B)
+    assert (router.known(), set(router.unverified_endpoints())) == ([C], {A, B})
+    assert router.record_cluster_id(A, "aa")
+    assert not router.record_cluster_id(B, "ee")
+    assert (router.known(), router.unverified_endpoints(), router.choose(0)) == ([A, C], [], A)
+    assert router.is_trusted(A)
+    assert not router.is_trusted(B)
     assert not router.install(of_cluster("ee", epoch=9), A), "who was found does not say it"
     assert router.install(of_cluster("bb", epoch=1), C), "the database was made anew"
-    assert (router.known(), set(router.strangers())) == ([C], {A, B})
+    assert (router.known(), set(router.unverified_endpoints())) == ([C], {A, B})
 
 
 def test_a_cluster_that_says_no_id_is_believed() -> None:
     router = Router([C], Clock(), lambda: 0.0)
     router.install(of_cluster(None), C)
-    assert (set(router.known()), router.strangers()) == ({A, B, C}, [])
+    assert (set(router.known()), router.unverified_endpoints()) == ({A, B, C}, [])

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from themis import ConfigurationError
-from themis.shapes import shape_of
+from themis.schemas import to_json_schema
 
 
 class Guest:
@@ -19,10 +19,10 @@ class Guest:
 
 
 def test_a_class_is_asked_for_its_schema() -> None:
-    assert shape_of(Guest) == {"title": "Guest", "by_alias": True}
-    assert shape_of({"type": "object"}) == {"type": "object"}
+    assert to_json_schema(Guest) == {"title": "Guest", "by_alias": True}
+    assert to_json_schema({"type": "object"}) == {"type": "object"}
 
 
 def test_what_has_no_schema_is_refused() -> None:
     with pytest.raises(ConfigurationError, match="pydantic"):
-        shape_of(int)  # type: ignore[arg-type]
+        to_json_schema(int)  # type: ignore[arg-type]
