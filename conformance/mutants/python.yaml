@@ -1,8 +1,8 @@
 - name: one-retry-too-many
   about: "The limit of retries is passed by one."
   file: themis/core.py
-  find: "if course.retries >= retries_max:"
-  replace: "if course.retries > retries_max:"
+  find: "if state.retries >= retries_max:"
+  replace: "if state.retries > retries_max:"
   cases:
   - scenarios/retry-limits/retries-end-at-their-number[none]
   - scenarios/retry-limits/retries-end-at-their-number[three]
@@ -28,7 +28,7 @@
 - name: another-request-id-for-the-error
   about: "The error names another request id than the wire."
   file: themis/core.py
-  find: "\"X-Request-Id\": course.request_id}"
+  find: "\"X-Request-Id\": state.request_id}"
   replace: "\"X-Request-Id\": core.new_id()}"
   cases:
   - scenarios/request-ids/the-error-of-a-lost-call-has-its-id[lost]
@@ -47,7 +47,7 @@
 - name: stale-epoch-accepted
   about: "An older topology replaces a newer one."
   file: themis/router.py
-  find: "self._chart is not None and view.epoch < self._chart.view.epoch"
+  find: "self._table is not None and view.epoch < self._table.view.epoch"
   replace: "view.epoch < 0"
   cases:
   - scenarios/epochs/an-older-topology-is-not-taken
@@ -91,8 +91,8 @@
 - name: dead-endpoint-stays-in
   about: "A node that does not answer is asked as often as any other."
   file: themis/router.py
-  find: "            self._out[endpoint.url] = _Outage("
-  replace: "            self._out.get(endpoint.url) or _Outage("
+  find: "            self._backoffs[endpoint.url] = _Backoff("
+  replace: "            self._backoffs.get(endpoint.url) or _Backoff("
   cases:
   - scenarios/endpoints/a-node-that-dies-costs-one-attempt
 
@@ -236,16 +236,16 @@
 - name: session-cut
   about: "A session that is too long for a header is left away, and the read stays what it was."
   file: themis/core.py
-  find: "        return call.read.strengthened(call.target)\n"
+  find: "        return call.read.to_strong_target(call.target)\n"
   replace: "        return call.target\n"
   cases:
   - scenarios/sessions/a-session-that-is-too-long-is-never-cut[count]
 
 - name: distance-ignored
   about: "All replicas are equally near."
-  file: themis/nearness.py
+  file: themis/locality.py
   find: "        if self._datacenter is None:\n            return 0\n"
-  replace: "        if place is not None:\n            return 0\n"
+  replace: "        if node is not None:\n            return 0\n"
   cases:
   - scenarios/nearest-replicas/the-own-rack-comes-first[get-eventual]
 
@@ -261,15 +261,15 @@
 - name: shutdown-waited-out
   about: "A node that shuts down makes its callers wait although others are there."
   file: themis/core.py
-  find: "if code in _ABOUT_THE_NODE and router.has_another(course.asked):"
-  replace: "if code in _ABOUT_THE_NODE and router.has_another(course.asked) and status == 0:"
+  find: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried):"
+  replace: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried) and status == 0:"
   cases:
   - scenarios/failover/a-node-that-shuts-down-sends-nobody-to-wait[put-shutting-down]
 
 - name: stubborn-replica
   about: "After a replica that lags too much another one is asked, and not the leader."
   file: themis/core.py
-  find: "    if code in _ABOUT_ITS_STATE:\n        course.any_replica = False\n"
+  find: "    if code in _REPLICA_BEHIND_CODES:\n        state.any_replica = False\n"
   replace: ""
   cases:
   - scenarios/failover/a-replica-that-cannot-serve-leaves-it-to-the-leader[get-lag]
@@ -277,24 +277,24 @@
 - name: outage-never-doubles
   about: "A node that answers that it shuts down is back, and out for the first time again, each time."
   file: themis/core.py
-  find: "                router.failed(endpoint)\n            else:\n"
-  replace: "                router.answered(endpoint)\n                router.failed(endpoint)\n            else:\n"
+  find: "                router.record_failure(endpoint)\n            else:\n"
+  replace: "                router.record_response(endpoint)\n                router.record_failure(endpoint)\n            else:\n"
   cases:
   - scenarios/failover/a-node-that-goes-on-shutting-down-is-asked-ever-less
 
 - name: moved-shard-refreshed-twice
   about: "After a 421 without an owner the topology is loaded, and refreshed once more."
   file: themis/core.py
-  find: "_MOVING: Final = frozenset({"
-  replace: "_MOVING: Final = frozenset({\"wrong_shard\", "
+  find: "_LEADER_CHANGE_CODES: Final = frozenset({"
+  replace: "_LEADER_CHANGE_CODES: Final = frozenset({\"wrong_shard\", "
   cases:
   - scenarios/failover/a-moved-shard-leads-to-one-look-at-the-topology
 
 - name: strengthened-read-stays-near
   about: "A batch whose session is too long becomes strong, and goes to the near replica all the same."
   file: themis/core.py
-  find: "if course.attempts == 0 and course.any_replica else None"
-  replace: "if course.attempts == 0 else None"
+  find: "if state.attempts == 0 and state.any_replica else None"
+  replace: "if state.attempts == 0 else None"
   cases:
   - scenarios/sessions/a-session-that-is-too-long-is-read-at-the-leader[batch-get]
 
@@ -309,7 +309,7 @@
 - name: only-replicas-can-be-down
   about: "A hinted leader that is called down is passed over only where it has a replica."
   file: themis/router.py
-  find: "is_down = leader is not None and bool(chart.down) and leader in chart.down"
+  find: "is_down = leader is not None and bool(table.down) and leader in table.down"
   replace: "is_down = leader is not None and any(leader in tier for tier in routes.near.down)"
   cases:
   - scenarios/leaders/a-leader-elsewhere-that-is-down-is-passed-over
@@ -368,15 +368,15 @@
 - name: condition-lost-on-the-way-to-the-owner
   about: "What a 421 sends on to the owner of the shard has no condition any more."
   file: themis/core.py
-  find: "redirect = None if call.once else _owner(core, course, problem)\n"
-  replace: "redirect = None if call.once else _owner(core, course, problem); headers.pop(\"If-Match\", None)\n"
+  find: "redirect = None if call.once else _redirect_target(core, state, problem)\n"
+  replace: "redirect = None if call.once else _redirect_target(core, state, problem); headers.pop(\"If-Match\", None)\n"
   cases:
   - scenarios/conditions/a-condition-goes-along-to-the-owner[put]
 
 - name: doubt-forgotten
   about: "The last attempt alone says whether a write may have happened."
   file: themis/core.py
-  find: "        outcome_unknown=course.unknown,\n    )\n    return error, call.repeatable"
+  find: "        outcome_unknown=state.outcome_unknown,\n    )\n    return error, call.repeatable"
   replace: "        outcome_unknown=failure.sent,\n    )\n    return error, call.repeatable"
   cases:
   - scenarios/unsafe-writes/a-refused-connection-does-not-hide-an-earlier-doubt[put]
@@ -392,7 +392,7 @@
 - name: patience-of-items-ignored
   about: "An item of a batch asks to be sent again later, and is sent again at once."
   file: themis/batch.py
-  find: "return float(max(asked)) if asked else None"
+  find: "return float(max(delays)) if delays else None"
   replace: "return None"
   cases:
   - scenarios/batches/an-item-that-asks-for-patience-gets-it[put]
