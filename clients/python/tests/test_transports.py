@@ -152,7 +152,9 @@ def test_where_the_endpoints_are_from(
 
 def test_a_variable_that_is_no_address_is_named(connect: Connect, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("THEMIS_URL", "localhost:8080")
-    with pytest.raises(ConfigurationError, match="THEMIS_URL: invalid endpoint .*: expected a URL such as http://host:8080"):
+    with pytest.raises(
+        ConfigurationError, match=r"THEMIS_URL: invalid endpoint .*: expected a URL such as http://host:8080"
+    ):
         connect()
 
 

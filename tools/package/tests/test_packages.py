@@ -68,11 +68,10 @@ def metadata(wheel: Path) -> Message:
 
 
 @pytest.mark.parametrize("pattern", [*OURS, *CONNECTORS])
-def test_a_wheel_has_licence_and_links_and_may_be_published(pattern: str) -> None:
+def test_a_wheel_has_a_licence_and_may_be_published(pattern: str) -> None:
     said = metadata(the(pattern))
     assert said["License-Expression"] == "Apache-2.0"
-    assert {url.partition(", ")[0] for url in said.get_all("Project-URL", [])} == {"Homepage", "Source"}
-    assert all(SITE in url for url in said.get_all("Project-URL", []))
+    assert not said.get_all("Project-URL")  # the project has no public site or repository to link to
     # An index refuses a package that names the address of another one.
     assert not [needed for needed in said.get_all("Requires-Dist", []) if "@" in needed]
     with zipfile.ZipFile(the(pattern)) as archive:

@@ -100,7 +100,9 @@ def test_what_happens_when_a_key_is_taken(
     run("import", "-", "-c", "users", *flags, stdin=text, status=status)
     assert stored(db, "users") == {"Ann": ann, "Bob": {"name": "Bob", "age": 24}}
     rejected = [json.loads(line) for line in (tmp_path / "no.jsonl").read_text().splitlines()]
-    assert [(one["row"], one["reason"]) for one in rejected] == [(2, "a different document with key Ann already exists")] * status
+    assert [(one["row"], one["reason"]) for one in rejected] == [
+        (2, "a different document with key Ann already exists")
+    ] * status
 
 
 def test_of_two_rows_with_one_key_the_last_one_replaces(run: Run, db: ThemisClient) -> None:

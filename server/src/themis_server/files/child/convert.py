@@ -8,9 +8,9 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.files.piece import Member, Reject
-from themis.files.trouble import Choice, FaultyRows, Question
-from themis.files.wishes import Wishes, typed
+from themis.files.errors import Ambiguity, Choice, MalformedRowsError
+from themis.files.import_options import ImportOptions, parse_type_option
+from themis.files.reader import ColumnPreview, RejectedRow
 from themis_server._generated import models
 from themis_server.files.messages import or_default
 
@@ -27,11 +27,11 @@ _FLAGS: Final = (
 """Rewrites of hints that mention command-line flags into their API equivalents."""
 
 
-def to_reader_options(options: models.ImportSettings) -> Wishes:
+def to_reader_options(options: models.ImportSettings) -> ImportOptions:
     """Convert API settings to the reader's options."""
     nulls = or_default(options.nulls, None)
     types = msgspec.json.decode(or_default(options.types, msgspec.Raw(b"{}")))
-    return Wishes(
+    return ImportOptions(
         format=or_default(options.format, None),
         encoding=or_default(options.encoding, None),
         separator=or_default(options.separator, None),
@@ -42,28 +42,30 @@ def to_reader_options(options: models.ImportSettings) -> Wishes:
         null=None if nulls is None else tuple(nulls),
         sheet=or_default(options.sheet, None),
         records=or_default(options.records, None),
-        types=dict(typed(f"{column}={type_}") for column, type_ in types.items()),
+        types=dict(parse_type_option(f"{column}={type_}") for column, type_ in types.items()),
         key=tuple(or_default(options.key, [])),
         rejecting=or_default(options.reject_faulty, False),
     )
 
 
-def question_of(question: Question) -> models.ImportQuestion:
+def question_of(question: Ambiguity) -> models.ImportQuestion:
     """Return a question whose choices name options of the API."""
     return models.ImportQuestion(
         text=to_api_message(question.text), choices=[_choice_of(choice) for choice in question.choices]
     )
 
 
-def faulty_rows_question(faulty: FaultyRows) -> models.ImportQuestion:
+def faulty_rows_question(faulty: MalformedRowsError) -> models.ImportQuestion:
     """Return the question whether to go on without some rows."""
     choice = _choice("such rows are rejected, and the others stored", "reject_faulty", True)
-    return models.ImportQuestion(text=to_api_message(faulty.fault), choices=[choice])
+    return models.ImportQuestion(text=to_api_message(faulty.problem), choices=[choice])
 
 
 def _choice_of(choice: Choice) -> models.ImportChoice:
     option = "types" if choice.option == "type" else choice.option.replace("-", "_")
-    return _choice(choice.meaning, "nulls" if option == "null" else option, getattr(Wishes().having(choice), option))
+    return _choice(
+        choice.meaning, "nulls" if option == "null" else option, getattr(ImportOptions().with_choice(choice), option)
+    )
 
 
 def _choice(meaning: str, option: str, value: object) -> models.ImportChoice:
@@ -72,7 +74,7 @@ def _choice(meaning: str, option: str, value: object) -> models.ImportChoice:
     )
 
 
-def column_of(member: Member) -> models.ImportColumn:
+def column_of(member: ColumnPreview) -> models.ImportColumn:
     """Describe a column's inferred type, with examples."""
     examples = [
         models.ImportExample(
@@ -87,7 +89,7 @@ def column_of(member: Member) -> models.ImportColumn:
     )
 
 
-def row_of(reject: Reject) -> models.RejectedRow:
+def row_of(reject: RejectedRow) -> models.RejectedRow:
     """Convert a rejected row."""
     record = _truncate(_json(reject.record), _TEXT_CHARS)
     return models.RejectedRow(row=reject.row, reason=to_api_message(reject.reason), record=record)
