@@ -54,7 +54,7 @@ def run(bench: Bench) -> list[Figure]:
     grown = (fetched.memory_bytes - idle_bytes) / 2**20
     note = (
         f"{bench.flights:,} rows in {fetched.wall_s:.1f} s with {fetched.cpu_s:.1f} CPU-s, by the first query of the "
-        f"node; before it node and nursery had {idle_bytes / 2**20:.0f} MiB"
+        f"node; before it node and fork server had {idle_bytes / 2**20:.0f} MiB"
     )
     return [
         Figure("first rows of RETURN f", first.median, "ms", FIRST_BAR, (first,)),

@@ -171,7 +171,7 @@
 - name: rows-given-once
   about: "Rows of a query whose answer was lost are not answered again."
   file: themis_server/coordinator/running_query.py
-  find: "last.begins == after < last.ends"
+  find: "last.start == after < last.end"
   replace: "after < 0"
   cases:
   - live/query-cursors/a-gateway-that-asks-twice-takes-no-rows-away

@@ -72,14 +72,14 @@ class Asking:
 
     # Processes
 
-    def nursery(self) -> int:
+    def fork_server(self) -> int:
         """Return the process that workers are forked from."""
         (found,) = children(self.node.pid)
         return found
 
     def workers(self) -> list[int]:
         """Return the processes that run queries, or wait for some."""
-        return children(self.nursery())
+        return children(self.fork_server())
 
 
 class Waiting:

@@ -113,16 +113,16 @@ def _busy(pids: Iterable[int]) -> int:
     return wait_for(lambda: next((pid for pid in first if ticks(pid) - first[pid] >= 20), 0), "a worker to work")
 
 
-def test_a_nursery_that_was_killed_is_replaced(shop: Asking) -> None:
+def test_a_fork_server_that_was_killed_is_replaced(shop: Asking) -> None:
     shop.work()
     running = shop.in_background(ENDLESS, query_id="orphan")
     wait_for(lambda: shop.state_of("orphan") == "running", "the query to run")
-    nursery, workers = shop.nursery(), shop.workers()
-    os.kill(nursery, signal.SIGKILL)
+    fork_server, workers = shop.fork_server(), shop.workers()
+    os.kill(fork_server, signal.SIGKILL)
     assert running.reply().code == "not_ready"
     wait_until_gone(workers)
     shop.work()
-    assert shop.nursery() != nursery
+    assert shop.fork_server() != fork_server
 
 
 def test_nothing_outlives_a_node_that_was_killed(fleet: Fleet) -> None:
@@ -135,7 +135,7 @@ def test_nothing_outlives_a_node_that_was_killed(fleet: Fleet) -> None:
         body = b'{"query": "%s", "query_id": "x"}' % ENDLESS.encode()
         connection.send(request(operation.method, operation.path, body))
         wait_for(lambda: asking.state_of("x") == "running", "the query to run")
-        processes = [asking.nursery(), *asking.workers()]
+        processes = [asking.fork_server(), *asking.workers()]
         assert len(processes) >= 3
         os.kill(node.pid, signal.SIGKILL)  # this process alone, not its group
         wait_until_gone(processes)
@@ -147,7 +147,7 @@ def test_a_node_stops_with_open_cursors_and_running_queries(fleet: Fleet) -> Non
     asking.ask("FOR i IN 1..2 RETURN i", batch_size=1)
     running = asking.in_background(ENDLESS, query_id="x")
     wait_for(lambda: asking.state_of("x") == "running", "the query to run")
-    processes = [asking.nursery(), *asking.workers()]
+    processes = [asking.fork_server(), *asking.workers()]
     began_s = time.monotonic()
     assert node.stop() == 0
     assert time.monotonic() - began_s < 10
@@ -158,7 +158,7 @@ def test_a_node_stops_with_open_cursors_and_running_queries(fleet: Fleet) -> Non
 def test_workers_have_none_of_the_files_of_their_node(shop: Asking) -> None:
     shop.work()
     data = f"{shop.node.data}/"
-    for pid in [shop.nursery(), *shop.workers()]:
+    for pid in [shop.fork_server(), *shop.workers()]:
         files = [os.readlink(f"/proc/{pid}/fd/{name}") for name in os.listdir(f"/proc/{pid}/fd")]
         assert not [file for file in files if file.startswith(data)]
         assert len([file for file in files if file.startswith("socket:")]) <= 3, files

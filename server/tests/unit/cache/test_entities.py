@@ -68,7 +68,7 @@ def test_a_write_is_seen_by_the_next_read() -> None:
     assert at.cache.get(key(1)) == b"new"
 
 
-def test_what_does_not_exist_is_asked_for_again() -> None:
+def test_misses_are_not_cached() -> None:
     at = Fixture()
     assert at.cache.get(key(1)) is None
     at.put(k1=b"now")
@@ -89,7 +89,7 @@ def test_a_batch_takes_from_memory_what_is_there_and_the_rest_from_the_engine() 
 
 
 @pytest.mark.parametrize("many", [False, True])
-def test_a_value_that_is_replaced_while_it_is_read_is_not_kept(many: bool) -> None:
+def test_a_value_replaced_during_its_read_is_not_cached(many: bool) -> None:
     at = Fixture()
     at.put(k1=b"old")
     at.engine.interrupt = lambda: at.put(k1=b"new")
@@ -100,7 +100,7 @@ def test_a_value_that_is_replaced_while_it_is_read_is_not_kept(many: bool) -> No
     assert at.cache.get(key(1)) == b"new"
 
 
-def test_a_value_that_is_read_during_a_write_is_not_kept() -> None:
+def test_a_value_read_during_a_write_is_not_cached() -> None:
     at = Fixture()
     at.put(k1=b"old")
     at.cache.begin_write(Overlay(at.engine))  # even one that does not name the key
@@ -124,7 +124,7 @@ def test_the_writer_reads_what_is_stored() -> None:
     assert at.engine.reads == reads + 1
 
 
-def test_a_dropped_collection_is_forgotten() -> None:
+def test_a_dropped_collection_is_invalidated() -> None:
     at = Fixture()
     at.put(k1=b"one")
     at.cache.get(key(1))
@@ -149,7 +149,7 @@ def test_a_range_of_other_keys_leaves_entities_alone() -> None:
     assert at.cache.hits == 1
 
 
-def test_only_entities_are_kept() -> None:
+def test_only_entities_are_cached() -> None:
     at = Fixture()
     overlay = Overlay(at.writer)
     overlay.put(keys.count(1, 1), b"12345678")
@@ -160,7 +160,7 @@ def test_only_entities_are_kept() -> None:
     assert at.cache.size_bytes == 0
 
 
-def test_a_write_that_fails_is_forgotten_too() -> None:
+def test_a_failed_write_also_invalidates() -> None:
     at = Fixture()
     at.put(k1=b"one")
     at.cache.get(key(1))
@@ -219,7 +219,7 @@ def test_nothing_here_is_older_than_what_the_engine_shows(monkeypatch: pytest.Mo
 
 
 @pytest.mark.parametrize(("bytes_max", "size"), [(0, 10), (1 << 20, 17 << 10)])
-def test_what_has_no_room_is_not_kept(bytes_max: int, size: int) -> None:
+def test_oversized_values_are_not_cached(bytes_max: int, size: int) -> None:
     at = Fixture(bytes_max)
     at.put(k1=b"x" * size)
 
@@ -234,7 +234,7 @@ def laid_down(at: Fixture, **values: bytes) -> None:
     load.seal()
 
 
-def test_a_group_that_is_replaced_under_it_is_forgotten_whole() -> None:
+def test_a_replaced_group_is_invalidated() -> None:
     at = Fixture()
     at.put(k1=b"old", k2=b"old")
     for number in (1, 2):
@@ -248,7 +248,7 @@ def test_a_group_that_is_replaced_under_it_is_forgotten_whole() -> None:
 
 
 @pytest.mark.parametrize("many", [False, True])
-def test_what_is_read_while_a_group_is_replaced_is_not_kept(many: bool) -> None:
+def test_values_read_while_a_group_is_replaced_are_not_cached(many: bool) -> None:
     at = Fixture()
     at.put(k1=b"old", k2=b"old")
     laid_down(at, k1=b"new")
@@ -275,7 +275,7 @@ def test_a_value_read_before_a_replacement_and_kept_during_it_would_be_seen() ->
 
 
 @pytest.mark.parametrize("steps", [1, 2, 3])
-def test_a_replacement_that_nobody_ends_leaves_the_cache_in_use_and_right(steps: int) -> None:
+def test_an_abandoned_replacement_leaves_the_cache_correct(steps: int) -> None:
     at = Fixture()
     at.put(k1=b"old")
     at.cache.get(key(1))
@@ -293,7 +293,7 @@ def test_a_replacement_that_nobody_ends_leaves_the_cache_in_use_and_right(steps:
     assert at.engine.reads == reads + 1
 
 
-def test_a_replacement_that_fails_is_forgotten_too() -> None:
+def test_a_failed_replacement_also_invalidates() -> None:
     at = Fixture()
     at.put(k1=b"old")
     at.cache.get(key(1))
@@ -309,7 +309,7 @@ def test_a_replacement_that_fails_is_forgotten_too() -> None:
     assert at.cache.get(key(1)) is None
 
 
-def test_a_group_that_is_removed_is_forgotten() -> None:
+def test_a_removed_group_is_invalidated() -> None:
     at = Fixture()
     at.put(k1=b"one")
     at.cache.get(key(1))

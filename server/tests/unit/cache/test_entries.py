@@ -1,4 +1,4 @@
-"""Which entities have an entry in an index: the cache says what storage says, whatever a shard applies."""
+"""Cached index entries equal storage, whatever a shard applies."""
 
 from __future__ import annotations
 

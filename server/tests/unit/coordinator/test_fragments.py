@@ -1,4 +1,4 @@
-"""The parts of a distributed query live as long as their query, however slowly its rows are read."""
+"""The fragments of a distributed query live as long as the query, however slowly its rows are read."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from themis_server.gateway.provenance import Provenance
 _BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
 
 
-class _EndlessPart:
+class _EndlessFragment:
     """A `Runner` whose one part always has more rows."""
 
     def __init__(self) -> None:
@@ -34,12 +34,12 @@ class _EndlessPart:
         self.ended.set()
 
 
-async def test_a_part_is_renewed_while_its_rows_wait_and_no_longer(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_fragment_is_renewed_only_while_its_rows_are_queued(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragments, "_IDLE_TTL_MIN_S", 0)
     asked = QueryRequest(
         text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=0.01
     )
-    runner, before = _EndlessPart(), asyncio.all_tasks()
+    runner, before = _EndlessFragment(), asyncio.all_tasks()
     running = Fragments("node-1", asked, {"node-2": (1,)}, runner, Provenance("node-1"))
 
     async with asyncio.timeout(30):

@@ -56,7 +56,7 @@ async def test_one_query_at_a_time_holds_collections_in_whichever_order_it_names
     assert set(records.values()) == {b""}
 
 
-async def test_the_lock_of_a_lost_node_is_taken_over_and_its_holder_is_told() -> None:
+async def test_the_lock_of_a_lost_node_is_taken_over_and_its_holder_fails() -> None:
     records: dict[str, bytes] = {}
     lost, other = Node(records), Node(records)
     first = await lost.hold("a")
@@ -81,7 +81,7 @@ async def test_the_lock_of_a_lost_node_is_taken_over_and_its_holder_is_told() ->
     await asyncio.wait(other.locks.holders)
 
 
-async def test_a_query_is_told_why_it_cannot_have_a_lock() -> None:
+async def test_a_failure_to_acquire_a_lock_is_reported() -> None:
     node = Node({})
     node.is_cut_off = True
     with pytest.raises(ThemisServerError, match="cut off"):

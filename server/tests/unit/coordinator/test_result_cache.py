@@ -1,4 +1,4 @@
-"""A cached result is given only while the collections that it came from have their names."""
+"""A cached result is served only while its collections are in the catalog."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Files of vectors, words and columns from one run of a node to the next: used if they can be right, else removed."""
+"""Derived files across restarts: reused if they are valid, otherwise removed."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ async def left(node: _Node) -> Path:
     return path
 
 
-async def test_a_search_is_told_all_that_was_written_whenever_runs_have_ended(node: _Node) -> None:
+async def test_all_changed_keys_are_reported_across_any_restarts(node: _Node) -> None:
     path = await node.make()
     node.write(4)
     await node.lasting.close()
@@ -185,7 +185,7 @@ async def test_events_that_were_trimmed_since_are_missed(node: _Node, was_trimme
     assert await node.makes_anew(path)
 
 
-async def test_by_the_first_rules_nothing_lasts(node: _Node) -> None:
+async def test_no_file_is_recovered_under_rules_version_1(node: _Node) -> None:
     await node.lasting.close()
     node.go_on_from({}, rules.FIRST)
     node.write(1)
@@ -198,7 +198,7 @@ async def test_by_the_first_rules_nothing_lasts(node: _Node) -> None:
 
 
 @pytest.mark.parametrize("collection", [MINE, OTHER])
-async def test_too_much_is_not_caught_up_with(
+async def test_a_file_is_discarded_after_too_many_writes(
     node: _Node, left: Path, monkeypatch: pytest.MonkeyPatch, collection: int
 ) -> None:
     monkeypatch.setattr(recovery, "KEYS_MAX", 100)
@@ -209,13 +209,13 @@ async def test_too_much_is_not_caught_up_with(
     assert await node.makes_anew(left)
 
 
-async def test_the_file_of_a_collection_that_was_dropped_goes_unasked(node: _Node, left: Path) -> None:
+async def test_the_file_of_a_dropped_collection_is_removed_at_start(node: _Node, left: Path) -> None:
     node.fed.entry(DropCollection(MINE))
     node.start()
     await _until(lambda: not list(node.folder.iterdir()))
 
 
-async def test_so_it_does_while_the_node_runs(node: _Node, left: Path) -> None:
+async def test_the_file_of_a_dropped_collection_is_removed_while_running(node: _Node, left: Path) -> None:
     node.start(renew_s=0.001)
     await node.lacks(left)
     node.fed.entry(DropCollection(MINE))
@@ -223,7 +223,7 @@ async def test_so_it_does_while_the_node_runs(node: _Node, left: Path) -> None:
 
 
 @pytest.mark.parametrize("instead", [(), (7,), (7, 8), (1, 7), (7, 8, 9)])
-async def test_a_state_that_went_back_has_no_use_for_it(node: _Node, instead: tuple[int, ...]) -> None:
+async def test_a_rolled_back_state_discards_the_file(node: _Node, instead: tuple[int, ...]) -> None:
     before = node.fed.content()
     node.write(4, 1)
     path = await node.make()
@@ -260,7 +260,7 @@ async def test_a_snapshot_that_comes_while_the_file_is_checked_ends_it(node: _No
     assert await node.makes_anew(left)
 
 
-async def test_no_note_speaks_of_a_state_that_is_being_replaced(node: _Node) -> None:
+async def test_no_manifest_is_written_during_a_snapshot_install(node: _Node) -> None:
     path = await node.make()
     noted = manifest.read(path)
     node.installs = {}
@@ -280,18 +280,18 @@ def _cut(path: Path) -> None:
 
 @pytest.mark.parametrize("suffix", ["", ".note"])
 @pytest.mark.parametrize("harm", [_flip, _cut, Path.unlink])
-async def test_what_is_damaged_is_made_anew(node: _Node, left: Path, suffix: str, harm: Callable[[Path], None]) -> None:
+async def test_a_corrupt_file_is_rebuilt(node: _Node, left: Path, suffix: str, harm: Callable[[Path], None]) -> None:
     harm(left.with_suffix(suffix))
     node.start()
     assert await node.makes_anew(left)
 
 
-async def test_what_another_program_has_made_is_made_anew(node: _Node, left: Path) -> None:
+async def test_a_file_of_another_format_is_rebuilt(node: _Node, left: Path) -> None:
     node.start(made_by="another stemmer")
     assert await node.makes_anew(left)
 
 
-async def test_what_is_half_made_is_removed(node: _Node, left: Path) -> None:
+async def test_a_partial_file_is_removed(node: _Node, left: Path) -> None:
     for name in ("1-2", "1-2.matrix", f"{left.name}.partial"):
         (node.folder / name).write_text("half")
     node.start()
@@ -299,7 +299,7 @@ async def test_what_is_half_made_is_removed(node: _Node, left: Path) -> None:
 
 
 @pytest.mark.parametrize(("bytes_max", "count"), [(14, 2), (13, 1), (0, 0)])
-async def test_the_room_holds_for_files_of_an_earlier_run(node: _Node, bytes_max: int, count: int) -> None:
+async def test_the_size_limit_applies_to_recovered_files(node: _Node, bytes_max: int, count: int) -> None:
     await node.make("a")
     await node.make("b")
     await node.kill()

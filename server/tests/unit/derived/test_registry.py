@@ -1,4 +1,4 @@
-"""When columns are made, used, and given up."""
+"""When derived files are built, used and evicted."""
 
 from __future__ import annotations
 
@@ -65,9 +65,7 @@ def _make(kept: DerivedFileRegistry, *names: str, rows: int = 10, size: int = 10
     return wanted.path
 
 
-def test_columns_are_made_for_the_second_scan_and_told_with_later_writes(
-    kept: DerivedFileRegistry, state: _State
-) -> None:
+def test_the_second_scan_builds_a_file_and_later_writes_are_reported(kept: DerivedFileRegistry, state: _State) -> None:
     state.write(1)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
     path = _make(kept, "a", "b")
@@ -90,16 +88,14 @@ def test_other_attributes_are_scanned_once_before_a_new_file_has_them_too(kept: 
     assert (found.path, Path(old).exists()) == (new, False)
 
 
-def test_what_is_kept_apart_does_not_take_the_place_of_others(state: _State, tmp_path: Path) -> None:
+def test_per_attribute_files_do_not_replace_each_other(state: _State, tmp_path: Path) -> None:
     kept = DerivedFileRegistry(state, tmp_path / "vectors", 1000, file_per_attribute=True)
     paths = [_make(kept, name) for name in ("a", "b")]
     found = [kept.find(7, [name], HERE, kept.marks()) for name in ("a", "b")]
     assert [one and one.path for one in found] == paths
 
 
-def test_much_that_was_written_makes_a_new_file_and_the_old_one_serves_meanwhile(
-    kept: DerivedFileRegistry, state: _State
-) -> None:
+def test_many_writes_trigger_a_rebuild_while_the_old_file_serves(kept: DerivedFileRegistry, state: _State) -> None:
     old = _make(kept, "a")
     state.write(*range(1001))
     marks = kept.marks()
@@ -116,14 +112,14 @@ def test_another_state_of_a_shard_needs_other_columns(kept: DerivedFileRegistry,
     assert (Path(path).exists(), state.watches) == (False, [])
 
 
-def test_what_is_no_gain_is_not_tried_again(kept: DerivedFileRegistry, state: _State) -> None:
+def test_an_unsuitable_collection_is_not_tried_again(kept: DerivedFileRegistry, state: _State) -> None:
     _make(kept, "a", size=0)
     kept.record_scan(7, ["a"], HERE)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
     assert state.watches == []
 
 
-def test_a_file_whose_maker_has_ended_is_forgotten(kept: DerivedFileRegistry, state: _State) -> None:
+def test_an_aborted_build_is_removed(kept: DerivedFileRegistry, state: _State) -> None:
     kept.record_scan(7, ["a"], HERE)
     wanted = kept.find(7, ["a"], HERE, kept.marks())
     assert wanted is not None
@@ -132,7 +128,7 @@ def test_a_file_whose_maker_has_ended_is_forgotten(kept: DerivedFileRegistry, st
     _make(kept, "a")
 
 
-def test_no_file_is_made_of_a_look_from_before_the_watch_began(kept: DerivedFileRegistry) -> None:
+def test_no_file_is_built_from_a_snapshot_older_than_the_watch(kept: DerivedFileRegistry) -> None:
     kept.record_scan(7, ["a"], HERE)
     marks = kept.marks()
     wanted = kept.find(7, ["a"], HERE, marks)
@@ -142,7 +138,7 @@ def test_no_file_is_made_of_a_look_from_before_the_watch_began(kept: DerivedFile
     assert kept.find(7, ["a"], HERE, marks) is None
 
 
-def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: DerivedFileRegistry, state: _State) -> None:
+def test_no_file_is_built_from_a_snapshot_older_than_the_last_file(kept: DerivedFileRegistry, state: _State) -> None:
     kept.record_scan(7, ["a", "b"], HERE)
     marks = kept.marks()
     state.write(1)
@@ -151,7 +147,7 @@ def test_no_file_is_made_of_a_look_from_before_the_last_one(kept: DerivedFileReg
     assert kept.find(7, ["c"], HERE, marks) is None
 
 
-def test_there_is_room_for_so_much(kept: DerivedFileRegistry, state: _State) -> None:
+def test_files_are_evicted_at_the_size_limit(kept: DerivedFileRegistry, state: _State) -> None:
     path = _make(kept, "a", size=1001)
     assert (Path(path).exists(), state.watches) == (False, [])
 

@@ -1,4 +1,4 @@
-"""Columns and what was written since come out as a scan does."""
+"""A column file merged with later writes equals a scan."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def _exactly(rows: list[tuple[Any, ...]]) -> str:
     return repr(rows)  # 1, 1.0 and True are equal
 
 
-def test_columns_give_what_a_scan_gives_whatever_was_written_since(data: _Data, tmp_path: Path) -> None:
+def test_merged_columns_equal_a_scan_after_any_writes(data: _Data, tmp_path: Path) -> None:
     view = data.view()
     columns = _built(view, tmp_path / "columns", ["c", "a", "b"])
     changed: list[bytes] = []
@@ -99,7 +99,7 @@ def test_columns_give_what_a_scan_gives_whatever_was_written_since(data: _Data, 
             assert (scanned, _exactly(rows)) == (len(expected), _exactly(expected))
 
 
-def test_new_columns_are_made_of_old_ones_and_what_was_written_since(data: _Data, tmp_path: Path) -> None:
+def test_a_file_is_rebuilt_from_the_old_one_and_the_delta(data: _Data, tmp_path: Path) -> None:
     names = ["a", "b", "c"]
     columns = _built(data.view(), tmp_path / "0", names)
     for count in (0, 1, 40, 300):
@@ -114,7 +114,7 @@ def test_new_columns_are_made_of_old_ones_and_what_was_written_since(data: _Data
         assert _exactly(rows) == _exactly(_scanned(view, names))
 
 
-def test_tests_leave_out_what_fails_them_and_nothing_else(data: _Data, tmp_path: Path) -> None:
+def test_predicates_drop_exactly_the_failing_rows(data: _Data, tmp_path: Path) -> None:
     columns = _built(data.view(), tmp_path / "columns", ["a", "b"])
     changed = data.change(30)
     view = data.view()
@@ -127,7 +127,7 @@ def test_tests_leave_out_what_fails_them_and_nothing_else(data: _Data, tmp_path:
     assert _exactly([row for row in rows if row[0] == 1 and row[1] is None]) == _exactly(passing)
 
 
-def test_a_column_of_many_values_is_not_made(data: _Data) -> None:
+def test_a_high_cardinality_column_is_not_built(data: _Data) -> None:
     builder, view = ColumnFileBuilder(["a"], 3), data.view()
     with pytest.raises(CardinalityExceeded):
         builder.add_shard(1, view.scan(7, 1))

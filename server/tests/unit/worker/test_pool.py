@@ -31,7 +31,7 @@ async def until(probe: Callable[[], bool]) -> None:
             await asyncio.sleep(0.005)
 
 
-async def test_a_worker_is_used_again_and_no_more_are_kept_than_wanted(tmp_path: Path) -> None:
+async def test_workers_are_reused_up_to_the_idle_limit(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
         first, second = await pool.acquire(), await pool.acquire()
         assert isinstance(await first.describe(), LanguageDescription)
@@ -42,7 +42,7 @@ async def test_a_worker_is_used_again_and_no_more_are_kept_than_wanted(tmp_path:
         assert isinstance(await first.describe(), LanguageDescription)
 
 
-async def test_a_worker_that_nobody_needs_ends(tmp_path: Path) -> None:
+async def test_an_idle_worker_times_out(tmp_path: Path) -> None:
     async with workers(tmp_path, idle_timeout_s=0.05) as pool:
         worker = await pool.acquire()
         pool.release(worker)
@@ -50,7 +50,7 @@ async def test_a_worker_that_nobody_needs_ends(tmp_path: Path) -> None:
         assert await pool.acquire() is not worker
 
 
-async def test_a_worker_that_has_grown_is_not_kept(tmp_path: Path) -> None:
+async def test_a_worker_that_has_grown_is_not_reused(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
         worker = await pool.acquire()
         worker.private_bytes = 65 << 20
@@ -58,21 +58,21 @@ async def test_a_worker_that_has_grown_is_not_kept(tmp_path: Path) -> None:
         await until(lambda: not pool.all)
 
 
-async def test_workers_leave_the_cores_to_their_node(tmp_path: Path) -> None:
+async def test_workers_have_a_lower_priority_than_their_node(tmp_path: Path) -> None:
     async with workers(tmp_path) as pool:
         worker = await pool.acquire()
         await until(lambda: worker.pid > 0)
         assert isinstance(await worker.describe(), LanguageDescription)
         assert os.getpriority(os.PRIO_PROCESS, worker.pid) > os.getpriority(os.PRIO_PROCESS, 0)
         if _kernel() >= (6, 12) and os.uname().machine == "x86_64":
-            assert _turn_ns(worker.pid) == 100_000_000
+            assert _time_slice_ns(worker.pid) == 100_000_000
 
 
 def _kernel() -> tuple[int, ...]:
     return tuple(int(part) for part in os.uname().release.split(".")[:2])
 
 
-def _turn_ns(pid: int) -> int:
+def _time_slice_ns(pid: int) -> int:
     """How long a process wants to keep a core: `sched_runtime` of sched_getattr(2)."""
     attributes = ctypes.create_string_buffer(64)
     assert ctypes.CDLL(None).syscall(315, pid, attributes, len(attributes), 0) == 0

@@ -1,4 +1,4 @@
-"""A worker with an engine that does what the test says, in a process of its own."""
+"""A worker process with a scripted query engine."""
 
 from __future__ import annotations
 
@@ -124,7 +124,7 @@ def _json(rows: FromWorker) -> Any:
     return msgspec.json.decode(b"[" + rows.json + b"]")
 
 
-def test_rows_come_in_answers_of_bounded_size() -> None:
+def test_rows_come_in_batches_of_bounded_size() -> None:
     with worker(lambda *_: iter(range(5))) as node:
         first = node.ask(rows_max=2)
         assert isinstance(first, Rows)
@@ -139,7 +139,7 @@ def test_rows_come_in_answers_of_bounded_size() -> None:
         assert _json(large) == [0]
 
 
-def test_a_query_that_nobody_wants_makes_room_for_the_next() -> None:
+def test_a_closed_query_frees_the_worker() -> None:
     with worker(lambda *_: iter(range(5))) as node:
         for _ in range(3):
             assert _json(node.ask(rows_max=1)) == [0]
@@ -147,14 +147,14 @@ def test_a_query_that_nobody_wants_makes_room_for_the_next() -> None:
             node.send(CloseQuery())
 
 
-def test_all_rows_are_computed_first_if_that_is_asked() -> None:
+def test_materialize_computes_all_rows_first() -> None:
     with worker(lambda *_: iter(range(5))) as node:
         rows = node.ask(rows_max=2, materialize=True)
         assert isinstance(rows, Rows)
         assert (_json(rows), rows.count, rows.more) == ([0, 1], 5, True)
 
 
-def test_errors_of_the_language_say_where_they_are() -> None:
+def test_aql_errors_have_a_position() -> None:
     def make(*_: Any) -> Iterator[Any]:
         raise QueryError(Number.PARSE, "there", at=5)
 
@@ -162,7 +162,7 @@ def test_errors_of_the_language_say_where_they_are() -> None:
         assert node.ask("one\ntwo") == QueryFailure(1501, "there", 2, 2)
 
 
-def test_a_failure_tells_the_log_no_values() -> None:
+def test_an_internal_failure_contains_no_values() -> None:
     def make(*_: Any) -> Iterator[Any]:
         raise ValueError("secret")
 
@@ -193,7 +193,7 @@ def test_deep_recursion_is_an_error_of_the_query() -> None:
         assert broken.number == Number.TOO_MUCH_NESTING
 
 
-def test_pages_are_asked_for_before_they_are_needed_and_of_two_shards_at_a_time() -> None:
+def test_pages_are_prefetched_from_two_shards_at_a_time() -> None:
     def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
@@ -310,7 +310,7 @@ def test_no_fast_path_reads_a_collection_that_any_shard_has_dropped(tmp_path: Pa
         engine.close()
 
 
-def test_files_that_cannot_be_read_are_complained_of_and_done_without(tmp_path: Path) -> None:
+def test_unreadable_files_are_logged_and_bypassed(tmp_path: Path) -> None:
     def make(_: Statement, store: Store) -> Iterator[Any]:
         return (stored.decode() for page in store.scan(ITEMS) for _, stored in page)
 
@@ -324,7 +324,7 @@ def test_files_that_cannot_be_read_are_complained_of_and_done_without(tmp_path: 
         assert isinstance(node.receive(), ReadPage)
 
 
-def test_what_the_node_refuses_ends_the_query() -> None:
+def test_a_rejected_request_ends_the_query() -> None:
     with worker(lambda _, store: iter([store.collection("items")])) as node:
         asked = node.ask()
         assert isinstance(asked, FindCollection)

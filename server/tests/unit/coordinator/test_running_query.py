@@ -1,4 +1,4 @@
-"""One query and its cursors, with a worker that does what the test says."""
+"""One query and its cursors, with a scripted worker."""
 
 from __future__ import annotations
 
@@ -139,7 +139,7 @@ def read(answered: ResultBatch) -> tuple[list[int], str | None]:
     return [msgspec.json.decode(row) for row in result.results], result.cursor
 
 
-async def test_rows_that_fit_one_answer_free_the_worker() -> None:
+async def test_a_single_batch_result_releases_the_worker() -> None:
     stage = Stage(rows(1, 2))
     assert read(await stage.query.first()) == ([1, 2], None)
     assert (stage.query.state, stage.workers.given_back, stage.workers.ended) == ("ended", 1, 0)
@@ -161,7 +161,7 @@ async def test_a_cursor_leads_to_the_next_rows_and_again_to_the_last() -> None:
     await refused(stage.query.next(3, 2, None), ErrorCode.INVALID_BODY)
 
 
-async def test_two_who_ask_for_the_same_rows_share_them() -> None:
+async def test_concurrent_fetches_of_one_batch_share_it() -> None:
     release = asyncio.Event()
 
     async def late() -> Outcome:
@@ -177,13 +177,13 @@ async def test_two_who_ask_for_the_same_rows_share_them() -> None:
     assert read(await both[1]) == ([3], None)
 
 
-async def test_the_last_answer_says_so_if_that_is_soon_known() -> None:
+async def test_the_last_batch_has_no_cursor_if_the_lookahead_is_fast() -> None:
     stage = Stage(rows(1, 2, more=None), Lookahead(False, EXTRA))
     assert read(await stage.query.first()) == ([1, 2], None)
     assert (stage.workers.worker.forgotten, stage.workers.given_back) == (1, 1)
 
 
-async def test_rows_do_not_wait_for_one_that_takes_long() -> None:
+async def test_a_batch_does_not_wait_for_a_slow_lookahead() -> None:
     release = asyncio.Event()
 
     async def late() -> Outcome:
@@ -217,7 +217,7 @@ async def test_an_error_behind_rows_comes_after_them() -> None:
         (rows(*range(1000)), ErrorCode.QUERY_LIMIT, False),
     ],
 )
-async def test_what_comes_instead_of_rows(step: Step, code: ErrorCode, kept: bool) -> None:
+async def test_failure_outcomes_become_errors(step: Step, code: ErrorCode, kept: bool) -> None:
     stage = Stage(step)
     await refused(stage.query.first(), code)
     assert (stage.workers.given_back, stage.workers.ended) == ((1, 0) if kept else (0, 1))
@@ -235,7 +235,7 @@ async def _for_ever() -> Outcome:
     raise AssertionError
 
 
-async def test_a_query_that_is_stopped_tells_whoever_waits() -> None:
+async def test_stopping_a_query_fails_its_waiters() -> None:
     stage = Stage(_for_ever)
     waiting = asyncio.create_task(stage.query.first())
     while stage.query.state != "running":
@@ -247,7 +247,7 @@ async def test_a_query_that_is_stopped_tells_whoever_waits() -> None:
     assert (stage.workers.ended, stage.turns.running) == (1, 0)
 
 
-async def test_a_query_ends_with_whoever_asked_it() -> None:
+async def test_a_query_stops_when_its_client_disconnects() -> None:
     stage = Stage(_for_ever)
     waiting = asyncio.create_task(stage.query.first())
     while stage.query.state != "running":
@@ -258,13 +258,13 @@ async def test_a_query_ends_with_whoever_asked_it() -> None:
     assert (stage.query.state, stage.workers.ended) == ("stopped", 1)
 
 
-async def test_a_query_works_no_longer_than_it_may() -> None:
+async def test_a_query_stops_at_its_time_limit() -> None:
     stage = Stage(_for_ever, runtime_s=0.01)
     error = await refused(stage.query.first(), ErrorCode.QUERY_LIMIT)
     assert error.fields["limit"] == 10
 
 
-async def test_a_cursor_that_nobody_asks_gives_its_worker_back() -> None:
+async def test_an_expired_cursor_releases_its_worker() -> None:
     stage = Stage(rows(1, more=True), idle_ttl_s=0.01)
     await stage.query.first()
     async with asyncio.timeout(5):
@@ -274,7 +274,7 @@ async def test_a_cursor_that_nobody_asks_gives_its_worker_back() -> None:
     assert (stage.workers.worker.forgotten, stage.workers.given_back) == (1, 1)
 
 
-async def test_asking_again_for_the_last_rows_keeps_a_cursor() -> None:
+async def test_fetching_the_last_batch_again_renews_the_cursor() -> None:
     stage = Stage(rows(1, more=True), idle_ttl_s=0.2)
     await stage.query.first()
     loop = asyncio.get_running_loop()
@@ -285,14 +285,14 @@ async def test_asking_again_for_the_last_rows_keeps_a_cursor() -> None:
     assert stage.query.is_active
 
 
-async def test_without_room_for_a_cursor_only_what_was_written_counts() -> None:
+async def test_only_queries_that_wrote_may_exceed_the_cursor_limit() -> None:
     await refused(Stage(rows(1, more=True), room=False).query.first(), ErrorCode.TOO_MANY_REQUESTS)
     wrote = Stage(rows(1, more=True), room=False)
     wrote.data.written = 1
     assert read(await wrote.query.first()) == ([1], "n-1-abc-2")
 
 
-async def test_turns_are_given_in_order_and_refused_when_too_many_wait() -> None:
+async def test_admission_is_in_order_and_rejects_when_the_queue_is_full() -> None:
     turns = AdmissionQueue(running_max=1, waiting_max=1, wait_s=0.05)
     order: list[int] = []
 
@@ -313,7 +313,7 @@ async def test_turns_are_given_in_order_and_refused_when_too_many_wait() -> None
 
 
 @pytest.mark.parametrize("text", ["", "a", "a-b", "a-b-", "a-b-x", "-b-1", "a--1", "a-b-123456789", "a-b-²"])
-def test_what_is_no_cursor_leads_nowhere(text: str) -> None:
+def test_a_malformed_cursor_is_not_found(text: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
         parse_cursor(text)
     assert raised.value.code == ErrorCode.CURSOR_NOT_FOUND

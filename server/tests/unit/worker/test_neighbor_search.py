@@ -1,4 +1,4 @@
-"""Searches in a matrix of vectors find what a comparison with all of them finds, or the part that was asked for."""
+"""Vector searches find what an exhaustive comparison finds, up to the requested recall."""
 
 from __future__ import annotations
 
@@ -114,14 +114,14 @@ def recall(data: Data, asked: Sequence[VectorQuery]) -> float:
 
 
 @pytest.mark.parametrize("metric", ["cosine", "product", "distance"])
-def test_as_many_are_found_as_were_asked_for(data: Data, metric: str) -> None:
+def test_the_requested_recall_is_reached(data: Data, metric: str) -> None:
     about = [VectorQuery("v", vector(), metric, 10, 0.9) for _ in range(40)]
     assert recall(data, about) > 0.85
     assert recall(data, [near._replace(recall=1.0) for near in about]) == 1
 
 
 @pytest.mark.parametrize("part", [0.4, 0.02])
-def test_a_filter_leaves_as_many_as_there_are(data: Data, part: float) -> None:
+def test_a_filtered_search_finds_all_that_match(data: Data, part: float) -> None:
     tests = [("n", lambda value: value is not None and value < 50 * part)]
     about = [VectorQuery("v", vector(), "cosine", 10, 0.9, tests) for _ in range(40)]
     assert recall(data, about) > 0.85
@@ -144,7 +144,7 @@ def test_what_was_written_since_is_found_and_what_was_deleted_is_not(data: Data)
     assert not {first, second} & set(found)
 
 
-def test_who_wants_none_gets_an_answer(data: Data) -> None:
+def test_a_limit_of_zero_is_accepted(data: Data) -> None:
     near = VectorQuery("v", vector(), "cosine", 0, 0.9)
     for recall_wanted in (0.9, 1.0):
         search = NeighborSearch(data.vectors, [], COLLECTION, data, READER)
@@ -164,7 +164,7 @@ def test_what_is_written_again_and_again_is_found_where_it_is_now(data: Data, mo
             some.remove(key)
 
 
-def test_who_has_little_time_does_not_compare_them_all(data: Data) -> None:
+def test_a_search_stays_within_its_budget(data: Data) -> None:
     near = VectorQuery("v", vector(), "cosine", 10, 0.9)
     assert data.found(near, numbers_max=COUNT * DIMENSION // 2)
     with pytest.raises(BudgetExceeded):

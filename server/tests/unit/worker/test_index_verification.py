@@ -1,4 +1,4 @@
-"""What an index lacks or has too much is found, and the documents are named."""
+"""Index verification finds missing and surplus entries, and names their documents."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def data(tmp_path: Path) -> Iterator[_Data]:
     made.engine.close()
 
 
-def test_an_index_that_has_all_is_sound(data: _Data) -> None:
+def test_a_consistent_index_passes(data: _Data) -> None:
     assert data.verified() == IndexReport(2, COUNT, sum(number % 4 for number in range(COUNT)), 0, 0)
 
 
@@ -87,7 +87,7 @@ def test_an_index_is_compared_as_far_as_it_is_built(data: _Data) -> None:
     assert found.surplus == sum(number % 4 for number in range(50, COUNT))
 
 
-def test_a_wrong_excerpt_would_be_answered_and_is_found(data: _Data) -> None:
+def test_wrong_covered_attributes_are_detected(data: _Data) -> None:
     uuid, planted = (1).to_bytes(16), values.pack(0, b'{"name":"planted"}')
     (entry,) = [key for key, _ in data.engine.scan(*keys.entries_range(2, COLLECTION)) if key.endswith(uuid)]
     overlay = Overlay(data.engine)
