@@ -7,6 +7,7 @@ known that much later. The main loop is a `SimulatedLoop`.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -71,6 +72,11 @@ class Watched:
     @state.setter
     def state(self, state: MachineState) -> None:
         self.machine.state = state
+
+    @property
+    def ownership_epoch(self) -> int:
+        """The machine's ownership epoch."""
+        return self.machine.ownership_epoch
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply an entry, and show what came of it."""
@@ -193,6 +199,7 @@ class Process:
             self.driver.views[group],
             self.node.clock,
             self.id,
+            lambda: sys.maxsize,  # simulated reads are checked against the log of the shard that served them
         )
 
     def add_group(self, group: int) -> None:

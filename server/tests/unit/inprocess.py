@@ -195,6 +195,7 @@ class InProcess:
                 self.driver.views[number],
                 clock,
                 raft_id,
+                lambda: self.topology.table_epoch,
             )
             for number in machines
         )

@@ -63,6 +63,7 @@ class Job(Generic[P, R]):
 
     __slots__ = (
         "avoid",
+        "epoch",
         "error",
         "hops",
         "in_doubt",
@@ -90,6 +91,8 @@ class Job(Generic[P, R]):
         """The node that just denied being the leader."""
         self.in_doubt = False
         """Whether an earlier attempt of a write may have been applied without a response."""
+        self.epoch = 0
+        """Of the topology by which it was routed. A retry keeps it, because it goes to the same shard."""
         self.hops = 0
         self.waits_until_s: float | None = None
         """When retrying ends; None before the first rejection."""
@@ -138,6 +141,8 @@ class Dispatcher:
     async def dispatch(self, jobs: Sequence[Job[P, R]], operation: Operation[P, R]) -> None:
         """Run jobs until each has a response or a final error; their errors are not raised."""
         deadline_s = self._now_s() + min(self._limits.request_timeout_s, operation.timeout_s)
+        for job in jobs:
+            job.epoch = job.epoch or self._routing.topology.epoch
         by_node, unassigned = self._assign(jobs, operation)
         tasks = [
             self._retry({target: subset}, [], operation, deadline_s)
@@ -342,7 +347,7 @@ class Dispatcher:
         if host is None:
             return False
         request = Ask(
-            self._routing.topology.epoch,
+            min([job.epoch for job in jobs]),
             max(int(budget_s * 1000), 1),
             tuple([job.part for job in jobs]),
             level,

@@ -549,7 +549,18 @@ class Node:
             self._replicas.remove(group)
         for group in sorted(frozenset(views) - frozenset(self._replicas.by_group)):
             name = METADATA if group == meta.GROUP else topologies.shard_id(group)
-            self._replicas.add(Replica(name, group, self._stores.cache, pending, views[group], self._clock, self._me))
+            self._replicas.add(
+                Replica(
+                    name,
+                    group,
+                    self._stores.cache,
+                    pending,
+                    views[group],
+                    self._clock,
+                    self._me,
+                    lambda: self._view.table_epoch,
+                )
+            )
 
     def _is_down(self, node_id: str) -> bool:
         return self._knowledge.nodes.health(node_id) == "down"

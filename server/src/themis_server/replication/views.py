@@ -29,6 +29,7 @@ class GroupView:
         "leader",
         "lease_until_s",
         "members",
+        "ownership_epoch",
         "quiesced",
         "released",
         "removed",
@@ -56,6 +57,8 @@ class GroupView:
         """An upper bound on the versions in the state. It is raised before a state write becomes visible, so a value
         read after reading the state covers everything that was seen.
         """
+        self.ownership_epoch = 0
+        """The token table epoch as of which the shard owns its key ranges."""
         self.rules = 0
         """The active rules version (see `statemachine.rules`)."""
         self.installs = 0

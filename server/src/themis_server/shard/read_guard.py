@@ -104,6 +104,11 @@ class View(Protocol):
         ...
 
     @property
+    def ownership_epoch(self) -> int:
+        """The token table epoch as of which the shard owns its key ranges."""
+        ...
+
+    @property
     def rules(self) -> int:
         """By which rules the state machine applies entries."""
         ...
@@ -139,6 +144,8 @@ class Before(msgspec.Struct, frozen=True, gc=False):
     fresh_at_s: float
     installs: int
     proven: bool = False
+    table_epoch: int = 0
+    """Of this node's token table."""
 
 
 class Serve(msgspec.Struct, frozen=True, gc=False):
@@ -158,6 +165,8 @@ class Verdict(Enum):
     """It cannot show that it is fresh enough."""
     UNSEEN = "unseen"
     """It has not applied what the caller has seen."""
+    MOVED = "moved"
+    """The shard's key ranges changed after this node's token table, so the key may be elsewhere."""
     NO_STATE = "no_state"
     """It has none yet, a snapshot is just replacing it, or it is not kept up any more."""
 
@@ -175,6 +184,8 @@ def judge(raft_id: int, view: View, need: Need, before: Before, now_s: float) ->
     # A replica that knows no voters is new, and waits for its first snapshot.
     if not is_state_intact(view, before.installs) or not view.members.voters:
         return Verdict.NO_STATE
+    if view.ownership_epoch > before.table_epoch:
+        return Verdict.MOVED
     leased = view.lease_until_s > now_s
     if need.level == Level.STRONG:
         if not leased and not before.proven:

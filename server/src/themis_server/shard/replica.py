@@ -61,6 +61,7 @@ class Replica:
         view: View,
         clock: Clock,
         raft_id: int,
+        table_epoch: Callable[[], int],
     ) -> None:
         self.shard_id = shard_id
         self.group = group
@@ -69,6 +70,7 @@ class Replica:
         self._pending = pending
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
+        self._table_epoch = table_epoch
         self._proofs = Proofs(group, pending, clock)
         self._prefixes: dict[int, bytes] = {}
         self.conformity: dict[int, Conformity] = {}
@@ -217,7 +219,9 @@ class Replica:
     def before(self, *, proven: bool = False) -> Before:
         """Return what is known now, before storage is read."""
         view = self.view
-        return Before(view.version, max(view.fresh_at_s, self._proofs.proven_s), view.installs, proven)
+        return Before(
+            view.version, max(view.fresh_at_s, self._proofs.proven_s), view.installs, proven, self._table_epoch()
+        )
 
     def judge(self, need: Need, before: Before) -> Serve | Verdict:
         """Say, after storage was read, whether that may be answered."""
@@ -242,6 +246,10 @@ class Replica:
                 leader,
                 retry_after_s=1,
             )
+        if verdict is Verdict.MOVED:
+            epoch = self.view.ownership_epoch
+            detail = f"the key ranges of {self.shard_id} changed in epoch {epoch}, which this node has not seen; retry"
+            return Refused(Reason.STALE_EPOCH, detail, leader, epoch=epoch, retry_after_s=1)
         if verdict is Verdict.TOO_OLD:
             lag_ms = lag_between(before.fresh_at_s, self._now_s())
             known: dict[str, object] = {} if lag_ms is None else {"lag_ms": lag_ms}

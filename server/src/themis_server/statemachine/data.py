@@ -81,6 +81,11 @@ class DataMachine:
         self._schemas = SchemaRevisions(shard, reader)
         self._listeners = self._create_listeners()
 
+    @property
+    def ownership_epoch(self) -> int:
+        """The token table epoch as of which the shard owns its key ranges."""
+        return self._owned.epoch
+
     def _create_listeners(self) -> tuple[ChangeListener, ...]:
         """Return the change listeners of the active rules version, in call order."""
         if not self.state.rules:

@@ -53,6 +53,11 @@ class Machine(Protocol):
 
     state: MachineState
 
+    @property
+    def ownership_epoch(self) -> int:
+        """The token table epoch as of which the group owns its key ranges."""
+        ...
+
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply one entry and return the result of each of its commands.
 

@@ -103,6 +103,11 @@ class MetadataMachine:
         self.state = load_state(reader, GROUP)
         self.changes: list[MetadataChange] = []
 
+    @property
+    def ownership_epoch(self) -> int:
+        """Always 0: the metadata is not sharded."""
+        return 0
+
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
         """Apply one committed entry and return the result of each of its commands, in order."""
         results: list[Result] = []

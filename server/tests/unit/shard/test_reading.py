@@ -22,6 +22,7 @@ class View:
     version_ahead: int = 60
     rules: int = 0
     lease_until_s: float = 0.0
+    ownership_epoch: int = 0
     fresh_at_s: float = -inf
     installs: int = 0
     removed: bool = False

@@ -1,0 +1,315 @@
+"""The contract of the data-access layer, for every read path and every write path.
+
+Whatever a node has not heard of yet (a drop, a moved key range, a new leader), it never returns outdated data and never
+acknowledges a write that the current owner does not have. A new path belongs in `READS` or `WRITES`.
+
+The data has a generation g: entities 1 to g with {"n": g}, and a latest point with the value g. Each read returns the
+generation that it saw.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+
+import msgspec
+import orjson
+import pytest
+
+from server.tests.unit.gateway.test_catalog_sync import hold_back
+from server.tests.unit.inprocess import SHARDS, prefix, urn, uuid
+from server.tests.unit.inprocess_cluster import InProcessCluster
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server.coordinator.query_writer import QueryWriter
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.read_session import BarrierRequired, query_collection
+from themis_server.gateway.resolve import Action
+from themis_server.gateway.sampling import sample_fields_of
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.writer import PointWriter, SeriesInput
+from themis_server.gateway.snapshot import LocalState
+from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.observability import definitions
+from themis_server.observability.metrics import Counter
+from themis_server.query.store import Mutation
+from themis_server.shard.read_guard import STRONG
+from themis_server.statemachine.command import Ownership, SetOwnership, WriteOp, encode_command
+from themis_server.storage import keys, values
+from themis_server.timeseries.json_input import parse_points
+
+USERS = prefix().text
+KEY = uuid_to_bytes(uuid(1))
+GROUPS = tuple(range(1, SHARDS + 1))
+FLIP = 9
+DECLINED = "declined"
+"""The result of a local-only path that leaves the read to another path."""
+
+
+def generation(stored):
+    return None if stored is None else orjson.loads(values.document_of(stored))["n"]
+
+
+async def session_of(node):
+    return node.gateway.read_session(STRONG), query_collection(await node.collection(USERS))
+
+
+async def get(node):
+    return generation((await node.entities.read(BACKGROUND, USERS, uuid(1))).stored)
+
+
+async def get_local(node):
+    found = node.entities.read_local(BACKGROUND, USERS, uuid(1))
+    return DECLINED if found is None else generation(found.stored)
+
+
+async def batch_get(node):
+    ((_, stored, error),), _ = await node.batches.read(BACKGROUND, [urn(1)])
+    if error is not None:
+        raise error
+    return generation(stored)
+
+
+async def count(node):
+    counts, _ = await node.scanner.count(await node.gateway.resolve(USERS, Action.READ))
+    return sum(counts.values())
+
+
+async def list_entities(node):
+    handle = await node.gateway.resolve(USERS, Action.READ)
+    page = await node.scanner.follow_drop(handle, lambda h: node.scanner.page(h, None, 10), lambda p: not p.entities)
+    return len(page.entities)
+
+
+async def sample(node):
+    return (await sample_fields_of(node.scanner, await node.gateway.resolve(USERS, Action.READ), 100))[0]
+
+
+async def points(node):
+    series, _ = await PointReader(node.gateway, node.shards).read(BACKGROUND, "app", "cpu", {})
+    return series[0].points.fields["n"].values[-1] if series else None
+
+
+async def query_fetch(node):
+    session, collection = await session_of(node)
+    return generation((await session.fetch(collection, KEY))[0])
+
+
+async def query_fetch_local(node):
+    session, collection = await session_of(node)
+    found = session.fetch_local(collection, [KEY])
+    return DECLINED if found is None else generation(found[0])
+
+
+async def query_scan(node):
+    session, collection = await session_of(node)
+    while collection is not None:
+        pages = [await session.scan_page(collection.id, group, None, 10, 1000) for group in GROUPS]
+        total = sum(len(pairs) for pairs, _ in pages)
+        collection = await session.end_scan(collection, GROUPS, found_any=total > 0)
+    return total
+
+
+async def query_count(node):
+    session, collection = await session_of(node)
+    return await session.count(collection, GROUPS)
+
+
+async def query_read_local(node):
+    """As index lookups and vector searches on the event loop do."""
+    session, collection = await session_of(node)
+
+    def read(view):
+        return sum(len(list(view.engine.scan(*keys.entity_range(group, collection.id)))) for group, _ in view.shards)
+
+    with suppress(BarrierRequired):
+        await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0)
+        total = session.read_local(collection, read)
+        return DECLINED if total is None else total
+    return DECLINED
+
+
+async def query_snapshot(node):
+    """As a worker does, which reads the node's files."""
+    session, collection = await session_of(node)
+    if await session.await_local_barriers(LocalState(node.me.node_id, node.state), GROUPS, 1.0) < SHARDS:
+        return DECLINED
+    total = sum(len(list(node.state.scan(*keys.entity_range(group, collection.id)))) for group in GROUPS)
+    return total if await session.end_scan(collection, GROUPS, found_any=total > 0) is None else DECLINED
+
+
+async def put(node, n):
+    await node.entities.write(BACKGROUND, WriteOp.PUT, USERS, uuid(1), b'{"n":%d}' % n, None, f"key {n}")
+
+
+async def patch(node, n):
+    await node.entities.write(BACKGROUND, WriteOp.PATCH, USERS, uuid(1), b'{"n":%d}' % n, None, None)
+
+
+async def batch_put(node, n, numbers=(1,)):
+    items = [WriteItem(urn(number), b'{"n":%d}' % n) for number in numbers]
+    results, _, _ = await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
+    for result in results:
+        if result.error is not None:
+            raise result.error
+
+
+async def query_write(node, n):
+    _, collection = await session_of(node)
+    summary = await QueryWriter(node.gateway, lambda document: None).apply(
+        BACKGROUND, collection, [Mutation(KEY, "", b'{"n":%d}' % n)], Provenance(node.me.node_id), atomic=True
+    )
+    if summary.error is not None:
+        raise summary.error
+    assert summary.written == 1
+
+
+async def append(node, n):
+    writer = PointWriter(node.gateway, node.clock, Counter(definitions.POINTS_DROPPED))
+    await writer.append_input(
+        BACKGROUND, "app", "cpu", [SeriesInput({"host": "a"}, parse_points([n], "ms", {"n": [n]}))]
+    )
+
+
+async def populate(node, n):
+    await batch_put(node, n, range(1, n + 1))
+    await append(node, n)
+
+
+LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot]
+READS = [get, batch_get, count, list_entities, sample, points, query_fetch, query_scan, query_count, *LOCAL_READS]
+WRITES = [(put, get), (patch, get), (batch_put, get), (query_write, get), (append, points)]
+
+every_read = pytest.mark.parametrize("read", READS)
+every_write = pytest.mark.parametrize(("write", "read"), WRITES)
+
+
+def is_current(read, result, n):
+    return result == n or (result == DECLINED and read in LOCAL_READS)
+
+
+@pytest.fixture
+async def cluster():
+    """Generation 1, with leases; node-1 leads every shard."""
+    async with InProcessCluster(lease_reads=True, leader_wait_s=1.0) as started:
+        for group in GROUPS:
+            await started.move(group, started.nodes["node-1"])
+        await populate(started.nodes["node-1"], 1)
+        yield started
+
+
+async def drop_unnoticed(cluster):
+    stale, other, _ = cluster.nodes.values()
+    hold_back(stale)
+    for name in ("users", "cpu"):
+        await other.changes.drop_collection("app", name, NO_EXTRAS)
+    return stale, other
+
+
+async def move_unnoticed(cluster):
+    """Give every key to a shard that had neither entity 1 nor the series, and tell all nodes but node-1."""
+    stale, *others = cluster.nodes.values()
+    cpu = await stale.gateway.resolve(prefix("cpu", model="timeseries").text, Action.READ)
+    ((series, _),) = (await stale.scanner.page(cpu, None, 1)).entities
+    owners = {stale.router.shard_of(uuid(1)), stale.router.shard_of(uuid_from_bytes(series))}
+    heir = min(stale.replicas.by_shard.keys() - owners)
+    for shard_id, replica in stale.replicas.by_shard.items():
+        ranges = ((0, 2**64 - 1),) if shard_id == heir else ()
+        await replica.propose(encode_command(SetOwnership(Ownership(2, FLIP, ranges))))
+    tokens = tuple((token, heir) for token, _ in cluster.topology.tokens)
+    topology = msgspec.structs.replace(cluster.topology, epoch=FLIP, tokens=tokens, tokens_since=FLIP)
+    return stale, others, topology, stale.replicas.by_shard[heir]
+
+
+async def depose_unnoticed(cluster):
+    stale, other, _ = cluster.nodes.values()
+    stale.held = True
+    cluster.cut.add(stale.me.node_id)
+    await cluster.settled(stale.me.node_id)
+    await populate(other, 2)
+    assert all(stale.driver.views[group].is_leader for group in GROUPS)
+    return stale, other
+
+
+async def after_reconnecting(cluster, stale, work):
+    task = asyncio.create_task(work)
+    await asyncio.wait([task], timeout=0.02)
+    cluster.cut.clear()
+    stale.release()
+    return await task
+
+
+@every_read
+async def test_a_read_follows_a_collection_that_was_dropped_and_created_again(cluster, read):
+    stale, other = await drop_unnoticed(cluster)
+    await populate(other, 2)
+
+    assert is_current(read, await read(stale), 2)
+
+
+@every_read
+async def test_a_read_of_a_dropped_collection_is_an_error_and_not_empty(cluster, read):
+    stale, _ = await drop_unnoticed(cluster)
+
+    (result,) = await asyncio.gather(read(stale), return_exceptions=True)
+
+    assert is_current(read, getattr(result, "code", result), ErrorCode.COLLECTION_NOT_FOUND)
+
+
+@every_write
+async def test_a_write_follows_a_collection_that_was_dropped_and_created_again(cluster, write, read):
+    stale, other = await drop_unnoticed(cluster)
+    await populate(other, 2)
+
+    await write(stale, 3)
+
+    assert await read(other) == 3
+
+
+@every_read
+async def test_a_shard_serves_no_read_that_was_routed_before_its_ranges_changed(cluster, read):
+    stale, *_ = await move_unnoticed(cluster)
+
+    (result,) = await asyncio.gather(read(stale), return_exceptions=True)
+
+    if isinstance(result, ThemisServerError):
+        assert result.code in (ErrorCode.WRONG_SHARD, ErrorCode.NO_LEADER)
+    else:
+        assert (result, read in LOCAL_READS) == (DECLINED, True)
+
+
+@pytest.mark.parametrize(("write", "read"), [pair for pair in WRITES if pair[0] is not patch])
+async def test_a_write_to_a_range_that_moved_reaches_the_new_owner(cluster, write, read):
+    stale, others, topology, heir = await move_unnoticed(cluster)
+    version = heir.view.version
+
+    writing = asyncio.create_task(write(stale, 3))
+    done, _ = await asyncio.wait([writing], timeout=0.05)
+    for node in (stale, *others):
+        node.topology.update(topology)
+    await writing
+
+    assert not done
+    assert heir.view.version > version
+    assert await read(stale) == 3
+
+
+@every_read
+async def test_a_deposed_leader_returns_nothing_outdated(cluster, read):
+    stale, _ = await depose_unnoticed(cluster)
+
+    assert is_current(read, await after_reconnecting(cluster, stale, read(stale)), 2)
+
+
+@every_write
+async def test_a_write_through_a_deposed_leader_is_acknowledged_only_if_it_was_committed(cluster, write, read):
+    stale, other = await depose_unnoticed(cluster)
+
+    (result,) = await asyncio.gather(after_reconnecting(cluster, stale, write(stale, 3)), return_exceptions=True)
+
+    if result is None:
+        assert await read(other) == 3
+    else:
+        assert result.code == ErrorCode.OUTCOME_UNKNOWN
