@@ -211,7 +211,7 @@
 
 - name: keys-forgotten-after-a-moment
   about: "Seconds are taken for milliseconds, and a key is forgotten a thousand times too early."
-  file: themis_server/node/serving.py
+  file: themis_server/node/services.py
   find: "WriteLimits(limits.body_bytes_max, config.idempotency.retention_s * 1000"
   replace: "WriteLimits(limits.body_bytes_max, config.idempotency.retention_s // 100"
   cases:

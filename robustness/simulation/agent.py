@@ -173,7 +173,7 @@ class Agent:
             await asyncio.sleep(_TRY_AGAIN_S)
 
     async def _keep_up(self) -> None:
-        """Do for the shards led here what `node.upkeep` does. Events are forgotten soon, for it to happen at all."""
+        """Do for the shards led here what `node.maintenance` does, with a short change feed retention."""
         measuring = Measuring(self._process.node.state.snapshot)
         while True:
             await rules.begin(self._process.replicas.values(), self.view)

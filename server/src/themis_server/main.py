@@ -57,7 +57,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)
     systemd.notify("READY=1")
-    ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.dismissed)]
+    ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed)]
     watchdog = asyncio.ensure_future(systemd.run_watchdog())
     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
     for end in ends:
@@ -65,7 +65,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     systemd.notify("STOPPING=1")
     await node.stop()
     watchdog.cancel()
-    return node.dismissed.is_set()
+    return node.removed.is_set()
 
 
 async def _start_unless_stopped(node: Node, stop_requested: asyncio.Event) -> bool:

@@ -237,7 +237,7 @@ def test_a_restored_etcd_is_given_what_the_nodes_know_and_nothing_is_lost(on_etc
     assert create(cluster, third, "x").json()["code"] == "metadata_outdated"
     done = write_back(first, "--yes")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "node-4 goes on with it." in done.stdout
+    assert "node-4 has accepted it." in done.stdout
     cluster.start(first)
     cluster.whole()
 

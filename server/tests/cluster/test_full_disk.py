@@ -17,7 +17,7 @@ from tools.cluster.state import NodeState
 
 _ROOM_BYTES = 256 << 20
 _FAILOVER_S = 3.0
-_FULL = ("degraded", ["its disk is full up to the reserve: it refuses writes"])
+_FULL = ("degraded", ["its disk is full up to the reserve: it rejects writes"])
 
 
 @contextmanager

@@ -262,7 +262,7 @@ def test_the_survivor_that_has_more_goes_on_and_the_other_begins_anew(tmp_path: 
         half = [sys.executable, "-c", _KILLED_HALF_WAY, "recover", "apply", "--data", ahead.data, str(file), _CONFIRM]
         assert subprocess.run(half, timeout=60, check=False).returncode == -signal.SIGKILL
         process.spawn(ahead)
-        with pytest.raises(ClusterError, match="a plan of recovery is being applied"):
+        with pytest.raises(ClusterError, match="a recovery plan is only partly applied"):
             process.wait_ready(ahead)
         assert process.wait_gone(ahead)
         applied(ahead, file)

@@ -27,8 +27,8 @@ def write_back(arguments: argparse.Namespace) -> int:
                 writeback.write_back(
                     config,
                     arguments.without,
-                    really=arguments.yes,
-                    say=_print_line,
+                    confirmed=arguments.yes,
+                    output=_print_line,
                 )
             )
         except writeback.WriteBackRefused as error:

@@ -1,28 +1,29 @@
-"""One node: its parts made, connected, started and stopped in the right order.
+"""The composition root: creates a node's components, connects them, and starts and stops them in order.
 
-Its one job: to hand everything what it needs. Nothing below looks anything up, and nothing but this package knows more
-than its own part. Must not know: how any of it works.
+Components receive their dependencies from here and look nothing up; only this package knows all of them, and it does
+not depend on how they work.
 
-    life.py         start and stop
-    stores.py       directory, databases, caches
-    replicating.py  the driver on its thread, snapshots, the way back of what was committed
-    hosting.py      which groups are here: what the topology says, made so
-    peering.py      the peer port, and who may speak to it
-    joining.py      the first start of a node that joins
-    knowledge.py    metadata store, topology, catalog, registration, placing
-    leaders.py      who leads what
-    serving.py      gateway and HTTP edge
-    external.py     the metadata in etcd
-    observing.py    figures, and gauges.py, cluster_gauges.py, survey.py
-    wellness.py     a node that is not fit to lead steps aside
-    attendance.py   and so does one that answers nobody
-    descriptors.py  who may have how many files and connections open
-    reloading.py    what it takes up without a restart
-    belonging.py    whether the cluster still has this node
-    upkeep.py       what is done again and again for the shards that it leads; building.py, the pace of new indexes
-    tasks.py        the end of tasks
+    lifecycle            `Node`: startup and shutdown
+    topology_entry       the node's own entry in the topology
+    stores               the data directory, databases and caches
+    replication          the Raft driver thread, snapshots, and delivery of committed results
+    replica_manager      adds and removes local replicas to match the topology
+    leaders              the known leader of each group
+    peer_port            the peer port and its authorization
+    join                 the first start of a joining node
+    membership           detects removal from the cluster, and split brain
+    metadata_service     topology, catalog, registration and the placement controller
+    external_store       the metadata in etcd
+    services             the gateway, query services and HTTP handlers
+    health, watchdog     give up leadership on a bad disk or a blocked event loop
+    gauges, cluster_gauges, group_stats, driver_observer    metrics collection
+    maintenance, index_builder, catalog_cleanup, tasks      background tasks
+    descriptors          the file descriptor budget
+    reload               configuration reload on SIGHUP
+    rollback_checkpoint  a copy of a single node's data from before an upgrade
+    recovery, writeback  offline disaster recovery
 """
 
-from themis_server.node.life import Node
+from themis_server.node.lifecycle import Node
 
 __all__ = ["Node"]

@@ -1,7 +1,7 @@
-"""The figures of a node among others, brought into the metrics once a second on the event loop.
+"""Copies replication, peer and cluster health statistics into the metrics, once a second on the event loop.
 
-All of them exist anyway: views of groups and counters of the Raft loop are read, never written, and what needs the Raft
-thread comes from the survey that the node makes there for its report.
+It only reads existing state: group views, the counters of the Raft loop, and the `GroupStats` that the node collects on
+the Raft thread for its report.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import Protocol
 from themis_server.clock import Clock
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import ReplicaPlacement, Topology
-from themis_server.node.survey import Survey
+from themis_server.node.group_stats import GroupStats
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.metrics import Counter, Family, Gauge
 from themis_server.peer import Counters
@@ -28,40 +28,40 @@ _HEALTH = ("healthy", "degraded", "down")
 METADATA = "metadata"
 
 
-class Peered(Protocol):
-    """What a peer port shows: `PeerPort`."""
+class PeerStats(Protocol):
+    """The statistics of a `PeerPort`."""
 
     counters: Counters
     stream_counters: Counters
 
     @property
     def certificate_expires_ms(self) -> int | None:
-        """When the certificate ends, in milliseconds since 1970; None without TLS."""
+        """The certificate's expiry, in milliseconds since 1970; None without TLS."""
         ...
 
     def streams_to(self, peers: Iterable[int]) -> frozenset[int]:
-        """Return to which of these nodes (raft ids) a Raft stream stands."""
+        """Return those of the given nodes (raft ids) to which a Raft stream is open."""
         ...
 
 
-class Transferring(Protocol):
-    """What snapshots show: `SnapshotTransfers`."""
+class SnapshotStats(Protocol):
+    """The statistics of `SnapshotTransfers`."""
 
     counts: TransferCounts
 
     @property
     def outgoing_count(self) -> int:
-        """How many are being sent."""
+        """The number of snapshots being sent."""
         ...
 
     @property
     def mismatched(self) -> int:
-        """How many were dropped here because their Raft message spoke of another one."""
+        """The number of snapshots discarded because their Raft message described another snapshot."""
         ...
 
 
-class Forwarding(Protocol):
-    """What the gateway shows: `Dispatcher`."""
+class RequestStats(Protocol):
+    """The gateway's request counters."""
 
     forwarded: int
     repeated: int
@@ -70,49 +70,49 @@ class Forwarding(Protocol):
 
 @dataclass(frozen=True, kw_only=True)
 class ClusterSources:
-    """Where the figures are looked up.
+    """The sources of the cluster metrics.
 
     Args:
         me: This node's raft id.
-        topology: The topology that it knows.
-        views: Its groups.
-        survey: What was last found on the Raft thread.
-        raft: What its driver was told by others.
-        reach: What its gateway sent on.
-        port: Its peer port, None without one.
-        snapshots: Its snapshots, None without a peer port.
-        health: The health of a node by its id, as this node sees it.
-        degraded: Whether this node reports itself degraded.
-        coordinates: Whether it runs the placer.
-        refused: Why the metadata store is not believed; empty if it is.
-        clock: The time.
+        topology: Returns its current topology.
+        views: Returns its groups.
+        group_stats: Returns the latest statistics from the Raft thread.
+        raft: Returns the Raft driver's message counters.
+        requests: The gateway's request counters.
+        port: Its peer port, or None.
+        snapshots: Its snapshot transfers; None without a peer port.
+        health: Returns the health of a node, as seen by this one.
+        degraded: Returns whether this node reports itself degraded.
+        is_controller: Returns whether it runs the placement controller.
+        metadata_rejection: Returns why the metadata store is rejected; empty if it is not.
+        clock: The monotonic clock.
     """
 
     me: int
     topology: Callable[[], Topology]
     views: Callable[[], Mapping[int, GroupView]]
-    survey: Callable[[], Survey]
+    group_stats: Callable[[], GroupStats]
     raft: Callable[[], RaftCounters]
-    reach: Forwarding
-    port: Peered | None
-    snapshots: Transferring | None
+    requests: RequestStats
+    port: PeerStats | None
+    snapshots: SnapshotStats | None
     health: Callable[[str], str]
     degraded: Callable[[], bool]
-    coordinates: Callable[[], bool]
-    refused: Callable[[], str]
+    is_controller: Callable[[], bool]
+    metadata_rejection: Callable[[], str]
     clock: Clock
 
 
 class ClusterGauges:
-    """Looks everything up."""
+    """Updates the cluster metrics from their sources."""
 
     def __init__(self, instruments: ClusterInstruments, unapplied: Family[Gauge], sources: ClusterSources) -> None:
-        """Prepare.
+        """Initialize the gauges.
 
         Args:
-            instruments: What is set.
+            instruments: The metrics to update.
             unapplied: `themis_apply_lag_entries`, by shard.
-            sources: Where it comes from.
+            sources: Where the values come from.
         """
         self._instruments = instruments
         self._unapplied = unapplied
@@ -121,19 +121,19 @@ class ClusterGauges:
         self._leaders: dict[int, int] = {}
         self._risk_of: tuple[Topology | None, frozenset[str]] = (None, frozenset())
 
-    def take(self) -> None:
-        """Look everything up; a fraction of a millisecond for some hundred groups."""
-        self._take_groups()
-        self._take_survey()
-        self._take_cluster()
-        self._take_requests()
+    def update(self) -> None:
+        """Update all metrics; takes under a millisecond for a few hundred groups."""
+        self._update_groups()
+        self._update_group_stats()
+        self._update_cluster()
+        self._update_requests()
         if self._sources.port is not None:
-            self._take_peers(self._sources.port)
+            self._update_peers(self._sources.port)
         if self._sources.snapshots is not None:
-            self._take_snapshots(self._sources.snapshots)
+            self._update_snapshots(self._sources.snapshots)
 
-    def _take_groups(self) -> None:
-        shown, sources = self._instruments, self._sources
+    def _update_groups(self) -> None:
+        metrics, sources = self._instruments, self._sources
         roles = dict.fromkeys(_ROLES, 0)
         leaderless = quiesced = unsettled = 0
         freshest_s, now_s = math.inf, sources.clock.monotonic_s()
@@ -145,23 +145,23 @@ class ClusterGauges:
             unsettled += view.is_leader and not view.settled
             if not view.is_leader and view.fresh_at_s != -math.inf:
                 freshest_s = min(freshest_s, view.fresh_at_s)
-            self._note_leader(group, view.term, view.leader)
-        for gone in self._terms.keys() - views.keys():
-            del self._terms[gone]
-            self._leaders.pop(gone, None)
+            self._count_leader_changes(group, view.term, view.leader)
+        for removed in self._terms.keys() - views.keys():
+            del self._terms[removed]
+            self._leaders.pop(removed, None)
         for role, count in roles.items():
-            shown.groups.labels(role).set(count)
-        shown.groups_without_leader.set(leaderless)
-        shown.groups_quiesced.set(quiesced)
-        shown.groups_unsettled.set(unsettled)
+            metrics.groups.labels(role).set(count)
+        metrics.groups_without_leader.set(leaderless)
+        metrics.groups_quiesced.set(quiesced)
+        metrics.groups_unsettled.set(unsettled)
         if freshest_s == math.inf:
-            shown.proven_age_seconds.forget()
+            metrics.proven_age_seconds.forget()
         else:
-            shown.proven_age_seconds.labels().set(max(now_s - freshest_s, 0.0))
+            metrics.proven_age_seconds.labels().set(max(now_s - freshest_s, 0.0))
 
-    def _note_leader(self, group: int, term: int, leader: int) -> None:
+    def _count_leader_changes(self, group: int, term: int, leader: int) -> None:
         known = self._terms.get(group)
-        if known and term > known:  # a replica that waits for its snapshot is in term 0, and then in that of the others
+        if known and term > known:  # a replica waiting for its snapshot jumps from term 0 to the group's term
             self._instruments.elections.inc(term - known)
         self._terms[group] = term
         if leader:
@@ -169,17 +169,17 @@ class ClusterGauges:
                 self._instruments.leader_changes.inc()
             self._leaders[group] = leader
 
-    def _take_survey(self) -> None:
-        shown, sources = self._instruments, self._sources
-        found, topology = sources.survey(), sources.topology()
-        shown.log_retained_bytes.set(found.log_bytes)
-        shown.log_retained_entries.set(found.log_entries)
+    def _update_group_stats(self) -> None:
+        metrics, sources = self._instruments, self._sources
+        found, topology = sources.group_stats(), sources.topology()
+        metrics.log_retained_bytes.set(found.log_bytes)
+        metrics.log_retained_entries.set(found.log_entries)
         names = {node.raft_id: node.node_id for node in topology.nodes}
-        _show(
-            shown.replication_lag_entries,
-            {names[peer]: lacks for peer, lacks in found.behind.items() if peer in names},
+        _set_family(
+            metrics.replication_lag_entries,
+            {names[peer]: lag for peer, lag in found.behind.items() if peer in names},
         )
-        _show(
+        _set_family(
             self._unapplied,
             {
                 METADATA if group == meta.GROUP else topologies.shard_id(group): entries
@@ -187,109 +187,109 @@ class ClusterGauges:
             },
         )
 
-    def _take_cluster(self) -> None:
-        shown, sources = self._instruments, self._sources
+    def _update_cluster(self) -> None:
+        metrics, sources = self._instruments, self._sources
         topology = sources.topology()
         health = {node.node_id: sources.health(node.node_id) for node in topology.nodes}
         for name in _HEALTH:
-            shown.nodes.labels(name).set(sum(found == name for found in health.values()))
-        shown.shards.set(len(topology.shards))
-        shown.node_degraded.set(int(sources.degraded()))
-        shown.coordinator.set(int(sources.coordinates()))
-        shown.metadata_refused.set(int(bool(sources.refused())))
-        down = frozenset(node_id for node_id, found in health.items() if found == "down") | self._unheard(topology)
+            metrics.nodes.labels(name).set(sum(found == name for found in health.values()))
+        metrics.shards.set(len(topology.shards))
+        metrics.node_degraded.set(int(sources.degraded()))
+        metrics.coordinator.set(int(sources.is_controller()))
+        metrics.metadata_refused.set(int(bool(sources.metadata_rejection())))
+        down = frozenset(node_id for node_id, found in health.items() if found == "down") | self._disconnected(topology)
         reachable = {node.raft_id for node in topology.nodes if node.node_id not in down}
-        lags = [lacks for peer, lacks in sources.survey().known_behind.items() if peer in reachable]
-        shown.reachable_lag_entries = max(lags, default=None)
+        lags = [lag for peer, lag in sources.group_stats().known_behind.items() if peer in reachable]
+        metrics.reachable_lag_entries = max(lags, default=None)
         if self._risk_of != (topology, down):
             self._risk_of = topology, down
-            at_risk, lost = endangered(topology, down)
-            shown.groups_at_risk.set(at_risk)
-            shown.groups_without_majority.set(lost)
+            at_risk, lost = count_groups_at_risk(topology, down)
+            metrics.groups_at_risk.set(at_risk)
+            metrics.groups_without_majority.set(lost)
 
-    def _unheard(self, topology: Topology) -> frozenset[str]:
-        """Return the nodes without a stream: without its majority, the metadata calls nobody down any more."""
+    def _disconnected(self, topology: Topology) -> frozenset[str]:
+        """Return the nodes without a Raft stream; a metadata group without a quorum cannot mark nodes down."""
         port = self._sources.port
         if port is None:
             return frozenset()
         others = {node.raft_id: node.node_id for node in topology.nodes if node.raft_id != self._sources.me}
         return frozenset(others[peer] for peer in others.keys() - port.streams_to(others))
 
-    def _take_requests(self) -> None:
-        shown, sources = self._instruments, self._sources
-        shown.forwarded.value = sources.reach.forwarded
-        shown.repeated.value = sources.reach.repeated
-        shown.hedged.value = sources.reach.hedged
-        told = sources.raft()
-        shown.raft_messages.value = told.messages
-        shown.raft_messages_refused.labels("unknown_group").value = told.unknown_group
-        shown.raft_messages_refused.labels("refused").value = told.refused
+    def _update_requests(self) -> None:
+        metrics, sources = self._instruments, self._sources
+        metrics.forwarded.value = sources.requests.forwarded
+        metrics.repeated.value = sources.requests.repeated
+        metrics.hedged.value = sources.requests.hedged
+        raft_counters = sources.raft()
+        metrics.raft_messages.value = raft_counters.messages
+        metrics.raft_messages_refused.labels("unknown_group").value = raft_counters.unknown_group
+        metrics.raft_messages_refused.labels("refused").value = raft_counters.refused
 
-    def _take_peers(self, port: Peered) -> None:
-        shown = self._instruments
+    def _update_peers(self, port: PeerStats) -> None:
+        metrics = self._instruments
         others = [
             node.raft_id for node in self._sources.topology().nodes if node.peer and node.raft_id != self._sources.me
         ]
-        shown.peers.set(len(others))
-        shown.peers_connected.set(len(port.streams_to(others)))
+        metrics.peers.set(len(others))
+        metrics.peers_connected.set(len(port.streams_to(others)))
         expires_ms = port.certificate_expires_ms
         if expires_ms is not None:
-            shown.certificate_expires.labels().set(expires_ms / 1000)
+            metrics.certificate_expires.labels().set(expires_ms / 1000)
         raft, calls = port.stream_counters, port.counters
-        for lane, counted in (("raft", raft), ("calls", calls)):
-            shown.peer_connections.labels(lane).set(counted.connections)
+        for lane, counts in (("raft", raft), ("calls", calls)):
+            metrics.peer_connections.labels(lane).set(counts.connections)
             for direction, frames, size in (
-                ("in", counted.frames_in, counted.bytes_in),
-                ("out", counted.frames_out, counted.bytes_out),
+                ("in", counts.frames_in, counts.bytes_in),
+                ("out", counts.frames_out, counts.bytes_out),
             ):
-                shown.peer_frames.labels(lane, direction).value = frames
-                shown.peer_bytes.labels(lane, direction).value = size
+                metrics.peer_frames.labels(lane, direction).value = frames
+                metrics.peer_bytes.labels(lane, direction).value = size
         both = (raft, calls)
-        shown.peer_connect_failures.value = sum(one.connect_failed for one in both)
+        metrics.peer_connect_failures.value = sum(counters.connect_failed for counters in both)
         rejected = {
-            "tls_failed": sum(one.tls_failed for one in both),
-            "bad_preamble": sum(one.bad_preambles for one in both),
-            "greeting_late": sum(one.greeting_late for one in both),
-            "crowded_out": sum(one.crowded_out for one in both),
-            "too_fast": sum(one.too_fast for one in both),
-            "bad_frame": sum(one.bad_frames for one in both),
-            "silent": sum(one.silent for one in both),
+            "tls_failed": sum(counters.tls_failed for counters in both),
+            "bad_preamble": sum(counters.bad_preambles for counters in both),
+            "greeting_late": sum(counters.greeting_late for counters in both),
+            "crowded_out": sum(counters.crowded_out for counters in both),
+            "too_fast": sum(counters.too_fast for counters in both),
+            "bad_frame": sum(counters.bad_frames for counters in both),
+            "silent": sum(counters.silent for counters in both),
         }
         for reason, count in rejected.items():
-            shown.peer_rejected.labels(reason).value = count
-        _show_refusals(shown.peer_refusals, "self", [one.refused for one in both])
-        _show_refusals(shown.peer_refusals, "peer", [one.refused_by_peers for one in both])
-        shown.envelopes_dropped.value = raft.envelopes_dropped
-        shown.envelope_bytes_dropped.value = raft.envelope_bytes_dropped
-        shown.calls.value = calls.calls
-        shown.calls_failed.labels("busy").value = calls.calls_busy
-        shown.calls_failed.labels("unreachable").value = calls.calls_unreachable
-        shown.calls_failed.labels("lost").value = calls.calls_lost
-        shown.calls_served.value = calls.calls_served
-        shown.handlers_crashed.value = calls.handlers_crashed
+            metrics.peer_rejected.labels(reason).value = count
+        _set_rejections(metrics.peer_refusals, "self", [counters.refused for counters in both])
+        _set_rejections(metrics.peer_refusals, "peer", [counters.refused_by_peers for counters in both])
+        metrics.envelopes_dropped.value = raft.envelopes_dropped
+        metrics.envelope_bytes_dropped.value = raft.envelope_bytes_dropped
+        metrics.calls.value = calls.calls
+        metrics.calls_failed.labels("busy").value = calls.calls_busy
+        metrics.calls_failed.labels("unreachable").value = calls.calls_unreachable
+        metrics.calls_failed.labels("lost").value = calls.calls_lost
+        metrics.calls_served.value = calls.calls_served
+        metrics.handlers_crashed.value = calls.handlers_crashed
 
-    def _take_snapshots(self, snapshots: Transferring) -> None:
-        shown, counts = self._instruments, snapshots.counts
+    def _update_snapshots(self, snapshots: SnapshotStats) -> None:
+        metrics, counts = self._instruments, snapshots.counts
         for result in ("sent", "failed", "received", "installed"):
-            shown.snapshots.labels(result).value = getattr(counts, result)
-        shown.snapshots.labels("mismatched").value = snapshots.mismatched
-        shown.snapshot_bytes.labels("out").value = counts.sent_bytes
-        shown.snapshot_bytes.labels("in").value = counts.received_bytes
-        shown.snapshots_sending.set(snapshots.outgoing_count)
+            metrics.snapshots.labels(result).value = getattr(counts, result)
+        metrics.snapshots.labels("mismatched").value = snapshots.mismatched
+        metrics.snapshot_bytes.labels("out").value = counts.sent_bytes
+        metrics.snapshot_bytes.labels("in").value = counts.received_bytes
+        metrics.snapshots_sending.set(snapshots.outgoing_count)
 
 
-def endangered(topology: Topology, down: frozenset[str]) -> tuple[int, int]:
-    """Return how many groups can lose no further voter because of the nodes that are down, and how many have lost more.
+def count_groups_at_risk(topology: Topology, down: frozenset[str]) -> tuple[int, int]:
+    """Return how many groups cannot lose another voter, and how many have lost their quorum.
 
     Args:
-        topology: Its shards, and the metadata where that is in the cluster itself.
-        down: Nodes.
+        topology: Provides the shards and, if embedded, the metadata group.
+        down: The ids of the nodes that are down.
     """
     at_risk = lost = 0
-    places: list[tuple[ReplicaPlacement, ...]] = [shard.replicas for shard in topology.shards]
-    places.append(topology.metadata)
-    for group in places:
-        voters = [place.node_id for place in group if place.role == "voter"]
+    groups: list[tuple[ReplicaPlacement, ...]] = [shard.replicas for shard in topology.shards]
+    groups.append(topology.metadata)
+    for group in groups:
+        voters = [replica.node_id for replica in group if replica.role == "voter"]
         alive = sum(voter not in down for voter in voters)
         if alive == len(voters):
             continue
@@ -309,8 +309,8 @@ def _role(me: int, view: GroupView) -> str:
     return "learner" if me in view.members.learners else "follower"
 
 
-def _show(family: Family[Gauge], values: Mapping[str, float]) -> None:
-    """Show these values of one label and no others."""
+def _set_family(family: Family[Gauge], values: Mapping[str, float]) -> None:
+    """Set the children of a single-label family to exactly these values."""
     for (label,) in [labels for labels, _ in family.children()]:
         if label not in values:
             family.forget(label)
@@ -318,10 +318,10 @@ def _show(family: Family[Gauge], values: Mapping[str, float]) -> None:
         family.labels(label).set(value)
 
 
-def _show_refusals(family: Family[Counter], who: str, counted: Iterable[Mapping[str, int]]) -> None:
+def _set_rejections(family: Family[Counter], side: str, counts: Iterable[Mapping[str, int]]) -> None:
     total: dict[str, int] = {}
-    for one in counted:
-        for code, count in list(one.items()):
+    for counters in counts:
+        for code, count in list(counters.items()):
             total[code] = total.get(code, 0) + count
     for code, count in total.items():
-        family.labels(who, code).value = count
+        family.labels(side, code).value = count

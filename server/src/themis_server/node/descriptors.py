@@ -1,7 +1,7 @@
-"""File descriptors: as many as the system gives, and who may have how many of them.
+"""Raises the file descriptor limit and divides it between the databases, clients and everything else.
 
-A node that has none left cannot write its data and stops. So clients get what is left beside the files of the databases
-and all else that a node opens.
+A node without free descriptors cannot write its data and stops, so client connections get only what remains after the
+databases and other uses.
 """
 
 from __future__ import annotations
@@ -11,44 +11,44 @@ from typing import Final, NamedTuple
 
 from themis_server.observability.log import get_logger
 
-_ENOUGH: Final = 1 << 16
+_TARGET_LIMIT: Final = 1 << 16
 _OTHERS_MIN: Final = 320
-"""For other nodes, the processes of queries, snapshots, logs; more where there are more."""
+"""The minimum reserved for peers, query workers, snapshots and logs; more with a higher limit."""
 _CLIENTS_MIN: Final = 16
 _log = get_logger(__name__)
 
 
-class Shares(NamedTuple):
-    """Who may have how many."""
+class DescriptorBudget(NamedTuple):
+    """The number of descriptors allowed for each use."""
 
     files: int
-    """Each of the two databases, for the files of its data."""
+    """For the files of each of the two databases."""
     connections: int
-    """Clients."""
+    """For client connections."""
 
 
 def raise_limit(files: int) -> int:
-    """Raise the soft limit as far as it is of use and the hard one allows, and return it.
+    """Raise the soft limit as far as is useful and the hard limit allows, and return it.
 
     Args:
-        files: how many files each of the two databases would like to keep open.
+        files: The configured number of open files for each of the two databases.
     """
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    wanted = _ENOUGH + 2 * files
+    wanted = _TARGET_LIMIT + 2 * files
     if hard != resource.RLIM_INFINITY:
         wanted = min(wanted, hard)
     if soft == resource.RLIM_INFINITY or soft >= wanted:
         return wanted if soft == resource.RLIM_INFINITY else soft
     try:
         resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
-    except (OSError, ValueError) as error:  # some systems have a further limit, which they do not tell
+    except (OSError, ValueError) as error:  # some systems have a further, unreported limit
         _log.warning("descriptors.limit.stays", limit=soft, why=str(error))
         return soft
     return wanted
 
 
-def divide(limit: int, files: int) -> Shares:
-    """Divide a limit: at most half goes to the databases, an eighth or what is needed to all others but clients."""
+def divide(limit: int, files: int) -> DescriptorBudget:
+    """Divide a limit: at most half to the databases, an eighth or `_OTHERS_MIN` to other uses, the rest to clients."""
     given = min(files, limit // 4)
     connections = limit - 2 * given - max(_OTHERS_MIN, limit // 8)
     if given < files or connections < _CLIENTS_MIN:
@@ -59,4 +59,4 @@ def divide(limit: int, files: int) -> Shares:
             connections=max(connections, _CLIENTS_MIN),
             why="the limit of open files is low: raise it (ulimit -n, LimitNOFILE)",
         )
-    return Shares(given, max(connections, _CLIENTS_MIN))
+    return DescriptorBudget(given, max(connections, _CLIENTS_MIN))

@@ -1,4 +1,4 @@
-"""Who leads which group, as the event loop knows it: this node's replicas first, and what other nodes announced."""
+"""Tracks the leader of every Raft group for the event loop, from local replicas and from peers' announcements."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from themis_server.replication.driver import Driver
 from themis_server.replication.thread import DriverThread
 
 
-class Leaders:
-    """The leaders of all groups. Belongs to the event loop.
+class LeaderTracker:
+    """The known leaders of all groups. Event loop only.
 
-    A replica of this node is asked directly, so what it has just learnt counts at once. What other nodes say of groups
-    that are not here is fetched from the driver when that has changed.
+    A local replica is read directly, so its latest knowledge applies immediately. Announcements about other groups are
+    fetched from the driver when they change.
     """
 
     def __init__(self, thread: DriverThread) -> None:
@@ -25,7 +25,7 @@ class Leaders:
         thread.leaders_moved = lambda: loop.call_soon_threadsafe(self._moved.set)
 
     def leader(self, group: int) -> tuple[int, int] | None:
-        """Return (raft id of the leader, its term) of a group; None while nobody is known to lead it."""
+        """Return the (raft id, term) of a group's leader; None if no leader is known."""
         view = self._thread.views.get(group)
         if view is not None and view.leader:
             return view.leader, view.term
@@ -40,9 +40,9 @@ class Leaders:
         return None if known is None else known[0]
 
     async def follow(self, changed: Callable[[], None]) -> None:
-        """Keep current, without end; `changed` is called after each change."""
+        """Track changes until canceled, calling `changed` after each."""
         while True:
-            self._moved.clear()  # before the version is read: what moves after that is seen next time
+            self._moved.clear()  # before reading the version, so that a later change triggers another round
             version = self._thread.driver.leaders_version
             if version != self._version:
                 self._announced = await asyncio.wrap_future(self._thread.inspect(Driver.known_leaders))

@@ -1,12 +1,12 @@
-"""Recovering what the majority was lost of, in the directory of a stopped node: surveyed, and given what the plan says.
+"""Offline recovery from quorum loss: surveys a stopped node's data directory and applies a recovery plan to it.
 
-    survey   directory --> Survey                       (what a crash cut off is ended first, as a start would)
-    apply    1  raft/   P = which plan, synced: from here on the node does not start before it is done
-             2  data/   logs ended in the state (`replication.offline`), discarded replicas destroyed
-             3  data/   the topology to go on with and the plan's name noted, synced
-             4  raft/   the logs begun anew, P removed: one write, synced
+    survey   directory --> Survey                       (after the crash recovery that a start would do)
+    apply    1  raft/   write marker P with the plan id, synced: the node cannot start until the plan is applied
+             2  data/   apply the logs to the state (`replication.offline`), destroy the discarded replicas
+             3  data/   save the new topology and the plan id, synced
+             4  raft/   restart the logs and remove P: one write, synced
 
-A crash anywhere leaves either the node as it was or one that only takes the same plan again.
+After a crash at any point the node is either unchanged or accepts only the same plan again.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from themis_server.metadata.fencing import NAME as SEEN
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.recovery import IDS_SKIPPED, GroupPlan, Plan, RecoveryRefused, Survey
 from themis_server.metadata.topology import KEY, Topology
-from themis_server.node.stores import LocalNotes
+from themis_server.node.stores import DiskMetadataCache
 from themis_server.replication import offline
 from themis_server.replication.log import Log
 from themis_server.replication.offline import LogClosure
@@ -49,11 +49,11 @@ from themis_server.storage.tuning import Role
 
 _APPLIED: Final = "recovered"
 
-Say = Callable[[str], None]
+Output = Callable[[str], None]
 
 
-class _Opened(NamedTuple):
-    """The directory of a stopped node, whose lock is held."""
+class _OpenDirectory(NamedTuple):
+    """The locked data directory of a stopped node."""
 
     identity: Identity
     log: RocksEngine
@@ -65,46 +65,46 @@ class _Opened(NamedTuple):
 
 
 def survey(path: Path) -> Survey:
-    """Return what the directory of a stopped node has.
+    """Survey the data directory of a stopped node.
 
     Raises:
-        RecoveryRefused: it is none, its node runs, a plan is being applied to it, or it is damaged.
+        RecoveryRefused: it is not a data directory, its node is running, a plan is partly applied, or it is damaged.
     """
-    with _opened(path) as opened:
-        under_way = opened.log.get(keys.RECOVERY_KEY)
-        if under_way is not None:
-            raise RecoveryRefused(f"plan {under_way.decode()} is being applied to {path}: apply it again, it goes on")
-        return _surveyed(opened)
+    with _open_directory(path) as opened:
+        pending_plan = opened.log.get(keys.RECOVERY_KEY)
+        if pending_plan is not None:
+            raise RecoveryRefused(f"plan {pending_plan.decode()} is being applied to {path}: apply it again to resume")
+        return _survey_directory(opened)
 
 
-def apply(path: Path, plan: Plan, say: Say) -> None:
-    """Do in the directory of a stopped node what the plan says of it. May be repeated, also after a crash.
+def apply(path: Path, plan: Plan, output: Output) -> None:
+    """Apply a plan to the data directory of a stopped node. Idempotent, also after a crash.
 
     Args:
-        path: The directory.
+        path: The data directory.
         plan: The plan.
-        say: Is told what an operator should know, a line each.
+        output: Called with each line of output for the operator.
 
     Raises:
-        RecoveryRefused: as `survey`; or the plan is not for this directory as it is now. Nothing was changed then.
+        RecoveryRefused: as in `survey`, or the plan does not match the directory's current state. Nothing was changed.
     """
     plan.check()
-    with _opened(path) as opened:
+    with _open_directory(path) as opened:
         node_id = opened.identity.node_id
         if not _has_begun(opened, plan):
-            if LocalNotes(opened.state).load(_APPLIED) == plan.plan_id.encode():
-                say(f"Plan {plan.plan_id} was applied to {node_id} before: there is nothing to do.")
+            if DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
+                output(f"Plan {plan.plan_id} was applied to {node_id} before: there is nothing to do.")
                 return
             _check(opened, plan)
-        mine = [group for group in plan.groups if node_id in (group.node, *group.discarded)]
-        _apply(opened, plan, mine)
-        for group in mine:
-            say(f"{group.name}: {_done(group, node_id)}")
-        say(f"Plan {plan.plan_id} is applied to {node_id}. Start it when it is applied to every survivor.")
+        local_groups = [group for group in plan.groups if node_id in (group.node, *group.discarded)]
+        _apply(opened, plan, local_groups)
+        for group in local_groups:
+            output(f"{group.name}: {_describe_result(group, node_id)}")
+        output(f"Plan {plan.plan_id} is applied to {node_id}. Start it when it is applied to every survivor.")
 
 
 @contextmanager
-def _opened(path: Path) -> Iterator[_Opened]:
+def _open_directory(path: Path) -> Iterator[_OpenDirectory]:
     if not (path / "node.json").exists():
         raise RecoveryRefused(f"{path} is not the data directory of a node")
     try:
@@ -116,7 +116,7 @@ def _opened(path: Path) -> Iterator[_Opened]:
                 state = RocksEngine(path / "data", Role.STATE)
                 try:
                     recover(log, state)
-                    yield _Opened(identity, log, state)
+                    yield _OpenDirectory(identity, log, state)
                 finally:
                     state.close()
             finally:
@@ -124,22 +124,22 @@ def _opened(path: Path) -> Iterator[_Opened]:
         finally:
             directory.close()
     except DiskFull as full:
-        raise RecoveryRefused(f"the disk is full: make room, and do the same again ({full})") from full
-    except (DataDirectoryError, EngineError, UnreadableEntry) as refused:
-        raise RecoveryRefused(str(refused)) from refused
+        raise RecoveryRefused(f"the disk is full: free some space and run the command again ({full})") from full
+    except (DataDirectoryError, EngineError, UnreadableEntry) as error:
+        raise RecoveryRefused(str(error)) from error
 
 
-def _surveyed(opened: _Opened) -> Survey:
-    known = Fence(LocalNotes(opened.state)).seen
+def _survey_directory(opened: _OpenDirectory) -> Survey:
+    known = Fence(DiskMetadataCache(opened.state)).seen
     copies = []
     for group in Log(opened.log).groups():
         copy, at_end = offline.read(opened.log, opened.state, group, opened.raft_id)
         copies.append(copy)
         if group == meta.GROUP:
             stored = meta.read(at_end, KEY)
-            shown = None if stored is None else topologies.decode(stored.value)
-            if shown is not None and (known is None or shown.epoch >= known.epoch):
-                known = shown
+            topology = None if stored is None else topologies.decode(stored.value)
+            if topology is not None and (known is None or topology.epoch >= known.epoch):
+                known = topology
     if known is None:
         raise RecoveryRefused(f"{opened.identity.node_id} has never been in a cluster: there is nothing to survey")
     return Survey(
@@ -152,52 +152,52 @@ def _surveyed(opened: _Opened) -> Survey:
     )
 
 
-def _has_begun(opened: _Opened, plan: Plan) -> bool:
-    under_way = opened.log.get(keys.RECOVERY_KEY)
-    if under_way is not None and under_way != plan.plan_id.encode():
+def _has_begun(opened: _OpenDirectory, plan: Plan) -> bool:
+    pending_plan = opened.log.get(keys.RECOVERY_KEY)
+    if pending_plan is not None and pending_plan != plan.plan_id.encode():
         raise RecoveryRefused(
-            f"plan {under_way.decode()} is being applied to {opened.identity.node_id}, and this is {plan.plan_id}: "
-            "apply that one again, it goes on"
+            f"plan {pending_plan.decode()} is being applied to {opened.identity.node_id}, but this is {plan.plan_id}: "
+            "apply that one again to resume"
         )
-    return under_way is not None
+    return pending_plan is not None
 
 
-def _check(opened: _Opened, plan: Plan) -> None:
+def _check(opened: _OpenDirectory, plan: Plan) -> None:
     identity = opened.identity
-    found = _surveyed(opened)
+    found = _survey_directory(opened)
     if found.topology.cluster != plan.cluster:
         raise RecoveryRefused(
-            f"the plan is for cluster {plan.cluster}, {identity.node_id} is of {found.topology.cluster}"
+            f"the plan is for cluster {plan.cluster}, but {identity.node_id} belongs to {found.topology.cluster}"
         )
     if identity.node_id in plan.lost:
-        raise RecoveryRefused(f"the plan calls {identity.node_id} lost: it must not be started any more")
+        raise RecoveryRefused(f"the plan lists {identity.node_id} as lost: it must not be started again")
     survivor = plan.survivor(identity.node_id)
     if survivor is None or survivor.instance != identity.instance:
         raise RecoveryRefused(f"the plan was made without this directory of {identity.node_id}")
     if survivor.surveyed != found.fingerprint:
         raise RecoveryRefused(
-            f"{identity.node_id} has run since it was surveyed, and has more or other things now: survey all again, "
-            "and make another plan"
+            f"{identity.node_id} has run since it was surveyed, and its data has changed: survey all nodes again "
+            "and make a new plan"
         )
 
 
-def _apply(opened: _Opened, plan: Plan, mine: list[GroupPlan]) -> None:
+def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) -> None:
     log, state, me = opened.log, opened.state, opened.raft_id
     begun = Overlay(log)
     begun.put(keys.RECOVERY_KEY, plan.plan_id.encode())
     log.write(begun)
     log.sync()
 
-    here = frozenset(Log(log).groups())
+    local = frozenset(Log(log).groups())
     ended = Overlay(log)
-    for group in mine:
+    for group in local_groups:
         ending = LogClosure(group.group, group.term, group.last_index)
         if group.node == opened.identity.node_id and group.action == "rebuilt":
-            closing = partial(_closing, group=group.group, topology=plan.topology)
+            closing = partial(_closing_entry, group=group.group, topology=plan.topology)
             offline.end_state(log, state, ending, me, closing)
             offline.end_log(ended, ending, me)
             continue
-        if group.group in here:
+        if group.group in local:
             recovered = Log(log).recover(group.group)
             assert recovered is not None
             for _ in destroy(log, state, group.group, recovered.hard_state):
@@ -205,24 +205,24 @@ def _apply(opened: _Opened, plan: Plan, mine: list[GroupPlan]) -> None:
         if group.node == opened.identity.node_id:
             offline.begin_empty(ended, group.group, group.term, me)
 
-    notes = LocalNotes(state)
+    cache = DiskMetadataCache(state)
     if plan.topology is not None:
-        notes.save(SEEN, topologies.encode(plan.topology))
-    notes.save(_APPLIED, plan.plan_id.encode())
+        cache.save(SEEN, topologies.encode(plan.topology))
+    cache.save(_APPLIED, plan.plan_id.encode())
     ended.delete(keys.RECOVERY_KEY)
     log.write(ended)
     log.sync()
 
 
-def _closing(at_end: Reader, group: int, topology: Topology | None) -> bytes:
-    """Return the closing entry of a group: the metadata's says who is left, and forgets what only lived."""
+def _closing_entry(at_end: Reader, group: int, topology: Topology | None) -> bytes:
+    """Return a group's closing log entry; the metadata's sets the new topology and removes leases and join tokens."""
     if group != meta.GROUP or topology is None:
         return b""
     counter = meta.read(at_end, catalog.NEXT_ID)
-    following = (1 if counter is None else int(counter.value)) + IDS_SKIPPED
+    next_id = (1 if counter is None else int(counter.value)) + IDS_SKIPPED
     ops = [
         MetadataOp(KEY, topologies.encode(topology)),
-        MetadataOp(catalog.NEXT_ID, b"%d" % following),
+        MetadataOp(catalog.NEXT_ID, b"%d" % next_id),
         *(MetadataOp(key, None) for key in meta.read_prefix(at_end, join_tokens.PREFIX)),
     ]
     ends = [encode_command(LeaseEnd(lease.number)) for lease in meta.leases(at_end)]
@@ -230,9 +230,9 @@ def _closing(at_end: Reader, group: int, topology: Topology | None) -> bytes:
     return encode_entry(now, [*ends, encode_command(MetadataTransaction((), tuple(ops)))])
 
 
-def _done(group: GroupPlan, node_id: str) -> str:
+def _describe_result(group: GroupPlan, node_id: str) -> str:
     if group.node != node_id:
-        return f"this copy is discarded, {group.node} has the one to go on with"
+        return f"this copy is discarded; the group continues from {group.node}"
     if group.action == "empty":
-        return "begins anew, without data"
-    return f"goes on alone with this copy, which ends at entry {group.last_index} of term {group.last_term}"
+        return "restarts empty, without data"
+    return f"continues alone with this copy, which ends at entry {group.last_index} of term {group.last_term}"

@@ -1,4 +1,4 @@
-"""The two databases of a node and what stands around them: its directory, caches, and the disk's free space."""
+"""Opens a node's storage: the data directory, the log and state databases, the entity cache and the disk monitor."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ class Stores:
     state: RocksEngine
     cache: EntityCache
     coherent: CoherentEngine
-    """The state as whoever writes it uses it: the cache learns of every write."""
+    """The state database for writers; it keeps the entity cache coherent."""
     space: DiskSpace
 
     def close(self, instruments: Instruments) -> None:
-        """Sync the state and close everything; what does not work, on a full disk for example, is only logged.
+        """Sync the state and close everything; errors, such as a full disk, are only logged.
 
-        Nothing is lost by it: the log keeps every entry until the state that has it was synced.
+        No data is lost: the log retains every entry until the state that contains it has been synced.
         """
         instruments.rocksdb.forget("raft")
         instruments.rocksdb.forget("data")
@@ -51,21 +51,21 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
     """Open a node's directory and databases; raises `DataDirectoryError` or `EngineError`.
 
     Args:
-        config: The node's.
-        clock: The time.
-        instruments: What the databases say of themselves is shown there.
-        max_open_files: How many files each of them keeps open; None: as configured.
+        config: The node's configuration.
+        clock: The clock.
+        instruments: Exports the databases' statistics.
+        max_open_files: The open file limit of each database; None for the configured one.
     """
     max_open_files = max_open_files or config.storage.max_open_files
     directory = DataDirectory(config.node.data_path)
-    wanted = Identity(FORMAT, config.node.id, config.node.cluster, config.shards.count, config.shards.virtual_nodes)
-    identity = directory.identify(wanted)
+    configured = Identity(FORMAT, config.node.id, config.node.cluster, config.shards.count, config.shards.virtual_nodes)
+    identity = directory.identify(configured)
     for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):
-        if getattr(identity, name) != getattr(wanted, name):
+        if getattr(identity, name) != getattr(configured, name):
             _log.warning(
                 "config.ignored",
                 setting=f"shards.{setting}",
-                configured=getattr(wanted, name),
+                configured=getattr(configured, name),
                 fixed_at_first_start=getattr(identity, name),
             )
     storage = config.storage
@@ -77,14 +77,14 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
     )
     if log.truncated_bytes:
         _log.warning(
-            "log.tail.cut", bytes=log.truncated_bytes, why="a power failure had torn it; nobody was acknowledged"
+            "log.tail.cut", bytes=log.truncated_bytes, why="torn by a power failure; no write in it was acknowledged"
         )
     if log.get(keys.RECOVERY_KEY) is not None:
         log.close()
         directory.close()
         raise DataDirectoryError(
-            f"a plan of recovery is being applied to {directory.path} and is not done: `themis-server recover apply` "
-            "with the same plan goes on with it"
+            f"a recovery plan is only partly applied to {directory.path}: run `themis-server recover apply` "
+            "with the same plan to resume"
         )
     state = RocksEngine(
         directory.path / "data",
@@ -100,10 +100,10 @@ def open_stores(config: Config, clock: Clock, instruments: Instruments, *, max_o
     return Stores(directory, identity, log, state, cache, CoherentEngine(state, cache), space)
 
 
-class LocalNotes:
-    """The last known metadata of a node (`metadata.local_cache.LocalCache`), in its own state database.
+class DiskMetadataCache:
+    """A `metadata.local_cache.LocalCache` in the node's state database.
 
-    A note is synced when it is made: what a node has seen must survive a power failure, or the fence would fall.
+    Every save is synced: fencing depends on it surviving a power failure.
     """
 
     def __init__(self, engine: Engine) -> None:
@@ -114,7 +114,7 @@ class LocalNotes:
         return self._engine.get(_key(name))
 
     def save(self, name: str, data: bytes) -> None:
-        """Keep a value in place of the one before."""
+        """Durably replace a value."""
         overlay = Overlay(self._engine)
         overlay.put(_key(name), data)
         self._engine.write(overlay)

@@ -1,4 +1,4 @@
-"""Tasks that last as long as the node, and their end."""
+"""Helpers to run and cancel background tasks that last as long as the node."""
 
 from __future__ import annotations
 
@@ -8,28 +8,28 @@ from typing import Final
 
 from themis_server.observability.log import get_logger
 
-_AGAIN_S: Final = 1.0
+_RESTART_S: Final = 1.0
 _CANCEL_AGAIN_S: Final = 0.2
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
-async def without_end(name: str, work: Callable[[], Awaitable[None]]) -> None:
-    """Do work that must not end; should an error end it all the same, log that and begin anew after a pause."""
+async def run_forever(name: str, work: Callable[[], Awaitable[None]]) -> None:
+    """Run `work` until canceled; if it fails, log the error and restart it after a pause."""
     while True:
         try:
             await work()
         except Exception as error:
             _log.error("task.failed", task=name, exc=error)
-        await asyncio.sleep(_AGAIN_S)
+        await asyncio.sleep(_RESTART_S)
 
 
-async def end_all(tasks: Iterable[asyncio.Task[None]]) -> None:
-    """Cancel tasks until they have ended.
+async def cancel_all(tasks: Iterable[asyncio.Task[None]]) -> None:
+    """Cancel tasks repeatedly until they have ended.
 
-    Once is not always enough: `asyncio.wait_for` may lose a cancellation that comes just when what it waits for ends.
+    Once is not always enough: `asyncio.wait_for` may lose a cancellation that coincides with its result.
     """
-    left = set(tasks)
-    while left:
-        for task in left:
+    pending = set(tasks)
+    while pending:
+        for task in pending:
             task.cancel()
-        _done, left = await asyncio.wait(left, timeout=_CANCEL_AGAIN_S)
+        _done, pending = await asyncio.wait(pending, timeout=_CANCEL_AGAIN_S)

@@ -1,8 +1,8 @@
-"""Writing what a stopped node knows of the metadata back to an etcd that was restored.
+"""The `metadata write-back` command: writes a stopped node's cached metadata to an etcd restored from a backup.
 
-its directory --> Known --+
-etcd          --> Stored -+--> Comparison --> objection, or: revision raised, catalogue written, topology last
-other nodes   --> Other --+                                                              (then nodes believe it)
+its directory --> CachedMetadata -+
+etcd          --> StoreState -----+--> Comparison --> rejected, or: advance the revision, write the catalog,
+other nodes   --> PeerState ------+                   then the topology (from then on nodes accept the store)
 """
 
 from __future__ import annotations
@@ -28,70 +28,72 @@ from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.metadata.store import Put
 from themis_server.metadata.topology import KEY, NODES, Topology
 from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
-from themis_server.node.external import check_kind, etcd_of
-from themis_server.node.peering import Doorman, PeerPort
-from themis_server.node.stores import LocalNotes
+from themis_server.node.external_store import check_store_kind, configured_etcd
+from themis_server.node.peer_port import PeerAuthorizer, PeerPort
+from themis_server.node.stores import DiskMetadataCache
 from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity
 from themis_server.storage.engine import EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 
-_BELIEVED_S: Final = 30.0
+_ACCEPT_S: Final = 30.0
 _POLL_S: Final = 0.2
 
-Say = Callable[[str], None]
+Output = Callable[[str], None]
 
 
 class WriteBackRefused(Exception):
-    """It cannot be done, or must not; the message says why and what to do."""
+    """The write-back is unsafe or impossible; the message gives the reason and the remedy."""
 
 
 class _Directory(NamedTuple):
     identity: Identity
-    known: CachedMetadata
+    cached: CachedMetadata
 
 
-async def write_back(config: Config, without: Iterable[str], *, really: bool, say: Say) -> None:
-    """Show what would be written back, and with `really` do it and wait until the other nodes believe the store.
+async def write_back(config: Config, without: Iterable[str], *, confirmed: bool, output: Output) -> None:
+    """Show what would be written back; if `confirmed`, write it and wait until the other nodes accept the store.
 
     Args:
-        config: The node's; it must not run.
-        without: Nodes that may know more and cannot be asked.
-        really: Whether to do it.
-        say: Is told what an operator should know, a line each.
+        config: The configuration of the node, which must be stopped.
+        without: Unreachable nodes to exclude, although they may have newer metadata.
+        confirmed: Whether to write; otherwise this is a dry run.
+        output: Called with each line of output for the operator.
 
     Raises:
-        WriteBackRefused: it must not be done, or cannot; nothing was changed unless the message says so.
+        WriteBackRefused: it is unsafe or impossible; nothing was changed unless the message says so.
     """
     directory = _read(config)
     try:
         async with _calls(config, directory) as calls:
-            comparison = await _compared(config, directory.known, calls, frozenset(without))
-            _show(config.node.id, comparison, say)
+            comparison = await _compare(config, directory.cached, calls, frozenset(without))
+            _print_comparison(config.node.id, comparison, output)
             if not comparison.needed:
-                say("The store has all that the nodes have seen: there is nothing to write back.")
+                output("The store has all that the nodes have seen: there is nothing to write back.")
                 return
-            objection = comparison.rejection_reason()
-            if objection:
-                raise WriteBackRefused(f"{objection}. Nothing was changed.")
-            if not really:
-                say("Nothing was changed. With --yes it is done.")
+            reason = comparison.rejection_reason()
+            if reason:
+                raise WriteBackRefused(f"{reason}. Nothing was changed.")
+            if not confirmed:
+                output("Nothing was changed. Run again with --yes to write it back.")
                 return
-            await _rewrite(config, comparison, say)
-            await _believed(calls, comparison, say)
+            await _rewrite(config, comparison, output)
+            await _wait_until_accepted(calls, comparison, output)
     except ThemisServerError as error:
-        raise WriteBackRefused(f"{error.detail}. If something was changed already, doing it again goes on.") from error
+        raise WriteBackRefused(
+            f"{error.detail}. If something was changed already, run the command again to resume."
+        ) from error
 
 
 def _read(config: Config) -> _Directory:
-    """Read the notes in the directory of a node that is stopped."""
+    """Read the cached metadata from the data directory of a stopped node."""
     path = config.node.data_path
     if not (path / "node.json").exists():
         raise WriteBackRefused(f"{path} is not the data directory of a node")
     try:
         directory = DataDirectory(path)
-    except DataDirectoryError as refused:
-        raise WriteBackRefused(str(refused)) from refused
+    except DataDirectoryError as error:
+        raise WriteBackRefused(str(error)) from error
     try:
         shards = config.shards
         identity = directory.identify(
@@ -99,35 +101,33 @@ def _read(config: Config) -> _Directory:
         )
         engine = RocksEngine(path / "data", Role.STATE)
         try:
-            notes = LocalNotes(engine)
-            check_kind(config, Fence(notes).seen, ())
-            etcd = etcd_of(config)
+            cache = DiskMetadataCache(engine)
+            check_store_kind(config, Fence(cache).seen, ())
+            etcd = configured_etcd(config)
             if etcd is None:
-                raise WriteBackRefused(
-                    "metadata.store is embedded: there is no store outside of the cluster to write to"
-                )
-            known = writeback.load_cached(notes, etcd.seen_in(notes))
+                raise WriteBackRefused("metadata.store is embedded: there is no external store to write to")
+            cached = writeback.load_cached(cache, etcd.high_water_mark(cache))
         finally:
             engine.close()
-    except (DataDirectoryError, EngineError) as refused:
-        raise WriteBackRefused(str(refused)) from refused
+    except (DataDirectoryError, EngineError) as error:
+        raise WriteBackRefused(str(error)) from error
     finally:
         directory.close()
-    if known is None:
+    if cached is None:
         raise WriteBackRefused("this node has never seen a topology")
-    return _Directory(identity, known)
+    return _Directory(identity, cached)
 
 
 @asynccontextmanager
 async def _calls(config: Config, directory: _Directory) -> AsyncIterator[NodeCalls]:
-    """Calls to the other nodes, as this node."""
+    """Open a client for peer calls, with this node's identity."""
     if not config.peer.enabled:
         yield NodeCalls(None, SystemClock())
         return
     try:
-        port = PeerPort(config, Doorman(config, directory.identity, directory.known.topology))
-    except StartRefusedError as refused:
-        raise WriteBackRefused(str(refused)) from refused
+        port = PeerPort(config, PeerAuthorizer(config, directory.identity, directory.cached.topology))
+    except StartRefusedError as error:
+        raise WriteBackRefused(str(error)) from error
     port.calls.start()
     try:
         yield NodeCalls(port.calls, SystemClock())
@@ -135,17 +135,17 @@ async def _calls(config: Config, directory: _Directory) -> AsyncIterator[NodeCal
         port.calls.stop()
 
 
-async def _asked(calls: NodeCalls, topology: Topology, me: str) -> dict[str, NodeStatus | None]:
+async def _fetch_statuses(calls: NodeCalls, topology: Topology, me: str) -> dict[str, NodeStatus | None]:
     others = [node for node in topology.nodes if node.node_id != me]
     return await calls.read_each(others, STATUS, encode_status_request(()), decode_status)
 
 
-async def _compared(config: Config, known: CachedMetadata, calls: NodeCalls, without: frozenset[str]) -> Comparison:
-    # Before the store is read: what changes meanwhile, nodes would have seen and the store, as it was read, would lack.
-    answers = await _asked(calls, known.topology, config.node.id)
-    etcd = etcd_of(config)
+async def _compare(config: Config, cached: CachedMetadata, calls: NodeCalls, without: frozenset[str]) -> Comparison:
+    # Query the nodes first: otherwise a concurrent change would appear in their state but not in the store's.
+    statuses = await _fetch_statuses(calls, cached.topology, config.node.id)
+    etcd = configured_etcd(config)
     assert etcd is not None
-    store = etcd.store(InMemoryCache())  # which believes what it is shown
+    store = etcd.store(InMemoryCache())  # with no high-water mark, so it accepts the restored state
     try:
         topology, entries = await store.get(KEY), await store.list(catalog.ROOT)
         stored = StoreState(
@@ -160,13 +160,13 @@ async def _compared(config: Config, known: CachedMetadata, calls: NodeCalls, wit
         PeerState(node_id)
         if status is None
         else PeerState(node_id, status.epoch, *msgspec.structs.astuple(status.metadata_seen))
-        for node_id, status in sorted(answers.items())
+        for node_id, status in sorted(statuses.items())
     ]
-    return Comparison(known, stored, others, without)
+    return Comparison(cached, stored, others, without)
 
 
-def _show(me: str, comparison: Comparison, say: Say) -> None:
-    known, stored = comparison.cached, comparison.stored
+def _print_comparison(me: str, comparison: Comparison, output: Output) -> None:
+    cached, stored = comparison.cached, comparison.stored
     rows = [("", "epoch", "revision", "last change")]
     rows.append(
         (
@@ -176,7 +176,7 @@ def _show(me: str, comparison: Comparison, say: Say) -> None:
             str(stored.last_change),
         )
     )
-    rows.append((f"{me} (this node)", str(known.topology.epoch), str(known.revision), str(known.last_change)))
+    rows.append((f"{me} (this node)", str(cached.topology.epoch), str(cached.revision), str(cached.last_change)))
     rows += [
         (other.node_id, "does not answer", "", "")
         if other.epoch is None
@@ -185,57 +185,57 @@ def _show(me: str, comparison: Comparison, say: Say) -> None:
     ]
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
     for row in rows:
-        say("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
+        output("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
     missing, changed, extra = comparison.differences()
-    say(f"catalogue: {missing} entries that etcd lacks, {changed} that differ, {extra} that were dropped since")
+    output(f"catalog: {missing} entries that etcd lacks, {changed} that differ, {extra} that were dropped since")
     topology = comparison.topology()
-    say(f"topology: epoch {topology.epoch}, {len(topology.nodes)} nodes, {len(topology.shards)} shards")
+    output(f"topology: epoch {topology.epoch}, {len(topology.nodes)} nodes, {len(topology.shards)} shards")
     gap = comparison.revision - stored.revision
-    say(f"etcd's revision is raised to {comparison.revision}, by {gap} empty changes; join tokens are removed")
+    output(f"etcd's revision is raised to {comparison.revision}, by {gap} empty changes; join tokens are removed")
 
 
-async def _rewrite(config: Config, comparison: Comparison, say: Say) -> None:
-    etcd = etcd_of(config)
+async def _rewrite(config: Config, comparison: Comparison, output: Output) -> None:
+    etcd = configured_etcd(config)
     assert etcd is not None
-    rewriting = etcd.rewriting()
+    rewriter = etcd.rewriter()
     try:
-        await rewriting.raise_revision(comparison.revision, lambda at: say(f"revision {at} of {comparison.revision}"))
+        await rewriter.raise_revision(comparison.revision, lambda at: output(f"revision {at} of {comparison.revision}"))
         for prefix in (NODES, controller.KEY, join_tokens.PREFIX):
-            await rewriting.end_leases(prefix)
-        await rewriting.change(comparison.catalog())
+            await rewriter.end_leases(prefix)
+        await rewriter.change(comparison.catalog())
     finally:
-        await rewriting.close()
+        await rewriter.close()
     store = etcd.store(InMemoryCache())
     try:
         topology = comparison.topology()
-        was = {KEY: comparison.stored.topology_revision}
-        if await store.transaction(was, [Put(KEY, topologies.encode(topology))]) is None:
+        expected = {KEY: comparison.stored.topology_revision}
+        if await store.transaction(expected, [Put(KEY, topologies.encode(topology))]) is None:
             raise WriteBackRefused(
-                "somebody else has changed the topology in etcd meanwhile, and it was not replaced: is there a node "
-                "that believes this etcd? Look again without --yes."
+                "the topology in etcd was modified concurrently and was not replaced: check whether a running node "
+                "accepts this etcd, then run again without --yes."
             )
     finally:
         await store.close()
-    say(f"The topology of epoch {topology.epoch} is written.")
+    output(f"The topology of epoch {topology.epoch} is written.")
 
 
-async def _believed(calls: NodeCalls, comparison: Comparison, say: Say) -> None:
-    """Wait until the nodes that were heard go by what was written."""
+async def _wait_until_accepted(calls: NodeCalls, comparison: Comparison, output: Output) -> None:
+    """Wait until the nodes that responded have adopted the written topology."""
     topology = comparison.topology()
-    waited = {other.node_id for other in comparison.responders}
-    deadline_s = time.monotonic() + _BELIEVED_S
+    pending = {other.node_id for other in comparison.responders}
+    deadline_s = time.monotonic() + _ACCEPT_S
     me = next(iter({node.node_id for node in topology.nodes} - {other.node_id for other in comparison.others}), "")
-    while waited and time.monotonic() < deadline_s:
-        answers = await _asked(calls, topology, me)
-        for node_id in sorted(waited):
-            status = answers.get(node_id)
+    while pending and time.monotonic() < deadline_s:
+        statuses = await _fetch_statuses(calls, topology, me)
+        for node_id in sorted(pending):
+            status = statuses.get(node_id)
             if status is not None and status.epoch >= topology.epoch:
-                say(f"{node_id} goes on with it.")
-                waited.discard(node_id)
+                output(f"{node_id} has accepted it.")
+                pending.discard(node_id)
         await asyncio.sleep(_POLL_S)
-    if waited:
+    if pending:
         raise WriteBackRefused(
-            f"It is written, but {', '.join(sorted(waited))} has not gone on with it within {_BELIEVED_S:.0f} s; "
-            "`themis-admin status` says why. Doing this again goes on where it stopped."
+            f"The metadata is written, but {', '.join(sorted(pending))} has not accepted it within {_ACCEPT_S:.0f} s; "
+            "`themis-admin status` shows why. Run the command again to resume."
         )
-    say("Start this node again.")
+    output("Start this node again.")

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.node.peering import Doorman, PeerPort
+from themis_server.node.peer_port import PeerAuthorizer, PeerPort
 from themis_server.security.certificates import issue_node, make_ca
 from themis_server.storage.directory import FORMAT, Identity
 
@@ -27,7 +27,7 @@ def configured(certificate: Path, key: Path, ca: Path) -> Config:
 
 def opened(config: Config) -> PeerPort:
     """Return its port, which does not listen."""
-    return PeerPort(config, Doorman(config, Identity(FORMAT, "node-1", "themis", 2, 1, "1" * 32), None))
+    return PeerPort(config, PeerAuthorizer(config, Identity(FORMAT, "node-1", "themis", 2, 1, "1" * 32), None))
 
 
 def test_a_certificate_that_ends_soon_is_said_every_day_not_only_at_the_start(
@@ -39,7 +39,7 @@ def test_a_certificate_that_ends_soon_is_said_every_day_not_only_at_the_start(
     told_after_days = []
     for hour in range(13 * 24):
         caplog.clear()
-        port.look_at_certificate(round(NOW.timestamp() * 1000) + hour * HOUR_MS)
+        port.check_certificate(round(NOW.timestamp() * 1000) + hour * HOUR_MS)
         if "peer.certificate.expires" in caplog.text:
             told_after_days.append(hour // 24)
 

@@ -12,8 +12,8 @@ from server.tests.unit.replication.network import Member, Network, putting
 from themis_server.clock import ManualClock
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
-from themis_server.node.cluster_gauges import ClusterGauges, ClusterSources, endangered
-from themis_server.node.survey import Survey, survey
+from themis_server.node.cluster_gauges import ClusterGauges, ClusterSources, count_groups_at_risk
+from themis_server.node.group_stats import GroupStats, collect_group_stats
 from themis_server.observability.cluster_definitions import CLUSTER_METRICS
 from themis_server.observability.instruments import Instruments
 from themis_server.peer import Counters
@@ -53,7 +53,7 @@ class World:
         self.clock = ManualClock(monotonic_s=1000)
         self.topology = three_nodes()
         self.views = {group: view(group, leader=1) for group in range(3)}
-        self.survey = Survey()
+        self.survey = GroupStats()
         self.raft = RaftCounters()
         self.port = Port()
         self.snapshots = Snapshots()
@@ -67,22 +67,22 @@ class World:
                 me=1,
                 topology=lambda: self.topology,
                 views=lambda: self.views,
-                survey=lambda: self.survey,
+                group_stats=lambda: self.survey,
                 raft=lambda: self.raft,
-                reach=self.reach,
+                requests=self.reach,
                 port=self.port,
                 snapshots=self.snapshots,
                 health=self.health.__getitem__,
                 degraded=lambda: bool(self.refused),
-                coordinates=lambda: True,
-                refused=lambda: self.refused,
+                is_controller=lambda: True,
+                metadata_rejection=lambda: self.refused,
                 clock=self.clock,
             ),
         )
 
     def look(self) -> dict[str, float]:
         """Look everything up, and return what a scrape shows, as `name{label="value"}`."""
-        self.gauges.take()
+        self.gauges.update()
         shown = {}
         for family in text_string_to_metric_families(self.instruments.render().decode()):
             for sample in family.samples:
@@ -119,7 +119,7 @@ def world() -> World:
 def test_every_metric_of_the_cluster_is_shown(world: World) -> None:
     world.views[0] = view(0, leader=2)
     world.views[0].fresh_at_s = 999.0
-    world.survey = Survey(behind={2: 0}, unapplied={0: 0})
+    world.survey = GroupStats(behind={2: 0}, unapplied={0: 0})
     world.port.counters.count_rejection("unknown_node")
 
     shown = {name.partition("{")[0] for name in world.look()}
@@ -185,7 +185,7 @@ def test_a_replica_that_waited_for_its_snapshot_does_not_count_the_terms_before_
 
 
 def test_lag_is_shown_for_the_nodes_that_have_replicas_and_no_others(world: World) -> None:
-    world.survey = Survey(behind={2: 17, 3: 0, 99: 5}, unapplied={0: 4, 2: 1}, log_bytes=1000, log_entries=10)
+    world.survey = GroupStats(behind={2: 17, 3: 0, 99: 5}, unapplied={0: 4, 2: 1}, log_bytes=1000, log_entries=10)
     shown = world.look()
 
     assert shown["themis_replication_lag_entries{peer=node-2}"] == 17
@@ -193,7 +193,7 @@ def test_lag_is_shown_for_the_nodes_that_have_replicas_and_no_others(world: Worl
     assert shown["themis_apply_lag_entries{shard=shard_002}"] == 1
     assert (shown["themis_log_retained_bytes"], shown["themis_log_retained_entries"]) == (1000, 10)
 
-    world.survey = Survey(behind={3: 1}, unapplied={0: 0})
+    world.survey = GroupStats(behind={3: 1}, unapplied={0: 0})
     shown = world.look()
 
     assert "themis_replication_lag_entries{peer=node-2}" not in shown
@@ -238,8 +238,8 @@ def test_a_lost_majority_is_seen_although_the_metadata_calls_nobody_down_any_mor
 def test_a_shard_of_one_voter_is_not_at_risk_while_that_is_up() -> None:
     alone = topologies.initial(three_nodes().nodes[0], 2, 4)
 
-    assert endangered(alone, frozenset()) == (0, 0)
-    assert endangered(alone, frozenset({"node-1"})) == (0, 3)
+    assert count_groups_at_risk(alone, frozenset()) == (0, 0)
+    assert count_groups_at_risk(alone, frozenset({"node-1"})) == (0, 3)
 
 
 def test_five_voters_bear_one_failure_more() -> None:
@@ -247,9 +247,9 @@ def test_five_voters_bear_one_failure_more() -> None:
         three_nodes(), metadata=tuple(ReplicaPlacement(f"node-{n}", "voter") for n in range(1, 6)), shards=()
     )
 
-    assert endangered(five, frozenset({"node-5"})) == (0, 0)
-    assert endangered(five, frozenset({"node-5", "node-4"})) == (1, 0)
-    assert endangered(five, frozenset({"node-5", "node-4", "node-3"})) == (0, 1)
+    assert count_groups_at_risk(five, frozenset({"node-5"})) == (0, 0)
+    assert count_groups_at_risk(five, frozenset({"node-5", "node-4"})) == (1, 0)
+    assert count_groups_at_risk(five, frozenset({"node-5", "node-4", "node-3"})) == (0, 1)
 
 
 def test_learners_do_not_count_for_a_majority(world: World) -> None:
@@ -258,8 +258,8 @@ def test_learners_do_not_count_for_a_majority(world: World) -> None:
         world.topology, shards=(), metadata=(*voters, ReplicaPlacement("node-3", "learner"))
     )
 
-    assert endangered(mixed, frozenset({"node-3"})) == (0, 0)
-    assert endangered(mixed, frozenset({"node-2"})) == (0, 1)
+    assert count_groups_at_risk(mixed, frozenset({"node-3"})) == (0, 0)
+    assert count_groups_at_risk(mixed, frozenset({"node-2"})) == (0, 1)
 
 
 def test_both_loops_of_the_peer_port_are_added_up(world: World) -> None:
@@ -294,7 +294,7 @@ def test_the_lag_for_the_history_is_that_of_reachable_followers(world: World) ->
         world.look()
         return world.instruments.cluster.reachable_lag_entries
 
-    world.survey = Survey(known_behind={2: 7, 3: 900})
+    world.survey = GroupStats(known_behind={2: 7, 3: 900})
     assert lag() == 900
     world.port.connected = {2}
     assert lag() == 7
@@ -305,13 +305,15 @@ def test_the_lag_for_the_history_is_that_of_reachable_followers(world: World) ->
 def test_a_survey_finds_who_lacks_what_and_how_much_log_is_kept() -> None:
     network = Network((1, 2, 3), dict.fromkeys(range(1, 5), (1, 2, 3)), DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)
-    network.until(lambda: survey(leader.driver, Survey()).behind.get(1 if leader.node_id != 1 else 2) == 0)
+    network.until(
+        lambda: collect_group_stats(leader.driver, GroupStats()).behind.get(1 if leader.node_id != 1 else 2) == 0
+    )
     lost = next(node for node in (1, 2, 3) if node != leader.node_id)
     other = next(node for node in (1, 2, 3) if node not in (lost, leader.node_id))
     network.kill(lost)
     write_many(network, leader, 1001)
 
-    found = survey(leader.driver, Survey())
+    found = collect_group_stats(leader.driver, GroupStats())
 
     assert found.behind[lost] >= 1001
     assert found.behind[other] == 0
@@ -327,19 +329,19 @@ def test_a_voter_lags_that_lacks_what_was_committed_at_the_last_look_already() -
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)
     slow = next(node for node in (1, 2, 3) if node != leader.node_id)
-    before = survey(leader.driver, Survey())
+    before = collect_group_stats(leader.driver, GroupStats())
     network.paused.add(slow)
     write_many(network, leader, 1001)
 
-    just_written = survey(leader.driver, before)
-    later = survey(leader.driver, just_written)
+    just_written = collect_group_stats(leader.driver, before)
+    later = collect_group_stats(leader.driver, just_written)
     network.paused.remove(slow)
-    network.until(lambda: survey(leader.driver, later).behind[slow] == 0)
+    network.until(lambda: collect_group_stats(leader.driver, later).behind[slow] == 0)
 
     assert just_written.behind[slow] >= 1001
     assert just_written.lagging == ()
     assert later.lagging == (1,)
-    assert survey(leader.driver, later).lagging == ()
+    assert collect_group_stats(leader.driver, later).lagging == ()
 
 
 def write_many(network: Network, leader: Member, count: int) -> None:

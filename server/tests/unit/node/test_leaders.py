@@ -8,13 +8,13 @@ from concurrent.futures import Future
 from types import SimpleNamespace
 from typing import Any, cast
 
-from themis_server.node.leaders import Leaders
+from themis_server.node.leaders import LeaderTracker
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupView
 
 
 class Thread:
-    """What `Leaders` sees of the Raft thread."""
+    """What `LeaderTracker` sees of the Raft thread."""
 
     def __init__(self) -> None:
         self.views: dict[int, GroupView] = {}
@@ -23,7 +23,7 @@ class Thread:
         self.leaders_moved: Callable[[], object] = lambda: None
         self.asked = 0
 
-    def ask(self, function: object) -> Future[Any]:
+    def inspect(self, function: object) -> Future[Any]:
         self.asked += 1
         answer: Future[Any] = Future()
         answer.set_result(dict(self.known))
@@ -43,7 +43,7 @@ async def until(condition: Callable[[], bool]) -> None:
 
 async def test_leaders_of_groups_that_are_not_here_are_known_as_soon_as_they_are_announced() -> None:
     thread = Thread()
-    leaders = Leaders(cast(DriverThread, thread))
+    leaders = LeaderTracker(cast(DriverThread, thread))
     changes = 0
 
     def changed() -> None:

@@ -29,7 +29,7 @@ from themis_server.metadata.recovery import (
 )
 from themis_server.metadata.topology import KEY, Node, ReplicaPlacement, Topology
 from themis_server.node import recovery
-from themis_server.node.stores import LocalNotes, open_stores
+from themis_server.node.stores import DiskMetadataCache, open_stores
 from themis_server.observability.instruments import Instruments
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
@@ -143,7 +143,7 @@ def laid_down(path: Path, logs: dict[int, Sequence[bytes | None]], name: str = "
     directory = DataDirectory(path)
     directory.identify(Identity(FORMAT, name, "themis", SHARDS, 1, instance(name)))
     with databases(path) as (log, state):
-        LocalNotes(state).save("topology", topologies.encode(known()))
+        DiskMetadataCache(state).save("topology", topologies.encode(known()))
         members = themis_native.ConfState(voters=[raft_id(other) for other in NAMES]).encode()
         for group, payloads in logs.items():
             write = Overlay(log)
@@ -248,13 +248,13 @@ def test_the_chosen_log_goes_on_alone_and_whole(survivor: Path, plan: Plan) -> N
         assert stored is not None
         assert plan.topology is not None
         assert topologies.decode(stored.value) == plan.topology
-        assert LocalNotes(state).load("topology") == stored.value
+        assert DiskMetadataCache(state).load("topology") == stored.value
         counter = meta.read(state, catalog.NEXT_ID)
         assert counter is not None
         assert int(counter.value) == 12 + IDS_SKIPPED
         assert meta.read(state, "/catalog/namespaces/app") is not None
         assert meta.read_prefix(state, "/nodes/") == meta.read_prefix(state, "/join-tokens/") == {}
-    assert any("shard_002: this copy is discarded, node-2 has" in line for line in said)
+    assert any("shard_002: this copy is discarded; the group continues from node-2" in line for line in said)
 
 
 def test_a_shard_that_nobody_has_begins_anew_with_one_voter(survivor: Path, plan: Plan) -> None:
@@ -269,7 +269,7 @@ def test_a_shard_that_nobody_has_begins_anew_with_one_voter(survivor: Path, plan
         assert DataMachine(3, state).state.applied_index == 0
         assert state.get(keys.entity_prefix(2, 1) + (4).to_bytes(16)) is not None
         assert plan.topology is not None
-        assert LocalNotes(state).load("topology") == topologies.encode(plan.topology)
+        assert DiskMetadataCache(state).load("topology") == topologies.encode(plan.topology)
 
 
 def test_a_plan_that_was_applied_is_applied_again_without_effect(survivor: Path, plan: Plan) -> None:
@@ -301,7 +301,7 @@ def test_a_crash_anywhere_is_made_good_by_applying_the_plan_again(survivor: Path
         if keys.RECOVERY_KEY in found[0]:
             begun += 1
             config = load_with_origins(None, {}, {"node.id": "node-1", "node.data_dir": str(crashed)}).config
-            with pytest.raises(DataDirectoryError, match="a plan of recovery is being applied"):
+            with pytest.raises(DataDirectoryError, match="a recovery plan is only partly applied"):
                 open_stores(config, SystemClock(), Instruments("0"))
             with pytest.raises(RecoveryRefused, match="is being applied"):
                 recovery.survey(crashed)
@@ -322,8 +322,8 @@ def test_what_the_plan_was_not_made_for_is_refused_and_nothing_is_changed(
     before = content(survivor)
     cases = [
         (msgspec.structs.replace(plan, lost=()), "damaged or was edited"),
-        (sealed(msgspec.structs.replace(plan, cluster="c2")), "the plan is for cluster c2, node-1 is of c1"),
-        (sealed(msgspec.structs.replace(plan, lost=("node-1",))), "the plan calls node-1 lost"),
+        (sealed(msgspec.structs.replace(plan, cluster="c2")), "the plan is for cluster c2, but node-1 belongs to c1"),
+        (sealed(msgspec.structs.replace(plan, lost=("node-1",))), "the plan lists node-1 as lost"),
         (sealed(msgspec.structs.replace(plan, survivors=())), "was made without this directory of node-1"),
     ]
     for wrong, why in cases:

@@ -12,8 +12,8 @@ from themis_server.config.cluster_sections import MetadataKind
 from themis_server.errors import ErrorCode, StartRefusedError, ThemisServerError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.store import Value
-from themis_server.node import life
-from themis_server.node.external import check_kind
+from themis_server.node import lifecycle
+from themis_server.node.external_store import check_store_kind
 from themis_server.node.writeback import write_back
 
 ME = topologies.Node("node-1", 1, "http://127.0.0.1:1", "dc1", "rack1", "up", "0.1.0")
@@ -40,21 +40,21 @@ class Unreachable:
 async def test_a_new_node_whose_etcd_cannot_be_reached_does_not_start(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(life, "external_store", lambda config, local: Unreachable())
+    monkeypatch.setattr(lifecycle, "open_external_store", lambda config, local: Unreachable())
     with pytest.raises(StartRefusedError, match="none of the 3 etcd members answered"):
-        await life.Node(configured(tmp_path)).start()
+        await lifecycle.Node(configured(tmp_path)).start()
 
 
 async def test_a_cluster_that_keeps_its_own_metadata_is_not_taken_to_etcd_by_a_setting(tmp_path: Path) -> None:
-    node = life.Node(configured(tmp_path))
+    node = lifecycle.Node(configured(tmp_path))
     await node.start()
     await node.stop()
     other = configured(tmp_path, "etcd")
 
-    with pytest.raises(StartRefusedError, match=r"metadata\.store is etcd, .* made with embedded"):
-        await write_back(other, (), really=True, say=print)
-    with pytest.raises(StartRefusedError, match=r"metadata\.store is etcd, .* made with embedded"):
-        await life.Node(other).start()
+    with pytest.raises(StartRefusedError, match=r"metadata\.store is etcd, .* created with embedded"):
+        await write_back(other, (), confirmed=True, output=print)
+    with pytest.raises(StartRefusedError, match=r"metadata\.store is etcd, .* created with embedded"):
+        await lifecycle.Node(other).start()
 
 
 @pytest.mark.parametrize("kind", ["embedded", "etcd"])
@@ -64,11 +64,11 @@ def test_where_the_metadata_is_stays_as_the_cluster_was_made(tmp_path: Path, kin
     groups = [0, 1, 2] if kind == "embedded" else [1, 2]
 
     for known, here in ((seen, []), (seen, groups), (None, groups)):  # the last was stopped while it founded its own
-        check_kind(configured(tmp_path, kind), known, here)
-        with pytest.raises(StartRefusedError, match=f"is {other}, .* made with {kind}.*: set it to {kind} again"):
-            check_kind(configured(tmp_path, other), known, here)
+        check_store_kind(configured(tmp_path, kind), known, here)
+        with pytest.raises(StartRefusedError, match=f"is {other}, .* created with {kind}.*: set it to {kind} again"):
+            check_store_kind(configured(tmp_path, other), known, here)
 
 
 @pytest.mark.parametrize("kind", ["embedded", "etcd"])
 def test_a_node_that_was_in_no_cluster_yet_may_choose_where_the_metadata_is(tmp_path: Path, kind: MetadataKind) -> None:
-    check_kind(configured(tmp_path, kind), None, [])
+    check_store_kind(configured(tmp_path, kind), None, [])

@@ -10,7 +10,7 @@ from themis_server.node import tasks
 
 
 async def test_what_has_no_end_begins_anew_when_an_error_ends_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(tasks, "_AGAIN_S", 0.001)
+    monkeypatch.setattr(tasks, "_RESTART_S", 0.001)
     begun = 0
     going_on = asyncio.Event()
 
@@ -22,10 +22,10 @@ async def test_what_has_no_end_begins_anew_when_an_error_ends_it(monkeypatch: py
         going_on.set()
         await asyncio.Event().wait()
 
-    task = asyncio.create_task(tasks.without_end("work", work))
+    task = asyncio.create_task(tasks.run_forever("work", work))
     async with asyncio.timeout(60):
         await going_on.wait()
-        await tasks.end_all([task])
+        await tasks.cancel_all([task])
 
     assert task.cancelled()
     assert begun == 3

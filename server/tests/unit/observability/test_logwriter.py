@@ -67,16 +67,16 @@ def test_lines_come_out_in_order_and_a_flush_waits_for_them(pipe: Pipe) -> None:
     assert writer.lost == 0
 
 
-def stalled(pipe: Pipe, waiting_max: int) -> LogWriter:
+def stalled(pipe: Pipe, queued_max: int) -> LogWriter:
     """Return a writer whose thread is held up in the middle of a line."""
-    writer = pipe.writer(waiting_max=waiting_max)
+    writer = pipe.writer(queued_max=queued_max)
     writer.put("." * 3 * PIPE_BYTES)
     assert pipe.read(1) == "."
     return writer
 
 
 def test_a_reader_that_stalls_holds_up_nobody_and_learns_what_it_has_missed(pipe: Pipe) -> None:
-    writer = stalled(pipe, waiting_max=10 * len(LINE))
+    writer = stalled(pipe, queued_max=10 * len(LINE))
     for _ in range(1000):
         writer.put(LINE)
     writer.put("short, and in its place behind the others")
@@ -89,7 +89,7 @@ def test_a_reader_that_stalls_holds_up_nobody_and_learns_what_it_has_missed(pipe
 
 
 def test_the_last_words_find_room_whatever_waits(pipe: Pipe) -> None:
-    writer = stalled(pipe, waiting_max=len(LINE))
+    writer = stalled(pipe, queued_max=len(LINE))
     for _ in range(3):
         writer.put(LINE)
 

@@ -1,7 +1,7 @@
-"""The life of a node: start and stop.
+"""The `Node` class: starts a node's components in dependency order and stops them in reverse.
 
-directory -> two engines -> groups, each with a machine -> driver thread, peer port
-          -> (joining) -> metadata store -> topology -> catalog -> gateway -> handlers -> edge
+directory -> two engines -> groups with their state machines -> driver thread, peer port
+          -> (join) -> metadata store -> topology -> catalog -> gateway -> handlers -> HTTP server
 """
 
 from __future__ import annotations
@@ -11,8 +11,6 @@ import secrets
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final
-
-import msgspec
 
 from themis_server import __version__
 from themis_server.admin.cluster import ClusterOperations
@@ -45,28 +43,29 @@ from themis_server.metadata.topology import KEY, NodeReport, Topology, TopologyV
 from themis_server.metadata.topology import Node as Entry
 from themis_server.metadata.topology_manager import load_or_create
 from themis_server.node import descriptors
-from themis_server.node.attendance import Attendance
-from themis_server.node.belonging import Belonging
-from themis_server.node.building import build
+from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
-from themis_server.node.external import check_kind, close, external_store, seen_of
+from themis_server.node.driver_observer import DriverObserver
+from themis_server.node.external_store import check_store_kind, close, metadata_seen, open_external_store
 from themis_server.node.gauges import Gauges
-from themis_server.node.hosting import Groups, Hosting
-from themis_server.node.joining import join, receive_metadata
-from themis_server.node.knowledge import Knowledge, Part
-from themis_server.node.leaders import Leaders
-from themis_server.node.observing import DriverObserver
-from themis_server.node.peering import Doorman, PeerPort, addresses_of, bind
-from themis_server.node.reloading import reload
-from themis_server.node.replicating import Replicating
-from themis_server.node.serving import Parts, client_tls, serve
-from themis_server.node.stores import LocalNotes, open_stores
-from themis_server.node.survey import Surveyor
-from themis_server.node.tasks import end_all, without_end
-from themis_server.node.tidying import tidy
-from themis_server.node.upkeep import Upkeep
-from themis_server.node.wayback import keep, let_go
-from themis_server.node.wellness import Wellness
+from themis_server.node.group_stats import GroupStatsCollector
+from themis_server.node.health import HealthMonitor
+from themis_server.node.index_builder import build_indexes
+from themis_server.node.join import join, receive_metadata
+from themis_server.node.leaders import LeaderTracker
+from themis_server.node.maintenance import ShardMaintenance
+from themis_server.node.membership import MembershipMonitor
+from themis_server.node.metadata_service import MetadataService, NodeCallbacks
+from themis_server.node.peer_port import PeerAuthorizer, PeerPort, addresses_of, bind
+from themis_server.node.reload import reload_config
+from themis_server.node.replica_manager import GroupFactory, ReplicaManager
+from themis_server.node.replication import ReplicationService
+from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
+from themis_server.node.services import Components, build_services, client_tls
+from themis_server.node.stores import DiskMetadataCache, open_stores
+from themis_server.node.tasks import cancel_all, run_forever
+from themis_server.node.topology_entry import placeholder_topology, topology_entry
+from themis_server.node.watchdog import EventLoopWatchdog
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.looplag import PeriodicTask
@@ -88,12 +87,12 @@ from themis_server.storage.engine import EngineError
 
 _HOUSEKEEPING_S: Final = 1.0
 _COMMAND_HEAD_BYTES: Final = 1 << 20
-"""What a command is larger by than the batch it carries, at most."""
+"""The most by which a command exceeds the batch that it carries."""
 _log = get_logger(__name__)
 
 
 class Node:
-    """A running node. Make it, `start` it, wait, `stop` it; all on one event loop."""
+    """A running node. Create, `start` and `stop` it on one event loop."""
 
     def __init__(self, config: Config) -> None:
         self.config = config
@@ -107,20 +106,20 @@ class Node:
         self._tasks: list[asyncio.Task[None]] = []
         self._edge: Edge | None = None
         self._port: PeerPort | None = None
-        self._estranged: str | None = None
-        self.dismissed = asyncio.Event()
-        """Set when the cluster does not have this node any more: it has to be stopped."""
-        self._begun: list[Callable[[], Awaitable[None]]] = []
-        """What ends that which runs already, should the start be refused."""
-        self._surveyor = Surveyor()
+        self._split_brain: str | None = None
+        self.removed = asyncio.Event()
+        """Set when this node was removed from the cluster and must be stopped."""
+        self._cleanups: list[Callable[[], Awaitable[None]]] = []
+        """Stops the components already started if startup fails."""
+        self._group_stats = GroupStatsCollector()
 
     def watch_log(self, handler: LogHandler) -> None:
-        """Show in the metrics how many log lines were lost."""
+        """Export the number of dropped log lines as a metric."""
         self._instruments.watch_log(handler)
 
     async def start(self) -> None:
         """Recover what is on disk and serve; raises `StartRefusedError` with a message for the operator."""
-        client_tls(self.config.http)  # whoever named the wrong files hears of it at once
+        client_tls(self.config.http)  # fail early on unusable TLS files
         listener = bind(self.config.http.host, self.config.http.port)
         try:
             self.port = listener.getsockname()[1]
@@ -128,24 +127,24 @@ class Node:
             try:
                 await self._open()
                 self._stores.directory.confirm()
-                await self._learn()
+                await self._enter_cluster()
             except (DataDirectoryError, EngineError, UnreadableEntry) as error:
                 raise StartRefusedError(str(error)) from error
             except ThemisServerError as error:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
             self._edge = self._serve()
             try:
-                self._edge.listen(listener, client_tls(self.config.http), connections_max=self._shares.connections)
-            except OSError as error:  # somebody who bound the port at the same time was faster
+                self._edge.listen(listener, client_tls(self.config.http), connections_max=self._budget.connections)
+            except OSError as error:  # another process bound the port concurrently
                 raise StartRefusedError(f"cannot listen on {self.endpoint}: {error.strerror or error}") from error
         except BaseException:
             listener.close()
-            await self._give_up()
+            await self._abort_start()
             raise
         self._housekeeper = PeriodicTask("housekeeping", _HOUSEKEEPING_S, self._housekeep)
         self._housekeeper.start()
         self._monitors.start()
-        self._attendance.start()
+        self._watchdog.start()
         self._why_not_ready = None
         self._instruments.ready.set(1)
         _log.info(
@@ -159,51 +158,51 @@ class Node:
         )
 
     def reload(self, read: Callable[[], Config]) -> None:
-        """Take up what has changed; `read` reads the configuration anew."""
-        reload(self.config, read, self._edge, self._port)
+        """Reload the configuration, which `read` returns, and apply what can change at run time."""
+        reload_config(self.config, read, self._edge, self._port)
 
-    async def _give_up(self) -> None:
-        """Stop what runs already: the start was refused."""
-        await end_all(self._tasks)
-        for end in reversed(self._begun):
+    async def _abort_start(self) -> None:
+        """Stop the components already started, after a failed startup."""
+        await cancel_all(self._tasks)
+        for end in reversed(self._cleanups):
             await end()
 
     async def stop(self) -> None:
-        """Give what it leads to others, answer what was accepted, then close everything in the reverse order."""
+        """Hand over leaderships, finish the accepted requests, then close everything in reverse order."""
         assert self._edge is not None
         self._why_not_ready = "stopping"
         self._instruments.ready.set(0)
         _log.info("node.stopping")
         self._view.release()
-        await self._knowledge.leave()
-        thread = self._replicating.thread
-        # While it still serves: a request for a group that has gone elsewhere is forwarded there.
+        await self._metadata.leave()
+        thread = self._replication.thread
+        # Hand over while still serving, so that requests are forwarded to the new leaders.
         await asyncio.to_thread(thread.hand_over)
         self._handed_over = True
         await self._end_work(self.config.limits.drain_timeout_s / 2)
         await self._edge.close()
-        await end_all(self._tasks)
-        await self._knowledge.stop()
+        await cancel_all(self._tasks)
+        await self._metadata.stop()
         await self._housekeeper.stop()
         await self._monitors.stop()
         if self._port is not None:
             await self._port.close_calls(self.config.peer.call_timeout_s)
-        await self._attendance.stop()
+        await self._watchdog.stop()
         await asyncio.to_thread(thread.stop)
-        if self._replicating.snapshots is not None:
-            await self._replicating.snapshots.close()
+        if self._replication.snapshots is not None:
+            await self._replication.snapshots.close()
         await self._close_store()
         self._stores.close(self._instruments)
         _log.info("node.stopped")
 
-    # Parts, in the order of starting
+    # Startup steps, in order
 
     async def _open(self) -> None:
-        """Open the databases and begin to replicate what is in them."""
+        """Open the databases and start replicating their groups."""
         config = self.config
         files = config.storage.max_open_files
-        self._shares = descriptors.divide(descriptors.raise_limit(files), files)
-        self._stores = open_stores(config, self._clock, self._instruments, max_open_files=self._shares.files)
+        self._budget = descriptors.divide(descriptors.raise_limit(files), files)
+        self._stores = open_stores(config, self._clock, self._instruments, max_open_files=self._budget.files)
         recovered = recover(self._stores.log, self._stores.state)
         if recovered.installed or recovered.removed or recovered.discarded:
             _log.info(
@@ -212,46 +211,48 @@ class Node:
                 removed=list(recovered.removed),
                 discarded=len(recovered.discarded),
             )
-        self._fence = Fence(LocalNotes(self._stores.state))
+        self._fence = Fence(DiskMetadataCache(self._stores.state))
         log = Log(self._stores.log)
-        check_kind(config, self._fence.seen, log.groups())
-        self._doorman = Doorman(config, self._stores.identity, self._fence.seen)
-        keep(self._stores, self._fence.seen)
+        check_store_kind(config, self._fence.seen, log.groups())
+        self._authorizer = PeerAuthorizer(config, self._stores.identity, self._fence.seen)
+        checkpoint_before_upgrade(self._stores, self._fence.seen)
         if config.peer.enabled:
-            self._port = PeerPort(config, self._doorman)
+            self._port = PeerPort(config, self._authorizer)
             self._port.calls.start()
-            self._port.look_at_certificate(self._clock.unix_ms())
-        self._groups = Groups(log, self._stores.state, self._me, config.raft)
-        first = self._groups.recovered()
+            self._port.check_certificate(self._clock.unix_ms())
+        self._groups = GroupFactory(log, self._stores.state, self._me, config.raft)
+        first = self._groups.recover_all()
         self._is_new = not first and self._fence.seen is None
-        self._external: MetadataStore | None = external_store(config, LocalNotes(self._stores.state))
+        self._external: MetadataStore | None = open_external_store(config, DiskMetadataCache(self._stores.state))
         if self._is_new and not config.cluster.join:
-            first = await self._found()
+            first = await self._bootstrap()
         self._observer = DriverObserver(self._instruments)
-        self._replicating = Replicating(
+        self._replication = ReplicationService(
             config, self._clock, self._stores, log, self._groups, first, self._observer, self._port
         )
-        self._replicating.pending.why_refused = self._why_writes_are_refused
-        self._replicating.start()
-        self._attendance = Attendance(self._replicating.thread)
-        self._begun.append(lambda: asyncio.to_thread(self._replicating.thread.stop))
+        self._replication.pending.why_refused = self._write_rejection
+        self._replication.start()
+        self._watchdog = EventLoopWatchdog(self._replication.thread)
+        self._cleanups.append(lambda: asyncio.to_thread(self._replication.thread.stop))
         if self._port is not None:
-            self._replicating.thread.on_stop(self._port.close_streams)
+            self._replication.thread.on_stop(self._port.close_streams)
 
-    async def _found(self) -> list[Group]:
-        """Return the groups of a new cluster; none if there is one in the external store already."""
+    async def _bootstrap(self) -> list[Group]:
+        """Return the groups of a new cluster; none if the external store already has a cluster."""
         identity = self._stores.identity
         if self._external is None:
-            return self._groups.founding(range(identity.shards + 1))
+            return self._groups.bootstrap(range(identity.shards + 1))
         if await self._external.get(KEY) is None:
-            return self._groups.founding(range(1, identity.shards + 1))
+            return self._groups.bootstrap(range(1, identity.shards + 1))
         return []
 
-    async def _learn(self) -> None:
-        """Find out about the cluster: join it if this node is new to it, and follow it from now on."""
-        config, clock, thread = self.config, self._clock, self._replicating.thread
+    async def _enter_cluster(self) -> None:
+        """Create the cluster components, join the cluster if this node is new, and start following the metadata."""
+        config, clock, thread = self.config, self._clock, self._replication.thread
         identity, limits = self._stores.identity, config.limits
-        self._view = TopologyView(self._fence.seen or self._beginning())
+        self._view = TopologyView(
+            self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
+        )
         self._replicas = Replicas()
         host = LocalHost(
             self._replicas,
@@ -261,9 +262,9 @@ class Node:
             idempotency_retention_ms=config.idempotency.retention_s * 1000,
         )
         self._news = RoutingChanges()
-        self._leaders = Leaders(thread)
+        self._leaders = LeaderTracker(thread)
         calls = self._port.calls if self._port else None
-        # Each part may add an entity to an answer that is as large as it may be, and that has to fit a frame.
+        # Each part may add one entity to a response of the maximum size, and the total must fit in a frame.
         parts_max = max(1, (config.peer.frame_bytes_max - limits.batch_response_bytes_max) // limits.body_bytes_max)
         routing = Routing(
             config.node.id,
@@ -293,30 +294,32 @@ class Node:
             auto_create_namespaces=config.catalog.auto_create_namespaces,
             auto_create_collections=config.catalog.auto_create_collections,
         )
-        self._wellness = Wellness(config.node.id, self._stores.space, self._observer, thread)
-        self._hosting = Hosting(thread, self._groups, config.node.id, self._serve_replicas)
-        self._knowledge = Knowledge(
+        self._health = HealthMonitor(config.node.id, self._stores.space, self._observer, thread)
+        self._replica_manager = ReplicaManager(thread, self._groups, config.node.id, self._serve_replicas)
+        self._metadata = MetadataService(
             config,
             clock,
             self._store,
             self._catalog,
             self._view,
             self._fence,
-            Part(
+            NodeCallbacks(
                 me=self._entry,
                 report=self._report,
                 leads_metadata=lambda: self._leads(meta.GROUP),
-                metadata_led=self._hears_metadata,
-                informed=lambda: self._hears_metadata() and not self._doorman.is_behind,
+                metadata_has_leader=self._has_metadata_leader,
+                is_current=lambda: self._has_metadata_leader() and not self._authorizer.is_behind,
                 transfer=self._transfer,
-                follow=self._follow,
-                ask=self._node_calls.read,
+                reconcile=self._reconcile,
+                call=self._node_calls.read,
                 dial=self._dial,
-                find=lambda node_id, peer: self._port.find(node_id, peer, thread) if self._port else None,
+                redial=lambda node_id, peer: self._port.redial(node_id, peer, thread) if self._port else None,
             ),
         )
         counters = () if self._port is None else (self._port.counters, self._port.stream_counters)
-        self._belonging = Belonging(config.node.id, self._view, self._knowledge.keeper, counters, clock)
+        self._membership = MembershipMonitor(
+            config.node.id, self._view, self._metadata.topology_manager, counters, clock
+        )
         self._status = StatusService(
             config.node.id,
             self._me,
@@ -326,26 +329,35 @@ class Node:
             transfer=self._transfer_here,
             disk_free_bytes=lambda: self._stores.space.free_bytes,
             clock=clock,
-            metadata_seen=lambda: seen_of(self._external, self._remembering) if self._external else MetadataSeen(),
+            metadata_seen=lambda: (
+                metadata_seen(self._external, self._caching_store) if self._external else MetadataSeen()
+            ),
         )
         self._serve_replicas()
         if self._port is not None:
-            self._port.heard, self._port.lost = self._node_calls.mark_reachable, self._node_calls.mark_unreachable
-            joining = JoinService(
-                self._knowledge.keeper, config.node.cluster, __version__, config.metadata.store, self._tokens.check
+            self._port.on_connected, self._port.on_disconnected = (
+                self._node_calls.mark_reachable,
+                self._node_calls.mark_unreachable,
             )
-            self._port.handlers |= {**service.handlers(host), **self._knowledge.handlers, JOIN: joining.handle}
-            if self._replicating.snapshots is not None:
-                self._port.handlers |= self._replicating.snapshots.handlers()
-                self._replicating.address = lambda node: addresses_of(self._view.current).get(node)
+            join_service = JoinService(
+                self._metadata.topology_manager,
+                config.node.cluster,
+                __version__,
+                config.metadata.store,
+                self._tokens.check,
+            )
+            self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, JOIN: join_service.handle}
+            if self._replication.snapshots is not None:
+                self._port.handlers |= self._replication.snapshots.handlers()
+                self._replication.address = lambda node: addresses_of(self._view.current).get(node)
             await self._port.open(thread)
             if self._is_new and config.cluster.join:
                 await self._join()
             else:
-                self._port.take(self._view.current, thread)
+                self._port.apply_topology(self._view.current, thread)
                 if self._fence.seen is not None:
-                    await self._receive_metadata()  # it was stopped after it had been admitted
-        self._begin("leaders", self._leaders.follow(self._news.announce))
+                    await self._receive_metadata()  # it may have stopped just after being admitted
+        self._spawn("leaders", self._leaders.follow(self._news.announce))
         topology = await load_or_create(
             self._store,
             self._entry(),
@@ -357,67 +369,58 @@ class Node:
             fence=self._fence,
         )
         self._view.update(topology)
-        if (why := self._belonging.dismissed()) is not None:
+        if (why := self._membership.removal_reason()) is not None:
             raise StartRefusedError(why)
-        await self._follow(topology)
+        await self._reconcile(topology)
         await rules.begin(self._replicas.by_group.values(), self._view)
-        self._begun.append(self._knowledge.stop)
-        await self._knowledge.start()
+        self._cleanups.append(self._metadata.stop)
+        await self._metadata.start()
         self._standing = ClusterHealth(
-            config.node.id, self._view, self._leaders.leader, lambda: self._knowledge.nodes.reports, self._report
+            config.node.id, self._view, self._leaders.leader, lambda: self._metadata.nodes.reports, self._report
         )
-
-    def _beginning(self) -> Topology:
-        """Return what the topology of a cluster of this node alone would be: what it goes by until it knows better."""
-        identity = self._stores.identity
-        alone = topologies.initial(
-            self._entry(),
-            identity.shards,
-            identity.virtual_nodes,
-            replicas=self.config.shards.replicas,
-            embedded=self._external is None,
-        )
-        return msgspec.structs.replace(alone, epoch=0)
 
     def _make_store(self) -> MetadataStore:
         if self._external is not None:
             return self._external
         store = EmbeddedStore(self._stores.state, self._metadata_group.change, self._metadata_group.linearize)
-        self._replicating.tell(store)
+        self._replication.set_metadata_listener(store)
         return store
 
     def _catalog_store(self) -> MetadataStore:
         if self._external is None:
             return self._store
-        self._remembering = CachingStore(self._store, LocalNotes(self._stores.state), "/catalog/")
-        return self._remembering
+        self._caching_store = CachingStore(self._store, DiskMetadataCache(self._stores.state), "/catalog/")
+        return self._caching_store
 
     async def _close_store(self) -> None:
         if self._external is not None:
-            self._remembering.flush()
+            self._caching_store.flush()
             await close(self._external)
 
     async def _join(self) -> None:
-        """Be admitted, and wait for the metadata to arrive."""
+        """Join the cluster and wait for the metadata."""
         assert self._port is not None
-        answer = await join(self.config, self._port.calls, self._entry())
-        topology = self._fence.admit(answer.topology)
+        response = await join(self.config, self._port.calls, self._entry())
+        topology = self._fence.admit(response.topology)
         assert topology is not None, "a new fence admits anything"
         self._view.update(topology)
-        await self._follow(topology)
+        await self._reconcile(topology)
         await self._receive_metadata()
 
     async def _receive_metadata(self) -> None:
-        """Wait until the metadata has arrived here, if it is kept in the cluster and was never here before."""
-        if self._external is not None or self._metadata_at() > 1:
+        """Wait for the embedded metadata if this node has never received it."""
+        if self._external is not None or self._metadata_index() > 1:
             return
-        await self._follow(self._view.current)
+        await self._reconcile(self._view.current)
         await receive_metadata(
-            lambda: self._metadata_at() > 1, self._belonging.dismissed, self._knowledge.find_back, self._entry().peer
+            lambda: self._metadata_index() > 1,
+            self._membership.removal_reason,
+            self._metadata.rediscover,
+            self._entry().peer,
         )
 
-    def _metadata_at(self) -> int:
-        view = self._replicating.thread.views.get(meta.GROUP)
+    def _metadata_index(self) -> int:
+        view = self._replication.thread.views.get(meta.GROUP)
         return 0 if view is None else view.applied
 
     def _serve(self) -> Edge:
@@ -426,8 +429,8 @@ class Node:
             (lambda: self._metadata_group.is_alone) if self._external is None else (lambda: False),
             self._clock,
         )
-        serving = serve(
-            Parts(
+        services = build_services(
+            Components(
                 config=self.config,
                 clock=self._clock,
                 topology=self._view,
@@ -435,84 +438,75 @@ class Node:
                 catalog=self._catalog,
                 freshness=freshness,
                 store=self._store,
-                keeper=self._knowledge.keeper,
+                topology_manager=self._metadata.topology_manager,
                 standing=self._standing,
                 status=self._status,
                 groups=self._group_statuses,
                 node_calls=self._node_calls,
                 tokens=self._tokens,
-                coordinator=lambda: self._knowledge.coordinator_id,
-                metadata=self._knowledge.state,
-                why_not_ready=lambda: self._why_not_ready or self._estranged,
+                coordinator=lambda: self._metadata.controller_id,
+                metadata=self._metadata.state,
+                why_not_ready=lambda: self._why_not_ready or self._split_brain,
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
                 cache=self._stores.cache,
             )
         )
-        self._operations: ClusterOperations = serving.operations
-        self._end_work = serving.end_work
+        self._operations: ClusterOperations = services.operations
+        self._end_work = services.stop_work
         if self._port is not None:
-            self._port.handlers |= serving.methods
+            self._port.handlers |= services.methods
         self._gauges = self._make_gauges()
-        self._begin("catalog-tidy", tidy(serving.changes, lambda: self._knowledge.coordinates))
-        self._begin("lag-watch", self._surveyor.watch(self._replicating.thread))
-        upkeep = Upkeep(self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage)
-        works = upkeep.tasks() | {"import-sweep": serving.imports.sweep}
+        self._spawn("catalog-tidy", clean_catalog(services.changes, lambda: self._metadata.is_controller))
+        self._spawn("lag-watch", self._group_stats.watch(self._replication.thread))
+        maintenance = ShardMaintenance(
+            self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage
+        )
+        jobs = maintenance.tasks() | {"import-sweep": services.imports.sweep}
         indexing = Indexing(self._replicas, self._catalog, self._groups.step_sizes)
-        works["indexing"] = partial(build, indexing, self._clock)
-        for name, work in works.items():
-            self._begin(name, without_end(name, work))
-        return serving.edge
+        jobs["indexing"] = partial(build_indexes, indexing, self._clock)
+        for name, work in jobs.items():
+            self._spawn(name, run_forever(name, work))
+        return services.edge
 
     def _make_gauges(self) -> Gauges:
-        thread = self._replicating.thread
+        thread = self._replication.thread
         return Gauges(
             self._instruments,
             self._observer,
             self._stores,
-            self._replicating,
+            self._replication,
             ClusterSources(
                 me=self._me,
                 topology=lambda: self._view.current,
                 views=lambda: thread.views,
-                survey=lambda: self._surveyor.last,
+                group_stats=lambda: self._group_stats.last,
                 raft=lambda: thread.driver.counters,
-                reach=self._reach,
+                requests=self._reach,
                 port=self._port,
-                snapshots=self._replicating.snapshots,
-                health=lambda node_id: self._knowledge.nodes.health(node_id),
+                snapshots=self._replication.snapshots,
+                health=lambda node_id: self._metadata.nodes.health(node_id),
                 degraded=lambda: self._report().health == "degraded",
-                coordinates=lambda: self._knowledge.coordinates,
-                refused=lambda: self._fence.rejection,
+                is_controller=lambda: self._metadata.is_controller,
+                metadata_rejection=lambda: self._fence.rejection,
                 clock=self._clock,
             ),
         )
 
-    # What the parts ask and tell
+    # Callbacks for the components
 
     def _entry(self) -> Entry:
-        """Return what the topology shall say of this node."""
-        node = self.config.node
-        return Entry(
-            node_id=node.id,
-            raft_id=self._me,
-            endpoint=self.endpoint,
-            datacenter=node.datacenter,
-            rack=node.rack,
-            state="up",
-            version=__version__,
-            peer=self._port.address if self._port else "",
-            instance=self._stores.identity.instance,
-            kind=node.kind,
-        )
+        """Return this node's desired topology entry."""
+        peer, instance = self._port.address if self._port else "", self._stores.identity.instance
+        return topology_entry(self.config, self._me, endpoint=self.endpoint, peer=peer, instance=instance)
 
     def _report(self) -> NodeReport:
-        """Return what this node has to say of itself now."""
-        reasons = self._wellness.complaints()
-        if self._knowledge.keeper.fence.rejection:
-            reasons.append(self._knowledge.keeper.fence.rejection)
-        led = [view for view in list(self._replicating.thread.views.values()) if view.is_leader]
+        """Return this node's current report."""
+        reasons = self._health.problems()
+        if self._metadata.topology_manager.fence.rejection:
+            reasons.append(self._metadata.topology_manager.fence.rejection)
+        led = [view for view in list(self._replication.thread.views.values()) if view.is_leader]
         return NodeReport(
             node_id=self.config.node.id,
             instance=self._stores.identity.instance,
@@ -520,31 +514,31 @@ class Node:
             reasons=tuple(reasons),
             led=tuple(sorted(view.group for view in led)),
             unsettled=tuple(sorted(view.group for view in led if not view.settled)),
-            lagging=self._surveyor.last.lagging,
+            lagging=self._group_stats.last.lagging,
             disk_free_bytes=self._stores.space.free_bytes,
             version=__version__,
-            epoch=self._hosting.witnessed(view.group for view in led),
-            full=self._wellness.full,
+            epoch=self._replica_manager.report_epoch(view.group for view in led),
+            full=self._health.full,
             in_force={view.group: members for view in led if (members := view.interim_members) is not None},
         )
 
-    async def _follow(self, topology: Topology) -> None:
-        """Bring replicas, peers and routes in line with a topology."""
+    async def _reconcile(self, topology: Topology) -> None:
+        """Apply a topology to replicas, peers and routes."""
         self._dial(topology)
         self._news.announce()
-        await self._hosting.follow(topology, self._knowledge.nodes.reports)
+        await self._replica_manager.reconcile(topology, self._metadata.nodes.reports)
 
     def _dial(self, topology: Topology) -> None:
-        """Speak to the nodes of a topology from now on, unless this node was told of a newer one."""
-        if self._doorman.is_past(topology):
+        """Register the nodes of a topology as peers, unless a newer topology is already known."""
+        if self._authorizer.is_outdated(topology):
             return
-        self._doorman.topology = topology
+        self._authorizer.topology = topology
         if self._port is not None:
-            self._port.take(topology, self._replicating.thread)
+            self._port.apply_topology(topology, self._replication.thread)
 
     def _serve_replicas(self) -> None:
-        """Serve the replicas that are here, and no others."""
-        views, pending = self._replicating.thread.views, self._replicating.pending
+        """Update the registry of served replicas to match the driver's groups."""
+        views, pending = self._replication.thread.views, self._replication.pending
         for group in frozenset(self._replicas.by_group) - frozenset(views):
             self._replicas.remove(group)
         for group in sorted(frozenset(views) - frozenset(self._replicas.by_group)):
@@ -563,47 +557,47 @@ class Node:
             )
 
     def _is_down(self, node_id: str) -> bool:
-        return self._knowledge.nodes.health(node_id) == "down"
+        return self._metadata.nodes.health(node_id) == "down"
 
-    def _hears_metadata(self) -> bool:
+    def _has_metadata_leader(self) -> bool:
         return self._leaders.leader(meta.GROUP) is not None
 
     def _leads(self, group: int) -> bool:
-        view = self._replicating.thread.views.get(group)
+        view = self._replication.thread.views.get(group)
         return view is not None and view.is_leader
 
     async def _group_statuses(self) -> Sequence[GroupStatus]:
-        return await asyncio.wrap_future(self._replicating.thread.inspect(Driver.status))
+        return await asyncio.wrap_future(self._replication.thread.inspect(Driver.status))
 
     async def _transfer_here(self, group: int, to: int) -> None:
-        await asyncio.wrap_future(self._replicating.thread.call(lambda driver: driver.transfer_leader(group, to)))
+        await asyncio.wrap_future(self._replication.thread.call(lambda driver: driver.transfer_leader(group, to)))
 
     async def _transfer(self, transfer: Transfer) -> None:
         await self._operations.transfer_leader(topologies.shard_id(transfer.group), transfer.target)
 
-    def _why_writes_are_refused(self) -> ThemisServerError | None:
+    def _write_rejection(self) -> ThemisServerError | None:
         space = self._stores.space
-        if self._wellness.full:
+        if self._health.full:
             return disk_full(space.free_bytes, space.reserve_bytes)
-        if self._estranged is not None:
-            return not_ready(self._estranged)
+        if self._split_brain is not None:
+            return not_ready(self._split_brain)
         return shutting_down() if self._handed_over and (self._edge is None or not self._edge.in_flight) else None
 
     def _housekeep(self) -> None:
-        self._gauges.take()
+        self._gauges.update()
         if not self._handed_over:
-            self._wellness.look(self._knowledge.nodes.reports.values())
+            self._health.check(self._metadata.nodes.reports.values())
         if self._stores.space.is_low():
-            let_go(self._stores.directory.path)
+            remove_checkpoints(self._stores.directory.path)
         if self._port is not None:
-            self._port.look_at_certificate(self._clock.unix_ms())
-        why = self._belonging.dismissed()
-        if why is not None and not self.dismissed.is_set():
+            self._port.check_certificate(self._clock.unix_ms())
+        why = self._membership.removal_reason()
+        if why is not None and not self.removed.is_set():
             _log.error("node.dismissed", why=why)
             self._why_not_ready = why
-            self.dismissed.set()
-        self._estranged = self._belonging.estranged()
-        self._instruments.ready.set(0 if self._why_not_ready or self._estranged else 1)
+            self.removed.set()
+        self._split_brain = self._membership.split_brain_reason()
+        self._instruments.ready.set(0 if self._why_not_ready or self._split_brain else 1)
 
-    def _begin(self, name: str, work: object) -> None:
+    def _spawn(self, name: str, work: object) -> None:
         self._tasks.append(asyncio.create_task(work, name=name))  # type: ignore[arg-type]

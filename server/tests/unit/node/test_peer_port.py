@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import node
 from themis_server.metadata import topology as topologies
-from themis_server.node.peering import addresses_of
+from themis_server.node.peer_port import addresses_of
 
 
 def test_a_node_whose_address_says_nothing_is_left_out_and_the_others_are_dialled() -> None:

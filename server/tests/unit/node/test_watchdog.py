@@ -11,7 +11,7 @@ from typing import Any, cast
 
 import pytest
 
-from themis_server.node.attendance import Attendance
+from themis_server.node.watchdog import EventLoopWatchdog
 from themis_server.replication.driver import Driver
 from themis_server.replication.thread import DriverThread
 
@@ -29,7 +29,7 @@ class RaftLoop:
         self._thread = threading.Thread(target=self.loop.run_forever)
         self._thread.start()
 
-    def answers(self, does: bool) -> None:
+    def set_serving(self, does: bool) -> None:
         with self.hears:
             self.told.append(does)
             self.hears.notify_all()
@@ -59,7 +59,7 @@ def raft() -> Iterator[RaftLoop]:
 
 
 async def test_a_loop_that_hangs_is_noticed_from_the_other_one_and_so_is_its_return(raft: RaftLoop) -> None:
-    attendance = Attendance(cast(DriverThread, raft), every_s=EVERY_S)
+    attendance = EventLoopWatchdog(cast(DriverThread, raft), every_s=EVERY_S)
     attendance.start()
 
     raft.wait_for([False])  # on the event loop, which therefore does nothing else

@@ -13,7 +13,7 @@ from themis_server.config import Config
 from themis_server.errors import StartRefusedError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.join import JoinResponse
-from themis_server.node import joining
+from themis_server.node import join
 from themis_server.peer import PeerAddress, PeerCalls, PeerRefused, PeerUnreachable, Rejection
 
 ITSELF = PeerUnreachable("refused", Rejection("duplicate_node", "node-4 was connected to itself"))
@@ -40,7 +40,7 @@ class Seeds:
 
 @pytest.fixture
 def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Config:
-    monkeypatch.setattr(joining, "_PAUSE_S", 0.001)
+    monkeypatch.setattr(join, "_PAUSE_S", 0.001)
     file = tmp_path / "token"
     file.write_text("themis-join-x")
     cluster = replace(Config().cluster, join=("one:1", "two:1"), join_token_file=str(file))
@@ -48,7 +48,7 @@ def config(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Config:
 
 
 async def joined(config: Config, seeds: Seeds) -> JoinResponse:
-    return await joining.join(config, cast(PeerCalls, seeds), node(4))
+    return await join.join(config, cast(PeerCalls, seeds), node(4))
 
 
 async def test_a_node_that_is_in_the_list_of_seeds_itself_asks_the_others(config: Config) -> None:

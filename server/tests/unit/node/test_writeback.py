@@ -50,9 +50,9 @@ class Etcd:
 
 async def test_what_changes_meanwhile_was_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
     etcd = Etcd()
-    monkeypatch.setattr(writeback, "etcd_of", lambda _: SimpleNamespace(store=lambda _: etcd))
+    monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(store=lambda _: etcd))
 
-    found = await writeback._compared(Config(), CachedMetadata(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
+    found = await writeback._compare(Config(), CachedMetadata(_TOPOLOGY, {}, 50, 50), etcd, frozenset())  # type: ignore[arg-type]
 
     assert found.responders
     assert not found.needed, "who wrote back now would undo the latest changes"

@@ -1,4 +1,4 @@
-"""What a node does again and again for the shards that it leads: nothing that is urgent."""
+"""Low-priority background maintenance of the shards that this node leads."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
 _CONFORM_EVERY_S: Final = 0.2
 _PAUSE_S: Final = 0.015
-"""Between two rounds of work that goes on."""
+"""Between rounds while work remains."""
 
 
-class Upkeep:
-    """Tasks without end. Belongs to the event loop."""
+class ShardMaintenance:
+    """The periodic shard maintenance tasks. Event loop only."""
 
     def __init__(
         self,
@@ -55,15 +55,15 @@ class Upkeep:
     def tasks(self) -> dict[str, Callable[[], Awaitable[None]]]:
         """Return the tasks, by their names."""
         return {
-            "upkeep": self._keep_up,
+            "upkeep": self._sync_shards,
             "measuring": self._measure,
             "expiring": self._expire,
             "packing": self._pack,
             "conforming": self._conform,
         }
 
-    async def _keep_up(self) -> None:
-        """Have shards go by the newest rules, know their collections, and forget old events."""
+    async def _sync_shards(self) -> None:
+        """Upgrade the shards' rules version, sync their collection settings, and trim the change feed."""
         while True:
             led = self._replicas.by_group.values()
             await rules.begin(led, self._topology)
@@ -75,25 +75,25 @@ class Upkeep:
             await asyncio.sleep(_EVERY_S)
 
     async def _measure(self) -> None:
-        """Have the bytes of collections from before an upgrade counted."""
+        """Backfill the byte counts of collections created before an upgrade."""
         while True:
             await self._measuring.look(self._replicas.by_group.values())
             await asyncio.sleep(_MEASURE_EVERY_S)
 
     async def _expire(self) -> None:
-        """Have documents deleted whose time is up."""
+        """Delete the documents whose TTL has expired."""
         while True:
-            goes_on = await self._expiring.look(self._clock.unix_ms())
-            await asyncio.sleep(_PAUSE_S if goes_on else _EXPIRE_EVERY_S)
+            has_more = await self._expiring.look(self._clock.unix_ms())
+            await asyncio.sleep(_PAUSE_S if has_more else _EXPIRE_EVERY_S)
 
     async def _pack(self) -> None:
-        """Have points packed, and old ones forgotten."""
+        """Compact time-series points into blocks and apply retention."""
         while True:
             await asyncio.sleep(_PACK_EVERY_S)
             await self._packing.look(self._clock.unix_ms())
 
     async def _conform(self) -> None:
-        """Have schemas go into force, and old documents checked."""
+        """Activate new schemas and validate existing documents."""
         while True:
-            goes_on = await self._conforming.look(self._clock.monotonic_s())
-            await asyncio.sleep(_PAUSE_S if goes_on else _CONFORM_EVERY_S)
+            has_more = await self._conforming.look(self._clock.monotonic_s())
+            await asyncio.sleep(_PAUSE_S if has_more else _CONFORM_EVERY_S)

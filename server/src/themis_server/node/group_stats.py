@@ -1,4 +1,4 @@
-"""What the metrics and this node's report want to know of all its groups, gathered on the Raft thread in one visit."""
+"""Collects lag and log statistics of all local groups, for the metrics and the node report, on the Raft thread."""
 
 from __future__ import annotations
 
@@ -14,22 +14,21 @@ from themis_server.statemachine import meta
 
 _EVERY_S: Final = 2.0
 _LAG_ENTRIES: Final = 1000
-"""A voter that lacks more than so many entries which are not new could not take over the lead."""
+"""A voter that is more than this many older entries behind cannot take over leadership."""
 
 
 @dataclass(frozen=True)
-class Survey:
-    """The groups of a node at one moment.
+class GroupStats:
+    """The statistics of a node's groups at one moment.
 
     Args:
-        lagging: Groups led here with a voter that lacks more than a few entries of what was committed at the last look.
-        behind: By raft id of a member, the most committed entries that it is not known to have, over the groups led
-            here.
-        unapplied: By group, entries that are committed and not yet applied here.
-        log_bytes: Size of all logs.
-        log_entries: Entries in all logs.
-        committed: By group, the last entry that is committed.
-        known_behind: As `behind`, but only of shards, and where the member has told this leader how far it is.
+        lagging: The led groups with a voter that is well behind the commit index of the previous collection.
+        behind: By member raft id, the most committed entries that it has not acknowledged, over the led groups.
+        unapplied: By group, the entries that are committed but not yet applied here.
+        log_bytes: The size of all logs.
+        log_entries: The entries in all logs.
+        committed: By group, the commit index.
+        known_behind: Like `behind`, but only for shards, and only where the member has reported its progress.
     """
 
     lagging: tuple[int, ...] = ()
@@ -41,27 +40,27 @@ class Survey:
     known_behind: Mapping[int, int] = field(default_factory=dict)
 
 
-class Surveyor:
-    """Has the latest survey. Belongs to the event loop."""
+class GroupStatsCollector:
+    """Holds the latest `GroupStats`. Event loop only."""
 
     def __init__(self) -> None:
-        self.last = Survey()
+        self.last = GroupStats()
 
     async def watch(self, thread: DriverThread) -> None:
-        """Take one survey after the other, without end."""
+        """Collect the statistics periodically until canceled."""
         while True:
-            self.last = await asyncio.wrap_future(thread.inspect(partial(survey, last=self.last)))
+            self.last = await asyncio.wrap_future(thread.inspect(partial(collect_group_stats, last=self.last)))
             await asyncio.sleep(_EVERY_S)
 
 
-def survey(driver: Driver, last: Survey) -> Survey:
-    """Look at all groups; on the Raft thread.
+def collect_group_stats(driver: Driver, last: GroupStats) -> GroupStats:
+    """Collect the statistics of all groups; call on the Raft thread.
 
-    Members of a group that sleeps lack nothing, and are not looked at one by one.
+    Members of a quiesced group are up to date and are not examined individually.
 
     Args:
-        driver: Whose groups.
-        last: The last look. Under load a voter always lacks what was just written; one that lags lacks older entries.
+        driver: The Raft driver.
+        last: The previous result. Under load every voter lacks the newest entries; a lagging one lacks older ones.
     """
     lagging: list[int] = []
     behind: dict[int, int] = {}
@@ -84,12 +83,12 @@ def survey(driver: Driver, last: Survey) -> Survey:
             continue
         status = group.status()
         for member in group.others:
-            lacks = max(status.commit - status.match.get(member, 0), 0)
-            behind[member] = max(behind.get(member, 0), lacks)
-            # To a new leader everybody seems to lack the whole log, until they have answered.
+            lag = max(status.commit - status.match.get(member, 0), 0)
+            behind[member] = max(behind.get(member, 0), lag)
+            # To a new leader, every member appears to lack the whole log until it has responded.
             if group.id != meta.GROUP and status.match.get(member):
-                known_behind[member] = max(known_behind.get(member, 0), lacks)
+                known_behind[member] = max(known_behind.get(member, 0), lag)
         due = last.committed.get(group.id, status.commit)
         if any(due - status.match.get(voter, 0) > _LAG_ENTRIES for voter in status.voters):
             lagging.append(group.id)
-    return Survey(tuple(lagging), behind, unapplied, log_bytes, log_entries, committed, known_behind)
+    return GroupStats(tuple(lagging), behind, unapplied, log_bytes, log_entries, committed, known_behind)

@@ -10,7 +10,7 @@ import msgspec
 
 from server.tests.unit.metadata.world import node
 from themis_server.metadata import topology as topologies
-from themis_server.node.hosting import Groups, Hosting
+from themis_server.node.replica_manager import GroupFactory, ReplicaManager
 from themis_server.replication.thread import DriverThread
 
 
@@ -37,8 +37,8 @@ async def test_a_node_speaks_to_all_others_and_not_to_itself() -> None:
     driver = Driver()
     first = topologies.initial(node(1), 1, 1, replicas=3, cluster="id")
     topology = msgspec.structs.replace(first, nodes=(node(1), node(2), node(3)))
-    hosting = Hosting(cast(DriverThread, driver), cast(Groups, None), node(2).node_id, lambda: None)
+    hosting = ReplicaManager(cast(DriverThread, driver), cast(GroupFactory, None), node(2).node_id, lambda: None)
 
-    await hosting.follow(topology, {})
+    await hosting.reconcile(topology, {})
 
     assert driver.peers == {node(1).raft_id, node(3).raft_id}

@@ -1,4 +1,4 @@
-"""The metadata store outside of the cluster, where one is configured."""
+"""Opens the external metadata store (etcd), if one is configured, importing its optional driver lazily."""
 
 from __future__ import annotations
 
@@ -17,56 +17,56 @@ if TYPE_CHECKING:
     from themis_server.metadata.etcd import EtcdRewriter, EtcdSettings, EtcdStore
 
 
-class Etcd:
-    """What speaks to the configured etcd. Make it by `etcd_of`."""
+class EtcdFactory:
+    """Creates clients for the configured etcd. Obtain it from `configured_etcd`."""
 
     def __init__(self, settings: EtcdSettings, prefix: str) -> None:
         self._settings = settings
         self._prefix = prefix
 
     def store(self, local: LocalCache) -> EtcdStore:
-        """Return the store, with what the node has seen of it."""
+        """Return the store, with its high-water mark persisted in `local`."""
         from themis_server.metadata.etcd import EtcdStore
 
         return EtcdStore(self._settings, self._prefix, local)
 
     @staticmethod
-    def seen_in(local: LocalCache) -> tuple[int, int]:
-        """Return how far the node has noted that it saw the store (`EtcdStore.seen`)."""
+    def high_water_mark(local: LocalCache) -> tuple[int, int]:
+        """Return the persisted high-water mark (`EtcdStore.seen`)."""
         from themis_server.metadata.etcd import load_high_water_mark
 
         return load_high_water_mark(local)
 
-    def rewriting(self) -> EtcdRewriter:
-        """Return what changes it while nodes do not believe it."""
+    def rewriter(self) -> EtcdRewriter:
+        """Return a client that can rewrite the store while the nodes reject it."""
         from themis_server.metadata.etcd import EtcdRewriter
 
         return EtcdRewriter(self._settings, self._prefix)
 
 
-def check_kind(config: Config, seen: Topology | None, groups: Collection[int]) -> None:
-    """Raise `StartRefusedError` if the node's cluster keeps its metadata elsewhere than `metadata.store` says.
+def check_store_kind(config: Config, seen: Topology | None, groups: Collection[int]) -> None:
+    """Raise `StartRefusedError` if `metadata.store` differs from the kind of store that the node's cluster uses.
 
-    With the other store it would part from its cluster: that one is empty, and `metadata write-back` would fill it.
-    The directory tells which it is without a note of its own: only where the metadata is embedded does the topology
-    name members of its group, and who founds such a cluster begins with that group.
+    With the other, empty store the node would split from its cluster, and `metadata write-back` would populate it. The
+    kind is inferred from the directory: only with embedded metadata does the topology list members of group 0, and the
+    founding node starts with that group.
 
     Args:
-        config: The node's.
+        config: The node's configuration.
         seen: The last topology that it has seen.
-        groups: The groups that it has a log of; with none and without a topology it was in no cluster yet.
+        groups: The groups that it has a log of; with none and no topology, the node is new.
     """
     if seen is None and not groups:
         return
     kind = "embedded" if meta.GROUP in groups or (seen is not None and seen.metadata) else "etcd"
     if config.metadata.store != kind:
         raise StartRefusedError(
-            f"metadata.store is {config.metadata.store}, and the cluster of this node was made with {kind}, which "
+            f"metadata.store is {config.metadata.store}, but this node's cluster was created with {kind}, which "
             f"cannot be changed later: set it to {kind} again"
         )
 
 
-def etcd_of(config: Config) -> Etcd | None:
+def configured_etcd(config: Config) -> EtcdFactory | None:
     """Return the configured etcd, None with the embedded store; raises `StartRefusedError` without its driver."""
     settings = config.metadata
     if settings.store != "etcd":
@@ -75,32 +75,32 @@ def etcd_of(config: Config) -> Etcd | None:
         from themis_server.metadata.etcd import EtcdSettings
     except ImportError as error:
         raise StartRefusedError(
-            f"metadata.store: etcd needs what the extra of themis-server of that name installs ({error})"
+            f"metadata.store: etcd requires the extra themis-server[etcd], which is not installed ({error})"
         ) from error
-    reached = EtcdSettings(
+    etcd_settings = EtcdSettings(
         settings.etcd_endpoints,
         settings.etcd_ca,
         settings.etcd_cert,
         settings.etcd_key,
         settings.etcd_timeout_s,
     )
-    return Etcd(reached, f"{settings.etcd_prefix}{config.node.cluster}")
+    return EtcdFactory(etcd_settings, f"{settings.etcd_prefix}{config.node.cluster}")
 
 
-def external_store(config: Config, local: LocalCache) -> MetadataStore | None:
-    """Return the configured store outside of the cluster, None for the embedded one; raises `StartRefusedError`."""
-    etcd = etcd_of(config)
+def open_external_store(config: Config, local: LocalCache) -> MetadataStore | None:
+    """Return the configured external store, or None for the embedded one; raises `StartRefusedError`."""
+    etcd = configured_etcd(config)
     return None if etcd is None else etcd.store(local)
 
 
-def seen_of(store: MetadataStore, copy: CachingStore) -> MetadataSeen:
-    """Return how far this node has seen a store outside of the cluster, of whose catalogue it keeps a copy."""
+def metadata_seen(store: MetadataStore, copy: CachingStore) -> MetadataSeen:
+    """Return this node's high-water mark of an external store, with the fingerprint of its cached catalog."""
     revision, last_change = getattr(store, "seen", (0, 0))
     return MetadataSeen(revision, last_change, copy.fingerprint)
 
 
 async def close(store: MetadataStore) -> None:
-    """Close a store outside of the cluster."""
-    end = getattr(store, "close", None)
-    if end is not None:
-        await end()
+    """Close an external store."""
+    close_store = getattr(store, "close", None)
+    if close_store is not None:
+        await close_store()

@@ -14,7 +14,7 @@ from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import Topology
-from themis_server.node import wayback
+from themis_server.node import rollback_checkpoint
 from themis_server.node.stores import Stores, open_stores
 from themis_server.observability.instruments import Instruments
 from themis_server.storage.directory import DataDirectoryError
@@ -52,7 +52,7 @@ def test_what_was_kept_is_a_data_directory_without_what_was_written_since(stores
     for engine in (stores.log, stores.state):
         put(engine, b"Lbefore")
 
-    wayback.keep(stores, ALONE)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
 
     for engine in (stores.log, stores.state):
         put(engine, b"Lsince")
@@ -72,16 +72,16 @@ def test_what_was_kept_is_a_data_directory_without_what_was_written_since(stores
 def test_nothing_is_kept_where_there_is_nothing_to_go_back_to_or_another_way(
     stores: Stores, seen: Topology | None
 ) -> None:
-    wayback.keep(stores, seen)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, seen)
 
     assert kept(stores) == []
 
 
 def test_a_later_start_that_goes_on_from_the_old_release_keeps_what_is_there_then(stores: Stores) -> None:
-    wayback.keep(stores, ALONE)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
     put(stores.state, b"Lsince")
 
-    wayback.keep(stores, ALONE)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
 
     (home,) = kept(stores)
     again = opened(home)
@@ -90,10 +90,12 @@ def test_a_later_start_that_goes_on_from_the_old_release_keeps_what_is_there_the
 
 
 def test_a_start_after_one_that_was_cut_off_keeps_what_was_there_before_both(stores: Stores) -> None:
-    wayback.keep(stores, ALONE)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
     put(stores.state, b"Lsince")
 
-    wayback.keep(stores, replace(ALONE, nodes=(replace(node(1), version=__version__),)))
+    rollback_checkpoint.checkpoint_before_upgrade(
+        stores, replace(ALONE, nodes=(replace(node(1), version=__version__),))
+    )
 
     (home,) = kept(stores)
     again = opened(home)
@@ -102,9 +104,9 @@ def test_a_start_after_one_that_was_cut_off_keeps_what_was_there_before_both(sto
 
 
 def test_the_way_back_can_be_given_up(stores: Stores) -> None:
-    wayback.keep(stores, ALONE)
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
 
-    wayback.let_go(stores.directory.path)
+    rollback_checkpoint.remove_checkpoints(stores.directory.path)
 
     assert kept(stores) == []
 
@@ -115,5 +117,5 @@ def test_what_cannot_be_kept_is_not_gone_on_from(stores: Stores, monkeypatch: py
 
     monkeypatch.setattr("shutil.copyfile", full)
 
-    with pytest.raises(DataDirectoryError, match=r"release 0\.1, and cannot be kept .*No space left"):
-        wayback.keep(stores, ALONE)
+    with pytest.raises(DataDirectoryError, match=r"release 0\.1, and cannot be checkpointed .*No space left"):
+        rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)

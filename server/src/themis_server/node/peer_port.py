@@ -1,7 +1,7 @@
-"""The peer port of a node: who may speak to it, and the three kinds of connection on their loops.
+"""A node's peer port: authorizes peers and assigns the three kinds of connection to their event loops.
 
-Raft loop    listener (takes every connection), streams (Raft)
-event loop   calls (made to others), service (answered)
+Raft loop    listener (accepts every connection), Raft streams
+event loop   outgoing calls, and the service for incoming calls and bulk transfers
 """
 
 from __future__ import annotations
@@ -42,32 +42,32 @@ from themis_server.security.tls import PeerTls, TlsFilesError, expiry_warning, p
 from themis_server.storage.directory import Identity as DirectoryIdentity
 
 _log = get_logger(__name__)
-_seldom = _log.limited(burst=1, interval_s=3600.0)
+_hourly_log = _log.limited(burst=1, interval_s=3600.0)
 JOIN = "cluster.join"
 _DAY_MS: Final = 86_400_000
 
 
-class Doorman:
-    """Says who this node is, and decides whom it speaks to, by the newest topology it knows.
+class PeerAuthorizer:
+    """Provides this node's identity and authorizes peers against the newest known topology.
 
-    Read by both loops: the topology is one attribute, replaced as a whole.
+    Both loops read it, so the topology is a single attribute that is replaced atomically.
     """
 
     def __init__(self, config: Config, directory: DirectoryIdentity, seen: Topology | None) -> None:
-        """Begin with the topology that this node has seen last.
+        """Start with the last topology that this node has seen.
 
-        Raises `StartRefusedError` if its cluster has gone on to a release that this is older than.
+        Raises `StartRefusedError` if the cluster has already been upgraded past this release.
         """
         self._node = config.node
         self._instance = directory.instance
         self._claimed = 0
         self.topology = seen
-        why = releases.downgrade_error(seen.release, __version__) if seen else ""
-        if why:
-            raise StartRefusedError(f"node {config.node.id!r} cannot go on with {config.node.data_dir}: {why}")
+        reason = releases.downgrade_error(seen.release, __version__) if seen else ""
+        if reason:
+            raise StartRefusedError(f"node {config.node.id!r} cannot start with {config.node.data_dir}: {reason}")
 
     def identity(self) -> Identity:
-        """Return what this node says of itself."""
+        """Return the identity that this node presents in handshakes."""
         known = self.topology
         return Identity(
             self._node.cluster,
@@ -81,32 +81,32 @@ class Doorman:
 
     @property
     def is_behind(self) -> bool:
-        """Whether somebody who was refused says that there is a newer topology."""
+        """Whether a rejected peer claims a newer topology."""
         return self.topology is not None and self._claimed > self.topology.epoch
 
-    def is_past(self, topology: Topology) -> bool:
-        """Tell whether a topology is older than the one by which this node goes: members have told it of that."""
+    def is_outdated(self, topology: Topology) -> bool:
+        """Return whether a topology is older than the one in use, which may have come from a peer."""
         known = self.topology
         return known is not None and known.cluster == topology.cluster and known.epoch > topology.epoch
 
     def admit(self, other: Identity) -> Rejection | None:
-        """Return why `other` is not spoken to; None if it is."""
+        """Return why `other` is rejected; None if it is accepted."""
         known = self.topology
         if known is None:
-            return None  # this node is about to join: it knows nobody, and its certificate tells the cluster
+            return None  # this node is about to join and knows no members; the certificate proves the cluster
         if other.instance in known.removed:
             return Rejection("removed_node", f"node {other.node_id!r} was removed from the cluster")
         reached = known.release
-        why = releases.downgrade_error(reached, other.release) or releases.skew_error(
+        reason = releases.downgrade_error(reached, other.release) or releases.skew_error(
             reached, __version__, other.release
         )
-        if why:
-            return Rejection("version_unsupported", f"node {other.node_id!r} is not spoken to: {why}")
+        if reason:
+            return Rejection("version_unsupported", f"node {other.node_id!r} is rejected: {reason}")
         entry = known.node(other.node_id)
         if entry is None:
             if other.epoch > known.epoch:
-                # It may well be in a newer topology; that is learnt from the members that are known (see
-                # `metadata.topology_gossip`), not believed on its word.
+                # It may be in a newer topology, but only a known member may supply that (see
+                # `metadata.topology_gossip`).
                 self._claimed = max(self._claimed, other.epoch)
                 return Rejection("stale_epoch", f"epoch {known.epoch} has no node {other.node_id!r}; a newer one may")
             return Rejection("unknown_node", f"epoch {known.epoch} has no node {other.node_id!r}; it must join first")
@@ -120,31 +120,31 @@ class Doorman:
 
 
 class PeerPort:
-    """The opened peer port."""
+    """The listener, Raft streams and calls of the peer port."""
 
-    def __init__(self, config: Config, doorman: Doorman) -> None:
+    def __init__(self, config: Config, authorizer: PeerAuthorizer) -> None:
         """Load the certificates; raises `StartRefusedError`."""
         peer = config.peer
         self._peer = peer
-        self._doorman = doorman
+        self._authorizer = authorizer
         self.counters = Counters()
-        """Of the event loop: calls, made and answered."""
+        """The event loop's counters: outgoing and incoming calls."""
         self.stream_counters = Counters()
-        """Of the Raft loop: connections taken, and streams."""
+        """The Raft loop's counters: accepted connections and streams."""
         self.tls: PeerTls | None = None
         if not peer.allow_insecure or peer.tls_cert:
             try:
                 self.tls = peer_tls(peer, config.node)
             except TlsFilesError as error:
                 raise StartRefusedError(str(error)) from error
-        self._look_again_ms = 0
+        self._next_check_ms = 0
         self._limits = PeerLimits.of(peer)
-        self._peering = Peering(doorman.identity, doorman.admit, self.tls, self._limits, Roster())
+        self._peering = Peering(authorizer.identity, authorizer.admit, self.tls, self._limits, Roster())
         self.calls = PeerCalls(self._peering, self.counters)
-        self.heard: Callable[[str], None] = lambda node_id: None
-        """Told on the event loop that a stream to a node stands."""
-        self.lost: Callable[[str], None] = lambda node_id: None
-        """Told on the event loop that one broke."""
+        self.on_connected: Callable[[str], None] = lambda node_id: None
+        """Called on the event loop when a stream to a node is established."""
+        self.on_disconnected: Callable[[str], None] = lambda node_id: None
+        """Called on the event loop when a stream breaks."""
         self._service: PeerService | None = None
         self._streams: RaftStreams | None = None
         self._listener: PeerListener | None = None
@@ -152,19 +152,19 @@ class PeerPort:
         self.address = ""
         """HOST:PORT that the topology publishes."""
         self._moved: dict[int, tuple[PeerAddress, PeerAddress]] = {}
-        """Of nodes that have moved: where the topology has them, and where they say that they are."""
+        """For nodes that announced a new address: the address in the topology, and the announced one."""
 
     def make_streams(self, thread: Callable[[], DriverThread]) -> RaftStreams:
-        """Return the streams, which is what the driver sends through; `thread` takes what comes in."""
+        """Create the streams that the driver sends through; incoming messages go to `thread`."""
         loop = asyncio.get_running_loop()
 
         def connected(peer: int, version: int) -> None:
             thread().connected(peer, version)
-            loop.call_soon_threadsafe(lambda: self._tell(self.heard, peer))
+            loop.call_soon_threadsafe(lambda: self._notify(self.on_connected, peer))
 
         def disconnected(peer: int) -> None:
             thread().disconnected(peer)
-            loop.call_soon_threadsafe(lambda: self._tell(self.lost, peer))
+            loop.call_soon_threadsafe(lambda: self._notify(self.on_disconnected, peer))
 
         self._streams = RaftStreams(
             self._peering,
@@ -175,11 +175,11 @@ class PeerPort:
         )
         return self._streams
 
-    def _tell(self, whom: Callable[[str], None], peer: int) -> None:
-        topology = self._doorman.topology
+    def _notify(self, callback: Callable[[str], None], peer: int) -> None:
+        topology = self._authorizer.topology
         node = topology.by_raft_id(peer) if topology else None
         if node is not None:
-            whom(node.node_id)
+            callback(node.node_id)
 
     async def open(self, thread: DriverThread) -> None:
         """Listen; `thread` has a running loop. Raises `StartRefusedError`."""
@@ -208,10 +208,10 @@ class PeerPort:
         await asyncio.wrap_future(thread.run(begin()))
         self.address = self._peer.advertise or format_host_port(self._peer.host, listener.port)
 
-    def take(self, topology: Topology, thread: DriverThread) -> None:
-        """Know the nodes of a newer topology: whom to dial, and whom not to speak to any more."""
-        self._doorman.topology = topology
-        me = self._doorman.identity().node_id
+    def apply_topology(self, topology: Topology, thread: DriverThread) -> None:
+        """Apply a newer topology: dial its nodes and disconnect peers that are no longer allowed."""
+        self._authorizer.topology = topology
+        me = self._authorizer.identity().node_id
         addresses = addresses_of(topology)
         addresses.pop(raft_id(me), None)
         self._moved = {node: (was, now) for node, (was, now) in self._moved.items() if addresses.get(node) == was}
@@ -222,32 +222,32 @@ class PeerPort:
         if service is not None:
             service.review()
 
-    def find(self, node_id: str, peer: str, thread: DriverThread) -> None:
-        """Dial a member where it says that it is, until the topology has another address of it than now.
+    def redial(self, node_id: str, peer: str, thread: DriverThread) -> None:
+        """Dial a member at its announced address until its topology entry changes.
 
-        Raises ValueError if that is no address.
+        Raises ValueError if the address is invalid.
         """
-        now, topology = PeerAddress.of(node_id, peer), self._doorman.topology
+        now, topology = PeerAddress.of(node_id, peer), self._authorizer.topology
         was = addresses_of(topology).get(now.raft_id) if topology is not None else None
         if topology is not None and was is not None and self._moved.get(now.raft_id, (was, was))[1] != now:
             _log.info("peer.moved", peer=node_id, address=now.where, before=was.where)
             self._moved[now.raft_id] = (was, now)
-            self.take(topology, thread)
+            self.apply_topology(topology, thread)
 
     def renew_tls(self, config: Config) -> bool:
-        """Use the TLS files as they are now for connections to come; False without TLS.
+        """Reload the TLS files for future connections; return False without TLS.
 
         Raises `StartRefusedError` if a node would not start with them.
         """
-        renewed = PeerPort(config, self._doorman).tls
+        renewed = PeerPort(config, self._authorizer).tls
         if self.tls is None or renewed is None:
             return False
         self.tls.server, self.tls.client, self.tls.own = renewed.server, renewed.client, renewed.own
-        self._look_again_ms = 0
+        self._next_check_ms = 0
         return True
 
     async def close_calls(self, drain_s: float) -> None:
-        """Answer what was asked, make no more calls."""
+        """Finish the incoming calls and stop making new ones."""
         if self._service is not None:
             await self._service.stop(drain_s)
         self.calls.stop()
@@ -260,34 +260,34 @@ class PeerPort:
             self._streams.stop()
 
     def streams_to(self, peers: Iterable[int]) -> frozenset[int]:
-        """Return to which of these nodes (raft ids) a stream stands; for figures, so read from any loop."""
+        """Return those of the given nodes (raft ids) to which a stream is open; for metrics, callable from any loop."""
         streams = self._streams
         return frozenset() if streams is None else frozenset(filter(streams.connected, peers))
 
     @property
     def certificate_expires_ms(self) -> int | None:
-        """When this node's certificate ends, in milliseconds since 1970; None without TLS."""
+        """The expiry of this node's certificate, in milliseconds since 1970; None without TLS."""
         return None if self.tls is None else self.tls.own.expires_ms
 
-    def look_at_certificate(self, now_ms: int) -> None:
-        """Say in the log if this node's certificate ends soon: from a month before, once a day.
+    def check_certificate(self, now_ms: int) -> None:
+        """Log a daily warning during the last month before this node's certificate expires.
 
         Args:
-            now_ms: the wall clock, milliseconds since 1970.
+            now_ms: The wall clock, in milliseconds since 1970.
         """
-        if self.tls is None or now_ms < self._look_again_ms:
+        if self.tls is None or now_ms < self._next_check_ms:
             return
-        self._look_again_ms = now_ms + _DAY_MS
+        self._next_check_ms = now_ms + _DAY_MS
         own = self.tls.own
-        why = expiry_warning(own.name.name, own.expires_ms, now_ms)
-        if why:
-            _log.warning("peer.certificate.expires", why=why)
+        reason = expiry_warning(own.name.name, own.expires_ms, now_ms)
+        if reason:
+            _log.warning("peer.certificate.expires", why=reason)
 
 
 def addresses_of(topology: Topology) -> dict[int, PeerAddress]:
-    """Return where the peer ports of all nodes are, by raft id; a node without one, or with a made-up one, is left out.
+    """Return the peer addresses by raft id, omitting nodes whose address is missing or invalid.
 
-    Releases before this one took such nodes in: they must not keep the others from each other.
+    Earlier releases admitted such nodes; they must not prevent the others from connecting.
     """
     addresses = {}
     for node in topology.nodes:
@@ -295,7 +295,7 @@ def addresses_of(topology: Topology) -> dict[int, PeerAddress]:
             try:
                 addresses[node.raft_id] = PeerAddress.of(node.node_id, node.peer)
             except ValueError as error:
-                _seldom.warning("peer.address_unusable", node=node.node_id, reason=str(error))
+                _hourly_log.warning("peer.address_unusable", node=node.node_id, reason=str(error))
     return addresses
 
 
@@ -315,8 +315,8 @@ def bind(host: str, port: int) -> socket.socket:
 
 
 def seeds(join: tuple[str, ...]) -> list[PeerAddress]:
-    """Return where to ask to join."""
+    """Return the addresses of the seeds."""
     return [PeerAddress.of("", address) for address in join]
 
 
-__all__ = ["JOIN", "Doorman", "PeerPort", "addresses_of", "bind", "seeds"]
+__all__ = ["JOIN", "PeerAuthorizer", "PeerPort", "addresses_of", "bind", "seeds"]

@@ -1,4 +1,4 @@
-"""What one node has to do now and then for the catalog of the whole cluster."""
+"""Periodic catalog cleanup, run for the whole cluster by the node that runs the placement controller."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ _EVERY_S: Final = 60.0
 _log = get_logger(__name__)
 
 
-async def tidy(changes: CatalogChanges, coordinates: Callable[[], bool]) -> None:
-    """Finish drops and forget what has expired, without end, whenever this node is the one that does.
+async def clean_catalog(changes: CatalogChanges, is_controller: Callable[[], bool]) -> None:
+    """Finish interrupted drops and delete expired idempotency records, until canceled.
 
     Args:
-        changes: Does it.
-        coordinates: Tells whether this node is the coordinator.
+        changes: Performs the cleanup.
+        is_controller: Returns whether this node runs the placement controller.
     """
     while True:
-        if coordinates():
+        if is_controller():
             try:
                 await changes.finish_drops()
                 await changes.forget_expired()

@@ -1,6 +1,6 @@
-"""What a node takes up while it runs when it is told to (SIGHUP): renewed certificates, and how much it logs.
+"""Configuration reload on SIGHUP: applies renewed certificates and the log level.
 
-Everything else is as it was at the start; the log names what has been changed since and waits for a restart.
+All other settings keep their startup values; changed ones are logged as requiring a restart.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from typing import Final
 from themis_server.api.edge import Edge
 from themis_server.config import Config, ConfigError
 from themis_server.errors import StartRefusedError
-from themis_server.node.peering import PeerPort
-from themis_server.node.serving import client_tls
+from themis_server.node.peer_port import PeerPort
+from themis_server.node.services import client_tls
 from themis_server.observability.log import get_logger, set_level
 
-_TAKEN: Final = frozenset({"log.level"}) | {
+_RELOADABLE: Final = frozenset({"log.level"}) | {
     f"{port}.{file}"
     for port, files in (("http", ("tls_cert", "tls_key", "tls_client_ca")), ("peer", ("tls_cert", "tls_key", "tls_ca")))
     for file in files
@@ -23,16 +23,16 @@ _TAKEN: Final = frozenset({"log.level"}) | {
 _log = get_logger(__name__)
 
 
-def reload(started: Config, read: Callable[[], Config], edge: Edge | None, port: PeerPort | None) -> None:
-    """Take up what can be; what a start would refuse is refused here too, and stays as it was.
+def reload_config(started: Config, read: Callable[[], Config], edge: Edge | None, port: PeerPort | None) -> None:
+    """Apply the reloadable settings; values that would fail at startup are rejected and the old ones stay.
 
-    Connections that are open keep their certificates.
+    Open connections keep their certificates.
 
     Args:
-        started: the configuration that the node was started with.
-        read: reads the configuration anew; raises `ConfigError`.
-        edge: the client port; None while it is not open.
-        port: the peer port, if there is one.
+        started: The configuration that the node was started with.
+        read: Reads the configuration again; raises `ConfigError`.
+        edge: The client port; None while it is not open.
+        port: The peer port, if there is one.
     """
     try:
         config = read()
@@ -41,9 +41,9 @@ def reload(started: Config, read: Callable[[], Config], edge: Edge | None, port:
         config = started
     else:
         set_level(config.log.level)
-        waiting = [name for name in _changed(started, config) if name not in _TAKEN]
-        if waiting:
-            _log.warning("config.waits", settings=waiting, why="they are taken up at the next start")
+        need_restart = [name for name in _changed(started, config) if name not in _RELOADABLE]
+        if need_restart:
+            _log.warning("config.waits", settings=need_restart, why="these settings take effect at the next start")
     renewed = []
     for name, renew in (("http", _renew_http), ("peer", _renew_peer)):
         try:
@@ -64,7 +64,7 @@ def _renew_peer(config: Config, _edge: Edge | None, port: PeerPort | None) -> bo
 
 
 def _changed(before: Config, now: Config) -> Iterator[str]:
-    """Yield the settings that are not what they were."""
+    """Yield the names of the settings that differ."""
     for section in before.__struct_fields__:
         old, new = getattr(before, section), getattr(now, section)
         yield from (f"{section}.{key}" for key in old.__struct_fields__ if getattr(old, key) != getattr(new, key))

@@ -1,4 +1,4 @@
-"""What the driver's thread tells, carried over to the event loop, to which the metrics belong."""
+"""Passes measurements from the Raft driver's thread to the event loop, which owns the metrics."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from typing import Final
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 
-_SYNCS_KEPT: Final = 7
-"""So few that a disk which has become slow is noticed after half of them, and one slow sync is not."""
+_SYNC_WINDOW: Final = 7
+"""The window of recent fsyncs: its median detects a slow disk after four of them, but ignores one outlier."""
 _SYNCS_MIN: Final = 3
-_LATELY_S: Final = 10.0
+_RECENT_S: Final = 10.0
 _log = get_logger(__name__)
 
 
 class DriverObserver:
-    """A `replication.ports.Observer`: notes on the driver's thread, measures on the event loop."""
+    """A `replication.ports.Observer` that records on the driver's thread and updates metrics on the event loop."""
 
     def __init__(self, instruments: Instruments) -> None:
         self._instruments = instruments
         self._measurements: deque[Callable[[], None]] = deque()
-        self._syncs: deque[tuple[float, float]] = deque(maxlen=_SYNCS_KEPT)
+        self._syncs: deque[tuple[float, float]] = deque(maxlen=_SYNC_WINDOW)
         self.stalls = False
-        """Whether the driver waits for space on the disk."""
+        """Whether the driver is waiting for disk space."""
 
     def logged(self, entries: int, size_bytes: int, sync_s: float) -> None:
         """Note a log write."""
@@ -51,13 +51,13 @@ class DriverObserver:
         _log.warning("disk.full" if full else "disk.recovered")
 
     def sync_s(self) -> float:
-        """Return what a sync of the log takes lately, in seconds: the median; 0 if there were too few."""
-        since_s = monotonic() - _LATELY_S
-        lately = sorted(took_s for at_s, took_s in list(self._syncs) if at_s >= since_s)
-        return lately[len(lately) // 2] if len(lately) >= _SYNCS_MIN else 0.0
+        """Return the median duration of recent log fsyncs in seconds; 0 if there were too few."""
+        since_s = monotonic() - _RECENT_S
+        recent = sorted(took_s for at_s, took_s in list(self._syncs) if at_s >= since_s)
+        return recent[len(recent) // 2] if len(recent) >= _SYNCS_MIN else 0.0
 
-    def take(self) -> None:
-        """Put what was noted into the metrics; on the event loop."""
+    def flush(self) -> None:
+        """Apply the recorded measurements to the metrics; call on the event loop."""
         measurements = self._measurements
         while measurements:
             measurements.popleft()()

@@ -12,7 +12,7 @@ from themis_server.clock import ManualClock
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
-from themis_server.node.belonging import Belonging
+from themis_server.node.membership import MembershipMonitor
 from themis_server.peer import Counters, Identity
 from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode_hello
 
@@ -26,7 +26,7 @@ class Alone:
         self.clock = ManualClock()
         self.counters = Counters()
         view = TopologyView(topologies.initial(node(1), 2, 1))
-        self.belonging = Belonging("a", view, cast(TopologyManager, None), [self.counters], self.clock)
+        self.belonging = MembershipMonitor("a", view, cast(TopologyManager, None), [self.counters], self.clock)
 
     def second(self, *greetings: Identity) -> bool:
         """Let a second pass with these greetings; tell whether the node is estranged then."""
@@ -36,7 +36,7 @@ class Alone:
             assert isinstance(verdict, FailedHandshake)
             self.counters.count_rejection(verdict.rejection.code)
         self.clock.advance(1)
-        return self.belonging.estranged() is not None
+        return self.belonging.split_brain_reason() is not None
 
 
 def other(cluster: str) -> Identity:

@@ -1,4 +1,4 @@
-"""Indexes are built as fast as an idle node can, and with a small share of the time of a busy one."""
+"""Throttles background index builds: full speed on an idle node, a small share of the time on a busy one."""
 
 from __future__ import annotations
 
@@ -11,20 +11,20 @@ from themis_server.shard.indexing import Indexing
 
 _EVERY_S: Final = 0.2
 _SHARE: Final = 0.05
-"""So much of a busy node's time goes to the steps of a build. They cool its caches: others lose up to twice that."""
+"""The share of a busy node's time for build steps. They evict CPU caches, so other work loses up to twice that."""
 _STEP_S_MAX: Final = 0.1
-"""Steps, which take about 5 ms, are never further apart: where much is written, that is taken for their work."""
+"""The longest interval between steps (each about 5 ms); under heavy writes their cost is overestimated."""
 _SETTLE_S: Final = 0.002
-"""The time of a thread is counted when it stops, which that of a step does a moment after its answer."""
-_LOOK_S: Final = 0.004
+"""A thread's CPU time is accounted when it blocks, which happens just after a step returns its result."""
+_PROBE_S: Final = 0.004
 _BUSY: Final = 0.25
-"""A node is busy if it uses this part of a core while a build pauses for `_LOOK_S`."""
+"""A node is busy if it uses this fraction of a core while the build pauses for `_PROBE_S`."""
 _IDLE_S: Final = 0.025
-"""One that was found idle twice in a row is not looked at for so long. Once, it may have waited for its disk."""
+"""Skip probes for this long after two idle probes in a row; a single one may have been a wait for the disk."""
 
 
-async def build(indexing: Indexing, clock: Clock) -> None:
-    """Have indexes built, without end."""
+async def build_indexes(indexing: Indexing, clock: Clock) -> None:
+    """Run index build steps until canceled."""
     was_idle, idle_until_s = False, 0.0
     while True:
         began_s, before_s, rest_s = clock.monotonic_s(), _other_threads_s(), _EVERY_S
@@ -43,12 +43,12 @@ async def build(indexing: Indexing, clock: Clock) -> None:
 
 
 def _other_threads_s() -> float:
-    """Return the CPU time of all threads but the event loop's: steps are applied by one of them."""
+    """Return the CPU time of all threads except the event loop's; one of them applies the steps."""
     return time.process_time() - time.thread_time()
 
 
 async def _is_busy() -> bool:
-    """Pause, and return whether the node has had other work meanwhile."""
+    """Pause, and return whether the node did other work meanwhile."""
     used_s = time.process_time()
-    await asyncio.sleep(_LOOK_S)
-    return time.process_time() - used_s > _BUSY * _LOOK_S
+    await asyncio.sleep(_PROBE_S)
+    return time.process_time() - used_s > _BUSY * _PROBE_S

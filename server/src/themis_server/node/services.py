@@ -1,4 +1,4 @@
-"""What answers requests: the gateway over local and remote shards, and the handlers of the HTTP edge above it."""
+"""Builds the request-serving stack: the gateway, the query and file services, and the HTTP handlers on top."""
 
 from __future__ import annotations
 
@@ -78,15 +78,15 @@ from themis_server.security.client_port import client_port
 from themis_server.security.pem import TlsFilesError
 from themis_server.worker.pool import WorkerPool
 
-_seldom = get_logger(__name__).limited()
+_log = get_logger(__name__).limited()
 _PART_BYTES_MAX: Final = 512 << 10
-_KEPT_WORKER_BYTES_MAX: Final = 256 << 20
-"""A worker that holds more than this after a query ends, and another is forked when it is needed."""
+_IDLE_WORKER_BYTES_MAX: Final = 256 << 20
+"""A worker that holds more memory than this after a query exits; a new one is forked when needed."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Parts:
-    """What is there when serving begins."""
+class Components:
+    """The components that the services are built on."""
 
     config: Config
     clock: Clock
@@ -95,7 +95,7 @@ class Parts:
     catalog: Catalog
     freshness: CatalogSync
     store: MetadataStore
-    keeper: TopologyManager
+    topology_manager: TopologyManager
     standing: ClusterHealth
     status: StatusService
     groups: Callable[[], Awaitable[Sequence[GroupStatus]]]
@@ -111,8 +111,8 @@ class Parts:
 
 
 @dataclass(frozen=True)
-class Serving:
-    """What serves: the edge for clients, methods for other nodes, the changes of the catalog, queries and imports."""
+class Services:
+    """The built services: the HTTP server, peer methods, catalog changes, queries and imports."""
 
     edge: Edge
     changes: CatalogChanges
@@ -120,17 +120,17 @@ class Serving:
     methods: Mapping[str, Handler]
     queries: QueryManager
     imports: Imports
-    lasting: Sequence[DerivedFileRecovery]
+    derived_files: Sequence[DerivedFileRecovery]
 
-    async def end_work(self, grace_s: float) -> None:
-        """End imports at once, and queries after `grace_s`; note the files that they keep for the next run."""
+    async def stop_work(self, grace_s: float) -> None:
+        """Stop imports now and queries after `grace_s`; save the manifests of the derived files for the next run."""
         await self.imports.close()
-        await asyncio.gather(*[lasting.close() for lasting in self.lasting], self.queries.close(grace_s))
+        await asyncio.gather(*[recovery.close() for recovery in self.derived_files], self.queries.close(grace_s))
 
 
-def serve(parts: Parts) -> Serving:
-    """Make what answers requests."""
-    config, clock = parts.config, parts.clock
+def build_services(components: Components) -> Services:
+    """Build the services and the HTTP server."""
+    config, clock = components.config, components.clock
     limits = config.limits
     me = config.node.id
     write_limits = WriteLimits(
@@ -141,58 +141,62 @@ def serve(parts: Parts) -> Serving:
         atomic_bytes_max=limits.batch_bytes_max,
     )
     gateway = Gateway(
-        parts.freshness,
-        parts.shards,
+        components.freshness,
+        components.shards,
         clock,
         write_limits,
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
     )
     changes = CatalogChanges(
-        parts.freshness, parts.store, parts.shards, clock, retention_ms=config.idempotency.retention_s * 1000
+        components.freshness,
+        components.store,
+        components.shards,
+        clock,
+        retention_ms=config.idempotency.retention_s * 1000,
     )
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
     operations = ClusterOperations(
         me,
-        parts.standing,
-        parts.status,
-        parts.node_calls,
-        parts.keeper,
-        coordinator=parts.coordinator,
-        metadata=parts.metadata,
+        components.standing,
+        components.status,
+        components.node_calls,
+        components.topology_manager,
+        coordinator=components.coordinator,
+        metadata=components.metadata,
     )
-    reading = PointReader(gateway, parts.shards)
+    reading = PointReader(gateway, components.shards)
     asking = SeriesExecutor(reading)
-    data = _data_of_queries(parts, gateway, rules, asking)
+    data = _build_query_data(components, gateway, rules, asking)
     workers = WorkerPool(
-        config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_KEPT_WORKER_BYTES_MAX
+        config.node.data_path, idle_max=config.query.workers_idle_max, keep_bytes_max=_IDLE_WORKER_BYTES_MAX
     )
-    queries = QueryManager(me, workers, data, _query_limits(config), clock, parts.instruments)
-    everywhere = ClusterQueries(me, queries, parts.standing, parts.node_calls)
-    verifying = IndexVerifier(
-        me, workers, data, parts.standing, parts.node_calls, memory_bytes_max=config.query.memory_bytes_max
+    queries = QueryManager(me, workers, data, _query_limits(config), clock, components.instruments)
+    cluster_queries = ClusterQueries(me, queries, components.standing, components.node_calls)
+    verifier = IndexVerifier(
+        me, workers, data, components.standing, components.node_calls, memory_bytes_max=config.query.memory_bytes_max
     )
-    queries.runner = everywhere
-    questions = GeneratedQueries(queries, everywhere, config.query)
+    queries.runner = cluster_queries
+    generated_queries = GeneratedQueries(queries, cluster_queries, config.query)
     admin = AdminHandlers(
         me,
-        parts.topology,
-        parts.catalog,
+        components.topology,
+        components.catalog,
         gateway.scanner,
-        parts.groups,
-        parts.standing,
-        parts.node_calls,
-        parts.instruments,
-        parts.monitors,
+        components.groups,
+        components.standing,
+        components.node_calls,
+        components.instruments,
+        components.monitors,
         clock,
     )
-    dropped = parts.instruments.points_dropped
+    dropped = components.instruments.points_dropped
     appending = PointWriter(gateway, clock, dropped.labels("retention"))
 
     def admit(sock: socket.socket) -> None:
-        edge.admit(sock)  # it is made last, of all handlers
+        edge.admit(sock)  # `edge` is created last, from all handlers
 
-    exports, imports = _files(parts, queries, admit)
+    exports, imports = _build_file_services(components, queries, admit)
     families = (
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
@@ -203,22 +207,22 @@ def serve(parts: Parts) -> Serving:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(gateway, changes, verifying, clock, strict_json=limits.strict_json),
+        IndexHandlers(gateway, changes, verifier, clock, strict_json=limits.strict_json),
         SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
-        SystemHandlers(parts.topology, parts.standing, parts.why_not_ready, parts.instruments),
+        SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
-        QueryHandlers(queries, everywhere, config.query, strict_json=limits.strict_json),
+        QueryHandlers(queries, cluster_queries, config.query, strict_json=limits.strict_json),
         GraphHandlers(
-            parts.freshness,
+            components.freshness,
             changes,
-            GraphSearch(gateway, questions),
+            GraphSearch(gateway, generated_queries),
             clock,
             strict_json=limits.strict_json,
         ),
-        SavedQueryHandlers(parts.freshness, changes, clock, strict_json=limits.strict_json),
-        ExportHandlers(exports, gateway, lambda: _endpoint(parts), clock, config),
+        SavedQueryHandlers(components.freshness, changes, clock, strict_json=limits.strict_json),
+        ExportHandlers(exports, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
-        VectorHandlers(VectorSearch(gateway, questions), strict_json=limits.strict_json),
+        VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
         TimeSeriesHandlers(
             gateway,
             appending,
@@ -228,55 +232,59 @@ def serve(parts: Parts) -> Serving:
             strict_json=limits.strict_json,
         ),
         AgentHandlers(gateway, appending, reading, clock, dropped),
-        InfluxqlHandlers(parts.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
-        ClusterHandlers(me, config.node.cluster, operations, parts.tokens, strict_json=limits.strict_json),
+        InfluxqlHandlers(components.freshness, clock, auto_create_collections=config.catalog.auto_create_collections),
+        ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
-    edge = Edge(config, handlers, parts.instruments, parts.topology)
+    edge = Edge(config, handlers, components.instruments, components.topology)
     methods = {
-        **parts.status.handlers(metrics=admin.local_metrics),
-        **everywhere.handlers(),
-        **verifying.handlers(),
+        **components.status.handlers(metrics=admin.local_metrics),
+        **cluster_queries.handlers(),
+        **verifier.handlers(),
         **admin.methods(),
         **imports.handlers(),
     }
-    return Serving(edge, changes, operations, methods, queries, imports, _lasting(parts, data))
+    return Services(edge, changes, operations, methods, queries, imports, _recover_derived_files(components, data))
 
 
-def _files(parts: Parts, queries: QueryManager, admit: Callable[[socket.socket], None]) -> tuple[Exports, Imports]:
-    """Make what exports and imports."""
-    config, files = parts.config, parts.config.files
+def _build_file_services(
+    components: Components, queries: QueryManager, admit: Callable[[socket.socket], None]
+) -> tuple[Exports, Imports]:
+    """Build the export and import services."""
+    config, files = components.config, components.config.files
     spool = Spool(config.node.data_path / "spool", config.storage.disk_reserve_bytes)
     children = ChildLauncher(spool, files.memory_bytes_max, admit)
     part_bytes = min(_PART_BYTES_MAX, config.limits.body_bytes_max // 2)  # in base64 a part is a third longer
-    means = ImportResources(
+    resources = ImportResources(
         spool, children, asyncio.Semaphore(files.imports_running_max), part_bytes, files.runtime_max_s
     )
-    imports = Imports(config.node.id, parts.topology, parts.node_calls, means, files)
+    imports = Imports(config.node.id, components.topology, components.node_calls, resources, files)
     return Exports(queries, children, spool, files), imports
 
 
-def _endpoint(parts: Parts) -> str:
+def _endpoint(components: Components) -> str:
     """Return the URL under which clients reach this node."""
-    node = parts.topology.current.node(parts.config.node.id)
-    return parts.config.http.endpoint() if node is None else node.endpoint
+    node = components.topology.current.node(components.config.node.id)
+    return components.config.http.endpoint() if node is None else node.endpoint
 
 
-def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor) -> DataServices:
-    """Make what queries read and write."""
-    config, limits, query = parts.config, parts.config.limits, parts.config.query
-    kept = config.node.data_path
+def _build_query_data(
+    components: Components, gateway: Gateway, rules: DocumentRules, asking: SeriesExecutor
+) -> DataServices:
+    """Build the data access for queries."""
+    config, limits, query = components.config, components.config.limits, components.config.query
+    data_path = config.node.data_path
     return DataServices(
         gateway,
         QueryWriter(gateway, lambda document: check_document(document, rules)),
-        LocalState(config.node.id, parts.state),
-        parts.cache,
-        DerivedFileRegistry(parts.state, kept / "columns", query.columns_bytes_max),
+        LocalState(config.node.id, components.state),
+        components.cache,
+        DerivedFileRegistry(components.state, data_path / "columns", query.columns_bytes_max),
         {
             "vectors": DerivedFileRegistry(
-                parts.state, kept / "vectors", query.vectors_bytes_max, file_per_attribute=True
+                components.state, data_path / "vectors", query.vectors_bytes_max, file_per_attribute=True
             ),
-            "words": DerivedFileRegistry(parts.state, kept / "words", query.words_bytes_max),
+            "words": DerivedFileRegistry(components.state, data_path / "words", query.words_bytes_max),
         },
         asking,
         limits.request_timeout_s,
@@ -284,21 +292,21 @@ def _data_of_queries(parts: Parts, gateway: Gateway, rules: DocumentRules, askin
     )
 
 
-def _lasting(parts: Parts, data: DataServices) -> list[DerivedFileRecovery]:
-    """Take up the files that queries of an earlier run have made."""
+def _recover_derived_files(components: Components, data: DataServices) -> list[DerivedFileRecovery]:
+    """Recover the derived files (column, vector and full-text indexes) of an earlier run."""
 
     def installs() -> dict[int, int]:
-        return intact_shards(parts.shards.routing.replicas.by_shard.values())
+        return intact_shards(components.shards.routing.replicas.by_shard.values())
 
     return [
-        DerivedFileRecovery(data.columns, parts.state, installs),
-        DerivedFileRecovery(data.derived["vectors"], parts.state, installs),
-        DerivedFileRecovery(data.derived["words"], parts.state, installs, made_by=analyzers.VERSION),
+        DerivedFileRecovery(data.columns, components.state, installs),
+        DerivedFileRecovery(data.derived["vectors"], components.state, installs),
+        DerivedFileRecovery(data.derived["words"], components.state, installs, made_by=analyzers.VERSION),
     ]
 
 
 def _query_limits(config: Config) -> QueryLimits:
-    """Return what queries may take of the node."""
+    """Return the node's resource limits for queries."""
     limits, query = config.limits, config.query
     return QueryLimits(
         running_max=query.running_max,
@@ -318,6 +326,6 @@ def client_tls(http: Http) -> ssl.SSLContext | None:
     if not http.tls:
         return None
     try:
-        return client_port(http, lambda reason: _seldom.warning("http.tls_failed", reason=reason))
+        return client_port(http, lambda reason: _log.warning("http.tls_failed", reason=reason))
     except TlsFilesError as error:
         raise StartRefusedError(str(error)) from error

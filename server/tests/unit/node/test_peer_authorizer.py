@@ -13,7 +13,7 @@ from themis_server.config import Config
 from themis_server.errors import StartRefusedError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import Topology
-from themis_server.node.peering import Doorman
+from themis_server.node.peer_port import PeerAuthorizer
 from themis_server.peer import Identity
 from themis_server.storage.directory import FORMAT
 from themis_server.storage.directory import Identity as DirectoryIdentity
@@ -26,10 +26,10 @@ def seen(release: str) -> Topology:
     return replace(topologies.initial(OTHER, 2, 1), release=release)
 
 
-def doorman(release: str, data_dir: Path) -> Doorman:
+def doorman(release: str, data_dir: Path) -> PeerAuthorizer:
     config = replace(Config(), node=replace(Config().node, data_dir=str(data_dir)))
     directory = DirectoryIdentity(FORMAT, config.node.id, config.node.cluster, 2, 1, "1" * 32)
-    return Doorman(config, directory, seen(release))
+    return PeerAuthorizer(config, directory, seen(release))
 
 
 @pytest.mark.parametrize(
@@ -110,10 +110,10 @@ def test_who_was_refused_and_claims_to_know_more_makes_a_node_ask(tmp_path: Path
 def test_what_members_told_of_is_not_given_up_for_the_older_one_that_is_in_force_here(tmp_path: Path) -> None:
     known = doorman(f"{MAJOR}.{MINOR}", tmp_path)
     told, in_force = replace(seen(""), epoch=5), replace(seen(""), epoch=4)
-    assert not known.is_past(told)
+    assert not known.is_outdated(told)
 
     known.topology = told
 
-    assert known.is_past(in_force)
-    assert not known.is_past(told)
-    assert not known.is_past(replace(in_force, cluster="another"))
+    assert known.is_outdated(in_force)
+    assert not known.is_outdated(told)
+    assert not known.is_outdated(replace(in_force, cluster="another"))

@@ -1,6 +1,6 @@
-"""Replication as a node runs it: the driver on its thread, snapshots, and the way back of what was committed.
+"""Wires up a node's replication: the Raft driver on its thread, snapshot transfers, and delivery of results.
 
-event loop -> Pending -> DriverThread (Raft loop) -> Driver -> deliver -> event loop: watchers first, then who waits
+event loop -> pending proposals -> DriverThread -> Driver -> deliver -> event loop: watchers, then proposers
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.ids import raft_id
-from themis_server.node.hosting import Groups
-from themis_server.node.observing import DriverObserver
-from themis_server.node.peering import PeerPort
+from themis_server.node.driver_observer import DriverObserver
+from themis_server.node.peer_port import PeerPort
+from themis_server.node.replica_manager import GroupFactory
 from themis_server.node.stores import Stores
 from themis_server.observability.log import get_logger, write_final_message
 from themis_server.peer import PeerAddress
@@ -34,20 +34,20 @@ _FATAL_EXIT: Final = 70
 _log = get_logger(__name__)
 
 
-class Watched(Protocol):
-    """Tells watchers of the metadata what this node's replica of it has applied: `EmbeddedStore`."""
+class MetadataListener(Protocol):
+    """Receives what the local metadata replica has applied; implemented by `EmbeddedStore`."""
 
     def publish(self, changes: list[meta.MetadataChange]) -> None:
-        """Tell of changes, in order."""
+        """Publish applied changes, in order."""
         ...
 
     def on_snapshot_installed(self) -> None:
-        """Tell that a snapshot took the place of everything."""
+        """Handle a snapshot that replaced the whole state."""
         ...
 
 
-class Replicating:
-    """The replication of a node. Make it on the event loop, then `start`."""
+class ReplicationService:
+    """The replication components of a node. Create on the event loop, then `start`."""
 
     def __init__(
         self,
@@ -55,30 +55,30 @@ class Replicating:
         clock: Clock,
         stores: Stores,
         log: Log,
-        groups: Groups,
+        groups: GroupFactory,
         first: Iterable[Group],
         observer: DriverObserver,
         port: PeerPort | None,
     ) -> None:
-        """Connect the parts.
+        """Connect the components.
 
         Args:
-            config: The node's.
-            clock: The time.
+            config: The node's configuration.
+            clock: The clock.
             stores: The opened databases.
-            log: The logs in them.
-            groups: Makes machines and further groups.
-            first: The groups to begin with.
-            observer: Measures.
+            log: The Raft logs.
+            groups: Creates state machines and further groups.
+            first: The initial groups.
+            observer: Receives measurements.
             port: The peer port, if there is one.
         """
         limits, raft = config.limits, config.raft
         self._stores = stores
         self._groups = groups
         self._loop = asyncio.get_running_loop()
-        self._metadata: Watched | None = None
+        self._metadata: MetadataListener | None = None
         self.address: Callable[[int], PeerAddress | None] = lambda node: None
-        """Where the node with a raft id is; set once the topology is known."""
+        """Returns the address of a node by raft id; set once the topology is known."""
         self.pending = Pending(
             self._loop,
             proposals_max=limits.proposals_max,
@@ -97,8 +97,8 @@ class Replicating:
                 clock,
                 TransferLimits(raft.snapshot_chunk_bytes, raft.snapshot_bytes_per_s, raft.snapshots_max),
                 name_prefix=f"{raft_id(config.node.id):x}-{secrets.token_hex(4)}",
-                sent=lambda group, to, ok: _queue(self.thread, lambda driver: driver.snapshot_sent(group, to, ok)),
-                released=lambda group, manifest: _queue(
+                sent=lambda group, to, ok: _submit(self.thread, lambda driver: driver.snapshot_sent(group, to, ok)),
+                released=lambda group, manifest: _submit(
                     self.thread, lambda driver: driver.snapshot_released(group, manifest)
                 ),
                 deliver=lambda group, sender, message, staged: self.thread.snapshot(group, sender, message, staged),
@@ -138,27 +138,27 @@ class Replicating:
         self.pending.connect(self.thread)
 
     def start(self) -> None:
-        """Start turning; groups that this node alone votes in are led when this returns."""
+        """Start the driver; on return, this node leads every group in which it is the only voter."""
         if self.snapshots is not None:
             self.snapshots.start()
         self.thread.start()
 
-    def tell(self, metadata: Watched) -> None:
-        """Name who is told what the replica of the metadata applies."""
+    def set_metadata_listener(self, metadata: MetadataListener) -> None:
+        """Set the receiver of the changes that the metadata replica applies."""
         self._metadata = metadata
 
     def _deliver(self, completions: list[Completion]) -> None:
-        """Hand results to the event loop.
+        """Pass results to the event loop.
 
-        Watchers of the metadata learn of changes before the one who made them does.
+        Metadata watchers see a change before its proposer does.
         """
         changes, replaced = self._groups.collect_changes()
         if not completions and not changes and not replaced:
-            return  # a follower's turn: nothing in it is worth waking the event loop
+            return  # a follower's iteration: no reason to wake the event loop
         self._loop.call_soon_threadsafe(self._settle, changes, replaced, completions)
 
     def _settle(self, changes: list[meta.MetadataChange], replaced: bool, completions: list[Completion]) -> None:
-        self._observer.take()
+        self._observer.flush()
         if self._metadata is not None:
             if replaced:
                 self._metadata.on_snapshot_installed()
@@ -167,19 +167,19 @@ class Replicating:
         self.pending.settle(completions)
 
 
-def _queue(thread: DriverThread, step: Callable[[Driver], None]) -> None:
-    """Have `step` done with the driver; what it raises is logged, as nobody waits for it."""
+def _submit(thread: DriverThread, step: Callable[[Driver], None]) -> None:
+    """Run `step` on the driver's thread without waiting for it; log any exception."""
     thread.call(step).add_done_callback(
-        lambda done: None if done.cancelled() or done.exception() is None else _not_done(done.exception())
+        lambda done: None if done.cancelled() or done.exception() is None else _log_step_failure(done.exception())
     )
 
 
-def _not_done(error: BaseException | None) -> None:
+def _log_step_failure(error: BaseException | None) -> None:
     _log.warning("replication.step.failed", why=repr(error))
 
 
 def fatal(error: BaseException) -> None:
-    """End the process at once: after a failed sync, or damage, nothing that this process says could be trusted."""
+    """Exit immediately: after a failed fsync or corruption, no response from this process can be trusted."""
     _log.error("node.fatal", exc=error)
     write_final_message(f"themis-server: stopped at once: {type(error).__name__}: {error}")
     os._exit(_FATAL_EXIT)

@@ -1,8 +1,8 @@
-"""Which groups this node replicates: what the topology says, made so.
+"""Adds, reconfigures and removes this node's Raft replicas to match the topology.
 
-    topology, reports --> duties (pure) --> driver: groups added, told whom they shall consist of, removed
+    topology, reports --> assignments (pure) --> driver: add groups, set their members, remove groups
 
-Belongs to the event loop; what it wants of the driver it has done on the driver's thread.
+Runs on the event loop and submits its changes to the driver's thread.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ from themis_server.storage.engine import Reader
 _log = get_logger(__name__)
 
 
-class Groups:
-    """Makes the groups of this node: from its log, at the beginning of a cluster, or waiting for a snapshot.
+class GroupFactory:
+    """Creates this node's Raft groups: recovered from the log, bootstrapped, or empty and awaiting a snapshot.
 
     Args:
         log: The log database.
-        state: What machines read of the state.
+        state: The state database, read by the state machines.
         me: This node's raft id.
-        raft: The settings.
+        raft: The Raft settings.
     """
 
     def __init__(self, log: Log, state: Reader, me: int, raft: Raft) -> None:
@@ -45,12 +45,12 @@ class Groups:
         self._me = me
         self.timing = RaftTiming(raft.election_ticks, raft.heartbeat_ticks, raft.tick_ms / 1000)
         self.step_sizes = StepSizes()
-        """Learns from what the machines do."""
+        """Adapts to the measured durations of the state machines' steps."""
         self._metadata: meta.MetadataMachine | None = None
         self._replaced = False
 
     def machine(self, group: int) -> Machine:
-        """Make the machine of a group from the state as it is."""
+        """Create the state machine of a group from the current state."""
         if group == meta.GROUP:
             self._replaced = self._metadata is not None
             self._metadata = meta.MetadataMachine(self._state)
@@ -58,28 +58,28 @@ class Groups:
         return DataMachine(group, self._state, self.step_sizes.timed)
 
     def collect_changes(self) -> tuple[list[meta.MetadataChange], bool]:
-        """Return what the metadata's machine applied since the last call, and whether a snapshot replaced it before.
+        """Return the metadata changes applied since the last call, and whether a snapshot was installed before them.
 
-        On the driver's thread.
+        Call on the driver's thread.
         """
         if self._metadata is None:
             return [], False
         replaced, self._replaced = self._replaced, False
         return self._metadata.collect_changes(), replaced
 
-    def recovered(self) -> list[Group]:
+    def recover_all(self) -> list[Group]:
         """Return the groups that this node has a log of; raises `CorruptionError`."""
         return [
             Group(number, self._me, (), self.machine(number), self._log.recover(number), self.timing)
             for number in self._log.groups()
         ]
 
-    def founding(self, numbers: range) -> list[Group]:
+    def bootstrap(self, numbers: range) -> list[Group]:
         """Return the groups of a new cluster, of which this node is the only voter."""
         return [Group(number, self._me, (self._me,), self.machine(number), None, self.timing) for number in numbers]
 
-    def waiting(self, number: int) -> Group:
-        """Return a replica that waits for its leader to send it the state."""
+    def create_empty(self, number: int) -> Group:
+        """Return an empty replica that waits for a snapshot from its leader."""
         recovered = self._log.recover(number)
         return Group(
             number,
@@ -92,46 +92,46 @@ class Groups:
         )
 
 
-class Hosting:
-    """Keeps the driver's groups in line with the topology."""
+class ReplicaManager:
+    """Reconciles the driver's groups with the topology."""
 
-    def __init__(self, thread: DriverThread, groups: Groups, node_id: str, changed: Callable[[], None]) -> None:
-        """Prepare.
+    def __init__(self, thread: DriverThread, groups: GroupFactory, node_id: str, changed: Callable[[], None]) -> None:
+        """Initialize the manager.
 
         Args:
             thread: The driver's thread.
-            groups: Makes new replicas.
+            groups: Creates new replicas.
             node_id: This node.
-            changed: Called on the event loop after groups came or went.
+            changed: Called on the event loop after groups were added or removed.
         """
         self._thread = thread
         self._groups = groups
         self._node_id = node_id
         self._changed = changed
-        self._turn = asyncio.Lock()
+        self._lock = asyncio.Lock()
         self._topology: Topology | None = None
 
-    async def follow(self, topology: Topology, reports: Mapping[str, NodeReport]) -> None:
-        """Bring the driver in line with a topology; waits until it is."""
-        async with self._turn:
+    async def reconcile(self, topology: Topology, reports: Mapping[str, NodeReport]) -> None:
+        """Reconcile the driver with a topology, and wait until that is done."""
+        async with self._lock:
             members = assignments.memberships(topology)
-            mine = frozenset(assignments.memberships_of(topology, self._node_id))
+            assigned = frozenset(assignments.memberships_of(topology, self._node_id))
             hosted = frozenset(self._thread.views)
-            gone = assignments.removable_groups(topology, reports, self._node_id, hosted)
+            removable = assignments.removable_groups(topology, reports, self._node_id, hosted)
             others = frozenset(node.raft_id for node in topology.nodes if node.node_id != self._node_id)
 
             def apply(driver: Driver) -> tuple[list[int], list[int]]:
                 driver.set_peers(others)
-                # A replica that was let go of never takes part again: if it is wanted, it is begun anew.
-                out = {group for group, view in driver.views.items() if view.released}
-                removed = [group for group in sorted(gone | out) if _removed(driver, group)]
+                # A released replica never rejoins its group; if it is assigned again, it is recreated.
+                released = {group for group, view in driver.views.items() if view.released}
+                removed = [group for group in sorted(removable | released) if _try_remove(driver, group)]
                 added = []
-                for group in sorted(mine - frozenset(driver.views)):
-                    if not driver.is_removing(group):  # its data is still going; the next time round it is gone
-                        driver.add_group(self._groups.waiting(group))
+                for group in sorted(assigned - frozenset(driver.views)):
+                    if not driver.is_removing(group):  # its data is still being deleted; retry in the next round
+                        driver.add_group(self._groups.create_empty(group))
                         added.append(group)
-                for group, wanted in members.items():
-                    driver.set_members(group, Members(wanted.voters, wanted.learners), wanted.epoch)
+                for group, desired in members.items():
+                    driver.set_members(group, Members(desired.voters, desired.learners), desired.epoch)
                 return added, removed
 
             added, removed = await asyncio.wrap_future(self._thread.call(apply))
@@ -140,14 +140,14 @@ class Hosting:
                 _log.info("replicas.changed", added=added, removed=removed, epoch=topology.epoch)
                 self._changed()
 
-    def witnessed(self, led: Iterable[int]) -> int:
-        """Return the epoch up to which this node, as the leader of `led`, knows whom the groups shall consist of."""
+    def report_epoch(self, led: Iterable[int]) -> int:
+        """Return the latest epoch whose membership changes this node has applied to the groups in `led`."""
         return 0 if self._topology is None else assignments.report_epoch(self._topology, led)
 
 
-def _removed(driver: Driver, group: int) -> bool:
+def _try_remove(driver: Driver, group: int) -> bool:
     try:
         driver.remove_group(group)
-    except Busy:  # it is still spoken to as a member: later
+    except Busy:  # the group still treats it as a member; retry later
         return False
     return True
