@@ -61,7 +61,7 @@ def test_a_node_that_is_started_as_printed_listens_where_others_and_clients_reac
 def test_a_node_that_is_there_gets_no_token_to_join() -> None:
     options = argparse.Namespace(node="node-1", ttl=60, output="table", wait=False)
 
-    with pytest.raises(AdminError, match="node-1 is in the cluster already"):
+    with pytest.raises(AdminError, match="node-1 is already in the cluster"):
         cluster.add_node(Shop(), options)  # type: ignore[arg-type]
 
 
