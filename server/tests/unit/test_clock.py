@@ -29,7 +29,7 @@ def test_time_passes_while_the_machine_is_suspended(monkeypatch: pytest.MonkeyPa
     assert clock.monotonic_s() - before_s >= 3600
 
 
-def test_a_manual_clock_stands_still_until_told() -> None:
+def test_a_manual_clock_stands_still_until_advanced() -> None:
     clock: Clock = ManualClock(unix_ms=1_000, monotonic_s=5.0)
 
     assert (clock.unix_ms(), clock.monotonic_s()) == (1_000, 5.0)

@@ -72,5 +72,5 @@ def test_other_errors_are_retryable_or_not_whatever_the_key(with_key: bool) -> N
     assert not errors.entity_not_found("urn").retryable(with_key=with_key)
 
 
-def test_a_refused_start_is_no_answer_to_a_request() -> None:
+def test_a_startup_error_is_not_a_request_error() -> None:
     assert not issubclass(StartRefusedError, ThemisServerError)

@@ -29,7 +29,7 @@ def test_a_request_id_is_one_a_caller_could_have_sent(boot: bytes) -> None:
 
 
 @pytest.mark.parametrize("boot", [b"", b"x" * 33])
-def test_a_prefix_of_another_length_is_refused(boot: bytes) -> None:
+def test_a_prefix_of_another_length_is_rejected(boot: bytes) -> None:
     with pytest.raises(ValueError, match="1 to 32 bytes"):
         RequestIds(boot)
 

@@ -1,4 +1,4 @@
-"""The console's view of shards and figures, on a cluster of which not everything is known."""
+"""The dashboard endpoints, on a cluster whose state is partly unknown."""
 
 from __future__ import annotations
 
@@ -59,14 +59,14 @@ class Console:
             self.cluster.clock,
         )
 
-    async def ask(self, operation_id: str, query: str = "") -> Any:
-        """Return the body of the answer to an operation."""
+    async def request(self, operation_id: str, query: str = "") -> Any:
+        """Run an operation and return its response body."""
         answer = await self.handlers.handlers()[operation_id](call(operation_id, query=query))
         return json.loads(answer.body)
 
 
 def check(operation_id: str, body: object) -> None:
-    """Fail if `body` is no answer to an operation."""
+    """Fail if `body` is not a valid response of an operation."""
     responses = operations()[operation_id].spec["responses"]
     assert violations(responses["200"]["content"]["application/json"]["schema"], body) == []
 
@@ -76,8 +76,8 @@ def console() -> Console:
     return Console()
 
 
-async def test_shards_with_all_that_is_known(console: Console) -> None:
-    body = await console.ask("adminTopology")
+async def test_topology_lists_shards_with_all_details(console: Console) -> None:
+    body = await console.request("adminTopology")
 
     check("adminTopology", body)
     first, second = body["shards"]
@@ -87,12 +87,12 @@ async def test_shards_with_all_that_is_known(console: Console) -> None:
     assert "unreachable" not in body
 
 
-async def test_what_is_not_known_is_said(console: Console) -> None:
+async def test_topology_marks_unknown_values(console: Console) -> None:
     console.cluster.reports.pop("node-2")
     del console.cluster.leaders[2]
     console.listing.counts["shard_002"] = None
 
-    body = await console.ask("adminTopology")
+    body = await console.request("adminTopology")
 
     check("adminTopology", body)
     first, second = body["shards"]
@@ -102,51 +102,51 @@ async def test_what_is_not_known_is_said(console: Console) -> None:
     assert body["unreachable"] == [{"node_id": "node-2"}], "no call has failed, so since when is not known"
 
 
-async def test_a_silent_node_is_named_soon_and_before_it_is_down(console: Console) -> None:
+async def test_an_unreachable_node_is_named_soon_and_before_it_is_down(console: Console) -> None:
     console.cluster.broken["node-3"] = PeerLost("no answer")
 
     state = await console.cluster.operations.state()
 
     assert [node.node_id for node in state.unreachable] == ["node-3"]
     assert console.cluster.waited_s == 2.5
-    assert [node["node_id"] for node in (await console.ask("adminTopology"))["unreachable"]] == ["node-3"]
+    assert [node["node_id"] for node in (await console.request("adminTopology"))["unreachable"]] == ["node-3"]
 
 
-async def test_figures_of_this_node(console: Console) -> None:
-    body = await console.ask("adminMetrics")
+async def test_metrics_of_this_node(console: Console) -> None:
+    body = await console.request("adminMetrics")
 
     check("adminMetrics", body)
     assert (body["node_id"], body["raft"]["groups"], body["raft"]["groups_led"]) == ("node-1", 3, 2)
-    assert (await console.ask("adminMetrics", "node_id=node-1"))["node_id"] == "node-1"
+    assert (await console.request("adminMetrics", "node_id=node-1"))["node_id"] == "node-1"
 
 
-async def test_figures_of_another_node(console: Console) -> None:
-    assert await console.ask("adminMetrics", "node_id=node-3") == {"node_id": "node-3"}
+async def test_metrics_of_another_node(console: Console) -> None:
+    assert await console.request("adminMetrics", "node_id=node-3") == {"node_id": "node-3"}
     assert console.cluster.called == [("node-3", "node.metrics")]
 
 
 @pytest.mark.parametrize("failure", [PeerUnreachable("connection refused"), PeerLost("no answer within 2 s")])
-async def test_figures_of_a_node_that_is_silent(console: Console, failure: Exception) -> None:
+async def test_metrics_of_a_node_that_is_unreachable(console: Console, failure: Exception) -> None:
     console.cluster.broken["node-3"] = failure
 
     with pytest.raises(ThemisServerError) as raised:
-        await console.ask("adminMetrics", "node_id=node-3")
+        await console.request("adminMetrics", "node_id=node-3")
 
     assert raised.value.code == ErrorCode.NODE_UNREACHABLE, "nothing was changed, so no outcome is unknown"
 
 
-async def test_the_history_of_all_nodes_and_who_does_not_tell(console: Console) -> None:
+async def test_history_names_the_nodes_that_do_not_respond(console: Console) -> None:
     console.cluster.broken["node-3"] = PeerUnreachable("connection refused")
-    body = await console.ask("adminHistory", "minutes=360")
+    body = await console.request("adminHistory", "minutes=360")
     check("adminHistory", body)
     assert (body["step_ms"], body["missing"]) == (60_000, ["node-3"])
     assert [node["node_id"] for node in body["nodes"]] == ["node-1", "node-2", "reader-1"]
 
 
-async def test_the_history_is_exchanged_with_nodes_that_have_fewer_figures(console: Console) -> None:
+async def test_the_history_is_exchanged_with_nodes_that_have_fewer_metrics(console: Console) -> None:
     now_ms = console.cluster.clock.unix_ms()
     console.monitors.history.add((now_ms, tuple(range(14))))
-    mine, older, *_ = [node["figures"] for node in (await console.ask("adminHistory"))["nodes"]]
+    mine, older, *_ = [node["figures"] for node in (await console.request("adminHistory"))["nodes"]]
     assert (mine["lag_entries"], older["lag_entries"], older["event_loop_lag_p99_ms"]) == ([13], [None], [12])
 
     caller = Identity("themis", "node-2", 2, f"{2:032x}", 42, "0.3.0")
@@ -163,26 +163,26 @@ async def test_the_history_is_exchanged_with_nodes_that_have_fewer_figures(conso
         ("span=30d&node_id=node-2", 600_000, ["node-2"], []),
     ],
 )
-async def test_figures_come_with_the_history_that_is_asked_for(
+async def test_metrics_include_the_requested_history(
     console: Console, query: str, step_ms: int, nodes: list[str], missing: list[str]
 ) -> None:
     console.cluster.broken["node-3"] = PeerUnreachable("connection refused")
-    body = await console.ask("adminMetrics", query)
+    body = await console.request("adminMetrics", query)
     history = body["history"]
     assert (body["node_id"], history["step_ms"], history["missing"]) == (nodes[0], step_ms, missing)
     assert [node["node_id"] for node in history["nodes"]] == nodes
-    assert "history" not in await console.ask("adminMetrics")
+    assert "history" not in await console.request("adminMetrics")
 
 
 @pytest.mark.parametrize("query", ["span=6", "span=0h", "span=", "span=6h%0A", "nodes=some"])
-async def test_what_is_no_span_and_not_all_nodes_is_refused(console: Console, query: str) -> None:
+async def test_invalid_span_or_nodes_parameter_is_rejected(console: Console, query: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
-        await console.ask("adminMetrics", query)
+        await console.request("adminMetrics", query)
     assert raised.value.code == ErrorCode.INVALID_PARAMETER
 
 
-async def test_figures_of_nobody(console: Console) -> None:
+async def test_metrics_of_an_unknown_node(console: Console) -> None:
     with pytest.raises(ThemisServerError) as raised:
-        await console.ask("adminMetrics", "node_id=node-7")
+        await console.request("adminMetrics", "node_id=node-7")
 
     assert raised.value.code == ErrorCode.NODE_NOT_FOUND

@@ -85,7 +85,7 @@ def test_a_urn_is_normalised() -> None:
         (urn(1).replace("users", "users%3"), ErrorCode.BAD_REQUEST),
     ],
 )
-def test_what_is_no_urn_is_refused(text: str, wanted: ErrorCode) -> None:
+def test_an_invalid_urn_is_rejected(text: str, wanted: ErrorCode) -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("getEntity", text).urn()
 
@@ -93,7 +93,7 @@ def test_what_is_no_urn_is_refused(text: str, wanted: ErrorCode) -> None:
 
 
 @given(st.text(max_size=60))
-def test_whatever_stands_for_a_urn_the_answer_is_one_of_the_api(text: str) -> None:
+def test_any_urn_gives_a_declared_response(text: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("getEntity", text).urn()
 
@@ -105,7 +105,7 @@ def test_names_in_the_path_are_decoded_then_checked() -> None:
 
 
 @pytest.mark.parametrize("name", ["", "-a", "a%2Fb", "a%20b", "a%0A", "a%00", "x" * 64, "..", "%E2%80%8B"])
-def test_names_that_no_collection_can_have_are_refused_by_parameter(name: str) -> None:
+def test_names_that_no_collection_can_have_are_rejected_by_parameter(name: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("getCollection", "app", name).path_values()
 
@@ -151,14 +151,14 @@ def test_what_one_call_is_given_is_not_seen_by_the_next() -> None:
         ("=1", ""),
     ],
 )
-def test_a_parameter_that_cannot_be_is_refused_by_name(query: str, parameter: str) -> None:
+def test_an_invalid_parameter_is_rejected_by_name(query: str, parameter: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("listEntities", query=query).query()
 
     assert (code(raised), raised.value.fields) == (ErrorCode.INVALID_PARAMETER, {"parameter": parameter})
 
 
-def test_a_value_outside_a_closed_set_is_told_the_set() -> None:
+def test_an_invalid_enum_value_lists_the_allowed_ones() -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("listEntities", query="include=all").query()
 
@@ -171,12 +171,12 @@ def test_a_boolean_is_true_or_false(value: str) -> None:
         call("dropNamespace", query=f"force={value}").query()
 
 
-def test_empty_pairs_are_passed_over() -> None:
+def test_empty_pairs_are_skipped() -> None:
     assert call("listEntities", query="&&limit=7&").query()["limit"] == 7
 
 
 @given(st.text(max_size=30) | st.text("limit=&%+1f", max_size=20))
-def test_whatever_the_query_is_the_answer_is_one_of_the_api(query: str) -> None:
+def test_any_query_string_gives_a_declared_response(query: str) -> None:
     try:
         call("listEntities", query=query).query()
     except ThemisServerError as error:
@@ -209,7 +209,7 @@ def test_an_idempotency_key_is_visible_ascii(key: str) -> None:
 
 
 @pytest.mark.parametrize("keys", [[""], ["a b"], ["é"], ["x" * 256], ["a\x00"], ["a", "b"]])
-def test_an_idempotency_key_of_another_form_is_refused(keys: list[str]) -> None:
+def test_an_idempotency_key_of_another_form_is_rejected(keys: list[str]) -> None:
     with pytest.raises(ThemisServerError) as raised:
         call("putEntity", headers=[("Idempotency-Key", key) for key in keys]).idempotency_key()
 
@@ -239,7 +239,7 @@ def arriving(*chunks: bytes, complete: bool = True) -> StreamReader:
     return content
 
 
-async def test_a_body_that_is_here_is_returned() -> None:
+async def test_a_buffered_body_is_returned() -> None:
     assert await call("putEntity", headers=JSON, content=arriving(b"{", b"}")).body() == b"{}"
 
 
@@ -256,7 +256,7 @@ async def test_a_body_that_trickles_in_is_put_together() -> None:
     budget.reserve(1 << 20)  # everything that was reserved is free again
 
 
-async def test_a_body_that_does_not_come_is_timed_out_and_gives_its_room_back() -> None:
+async def test_a_stalled_body_times_out_and_releases_its_budget() -> None:
     budget = BodyBudget(10)
     limits = Limits(body_timeout_s=0.001, body_bytes_max=10)
 
@@ -271,7 +271,7 @@ async def test_a_body_that_does_not_come_is_timed_out_and_gives_its_room_back() 
 
 @pytest.mark.parametrize("announced", [True, False])
 @pytest.mark.parametrize("complete", [True, False])
-async def test_a_body_that_is_too_large_is_refused_as_early_as_it_can_be_told(announced: bool, complete: bool) -> None:
+async def test_an_oversized_body_is_rejected_as_early_as_possible(announced: bool, complete: bool) -> None:
     headers = {**JSON, "Content-Length": "11"} if announced else JSON
     content = arriving(*[b"x" * 11] if complete or not announced else [], complete=complete)
 
@@ -290,7 +290,7 @@ async def test_each_kind_of_operation_has_its_own_limit() -> None:
         assert raised.value.fields == {"limit": limit}
 
 
-async def test_bodies_on_their_way_share_a_budget() -> None:
+async def test_bodies_in_flight_share_a_budget() -> None:
     budget = BodyBudget(1 << 20)
     reading = asyncio.ensure_future(
         call("putEntity", headers=JSON, content=arriving(b"{", complete=False), budget=budget).body()
@@ -310,9 +310,7 @@ async def test_bodies_on_their_way_share_a_budget() -> None:
     ("version", "room", "invited"),
     [(HttpVersion11, 1 << 20, True), (HttpVersion11, 1, False), (HttpVersion10, 1 << 20, False)],
 )
-async def test_a_client_that_waits_is_told_to_send_a_body_that_will_be_taken(
-    version: HttpVersion, room: int, *, invited: bool
-) -> None:
+async def test_100_continue_is_sent_for_an_acceptable_body(version: HttpVersion, room: int, *, invited: bool) -> None:
     asked = call(
         "putEntity",
         headers={**JSON, "Expect": "100-continue"},
@@ -339,7 +337,7 @@ async def test_a_broken_body_is_a_bad_request() -> None:
     assert code(raised) == ErrorCode.BAD_REQUEST
 
 
-async def test_an_encoded_body_is_refused_unread() -> None:
+async def test_an_encoded_body_is_rejected_unread() -> None:
     with pytest.raises(ThemisServerError) as raised:
         await call("putEntity", headers={**JSON, "Content-Encoding": "gzip"}).body()
 

@@ -1,4 +1,4 @@
-"""The catalogue as requests see it, while a node has not heard of a change yet."""
+"""Catalog requests on a node that has not yet seen a change."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
 
 
-async def ask(
+async def run_operation(
     node: InProcess, operation: str, *parameters: str, body: dict[str, Any] | None = None, key: str | None = None
 ) -> Response:
-    """Carry out an operation on a node."""
+    """Run an operation on a node."""
     content = None
     if body is not None:
         content = StreamReader(BaseProtocol(loop=None), 1 << 16)  # type: ignore[arg-type]  # it is never paused
@@ -41,11 +41,11 @@ USERS = {"name": "users", "model": "document"}
 
 async def test_a_repeated_creation_is_answered_as_the_first_whatever_became_of_the_collection() -> None:
     async with InProcess() as node:
-        first = await ask(node, "createCollection", "app", body=USERS, key="k")
-        await ask(node, "dropCollection", "app", "users")
-        again = await ask(node, "createCollection", "app", body=USERS, key="k")
-        await ask(node, "createCollection", "app", body=USERS)
-        once_more = await ask(node, "createCollection", "app", body=USERS, key="k")
+        first = await run_operation(node, "createCollection", "app", body=USERS, key="k")
+        await run_operation(node, "dropCollection", "app", "users")
+        again = await run_operation(node, "createCollection", "app", body=USERS, key="k")
+        await run_operation(node, "createCollection", "app", body=USERS)
+        once_more = await run_operation(node, "createCollection", "app", body=USERS, key="k")
 
     assert json.loads(first.body)["id"] == 1
     assert [again.body, once_more.body] == [first.body] * 2
@@ -57,18 +57,18 @@ async def test_a_strong_count_and_listing_are_of_the_collection_that_has_the_nam
         asker, maker, _ = cluster.nodes.values()
         await asker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         hold_back(asker)
-        await ask(maker, "dropCollection", "app", "users")
-        await ask(maker, "createCollection", "app", body=USERS)
+        await run_operation(maker, "dropCollection", "app", "users")
+        await run_operation(maker, "createCollection", "app", body=USERS)
         for number in (2, 3):
             await maker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(number)), b"{}", None, None)
 
-        assert json.loads((await ask(asker, "countCollection", "app", "users")).body)["count"] == 2
+        assert json.loads((await run_operation(asker, "countCollection", "app", "users")).body)["count"] == 2
 
         hold_back(asker)
-        await ask(maker, "dropCollection", "app", "users")
+        await run_operation(maker, "dropCollection", "app", "users")
         with pytest.raises(ThemisServerError) as raised:
-            await ask(asker, "listEntities", "app", "users")
+            await run_operation(asker, "listEntities", "app", "users")
         assert raised.value.code == ErrorCode.COLLECTION_NOT_FOUND
 
-        await ask(maker, "createCollection", "app", body=USERS)
-        assert json.loads((await ask(asker, "listEntities", "app", "users")).body)["items"] == []
+        await run_operation(maker, "createCollection", "app", body=USERS)
+        assert json.loads((await run_operation(asker, "listEntities", "app", "users")).body)["items"] == []

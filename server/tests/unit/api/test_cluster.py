@@ -1,4 +1,4 @@
-"""What operators ask for, on the wire: every answer is as the specification has it, every fault has a code."""
+"""The cluster administration endpoints: responses match the spec, and every error has a code."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from themis_server.peer.errors import PeerUnreachable
 JSON = {"Content-Type": "application/json"}
 
 
-class Served:
+class ClusterApi:
     """The handlers over a cluster without processes."""
 
     def __init__(self) -> None:
@@ -42,7 +42,7 @@ class Served:
     async def raw(
         self, operation_id: str, *parameters: str, body: object = None, query: str = "", **headers: str
     ) -> Response:
-        """Carry out an operation; its answer must be one that the specification lets it give."""
+        """Run an operation and check its response against the spec."""
         content, given = None, dict(headers)
         if body is not None:
             content = StreamReader(BaseProtocol(loop=None), 1 << 16)  # type: ignore[arg-type]  # it is never paused
@@ -58,14 +58,14 @@ class Served:
             assert violations(schema, json.loads(answer.body)) == []
         return answer
 
-    async def ask(self, operation_id: str, *parameters: str, body: object = None, query: str = "") -> Any:
-        """Return the body of the answer to an operation."""
+    async def request(self, operation_id: str, *parameters: str, body: object = None, query: str = "") -> Any:
+        """Run an operation and return its response body."""
         return json.loads((await self.raw(operation_id, *parameters, body=body, query=query)).body)
 
-    async def refused(
+    async def expect_error(
         self, code: ErrorCode, operation_id: str, *parameters: str, body: object = None, query: str = ""
     ) -> ThemisServerError:
-        """Carry out an operation that must end with `code`."""
+        """Run an operation that must fail with `code`."""
         with pytest.raises(ThemisServerError) as raised:
             await self.raw(operation_id, *parameters, body=body, query=query)
         assert raised.value.code == code, repr(raised.value)
@@ -74,20 +74,20 @@ class Served:
 
 
 @pytest.fixture
-async def served() -> Served:
-    return Served()
+async def served() -> ClusterApi:
+    return ClusterApi()
 
 
-def lose(served: Served, name: str) -> None:
+def lose(served: ClusterApi, name: str) -> None:
     served.cluster.broken[name] = PeerUnreachable("connection refused")
     served.cluster.reports.pop(name)
 
 
-# The whole
+# Status
 
 
-async def test_the_status_of_a_cluster_that_is_well(served: Served) -> None:
-    status = await served.ask("adminStatus")
+async def test_the_status_of_a_healthy_cluster(served: ClusterApi) -> None:
+    status = await served.request("adminStatus")
 
     assert status["nodes"] == {"total": 4, "healthy": 4, "degraded": 0, "down": 0}
     assert status["findings"] == []
@@ -95,10 +95,10 @@ async def test_the_status_of_a_cluster_that_is_well(served: Served) -> None:
     assert "why" not in status["metadata"]
 
 
-async def test_the_status_names_who_is_lost(served: Served) -> None:
+async def test_the_status_names_lost_nodes(served: ClusterApi) -> None:
     lose(served, "node-3")
 
-    status = await served.ask("adminStatus")
+    status = await served.request("adminStatus")
 
     assert status["unreachable"] == [{"node_id": "node-3", "since": "2025-01-01T00:00:00Z"}]
 
@@ -106,10 +106,10 @@ async def test_the_status_names_who_is_lost(served: Served) -> None:
 # Nodes
 
 
-async def test_nodes_are_listed_with_what_is_known_of_them(served: Served) -> None:
+async def test_nodes_are_listed_with_what_is_known_of_them(served: ClusterApi) -> None:
     lose(served, "node-2")
 
-    listed = {node["node_id"]: node for node in (await served.ask("adminNodes"))["items"]}
+    listed = {node["node_id"]: node for node in (await served.request("adminNodes"))["items"]}
 
     assert listed["node-1"]["disk"] == {"free_bytes": 1 << 30}
     assert listed["node-1"]["reachable"] is True
@@ -119,54 +119,54 @@ async def test_nodes_are_listed_with_what_is_known_of_them(served: Served) -> No
     assert "disk" not in listed["node-2"], "no report, no answer: not zero"
 
 
-async def test_a_node_tells_of_itself_unless_it_is_silent(served: Served) -> None:
-    groups = (await served.ask("adminNode", "node-2"))["details"]["groups"]
+async def test_a_node_reports_its_details_unless_unreachable(served: ClusterApi) -> None:
+    groups = (await served.request("adminNode", "node-2"))["details"]["groups"]
     assert [(group["shard_id"], group["state"]) for group in groups] == [
         ("metadata", "follower"), ("shard_001", "follower"), ("shard_002", "leader"),
     ]  # fmt: skip
 
     lose(served, "node-2")
-    assert "details" not in await served.ask("adminNode", "node-2")
+    assert "details" not in await served.request("adminNode", "node-2")
 
 
-async def test_draining_and_removing(served: Served) -> None:
-    assert await served.ask("adminDrainNode", "node-3") == {"node_id": "node-3", "state": "leaving", "epoch": 43}
-    assert (await served.ask("adminUndrainNode", "node-3"))["state"] == "up"
-    await served.refused(ErrorCode.NODE_IN_USE, "adminRemoveNode", "node-3")
-    assert await served.ask("adminRemoveNode", "node-3", query="force=true") == {"removed": "node-3", "epoch": 45}
+async def test_draining_and_removing(served: ClusterApi) -> None:
+    assert await served.request("adminDrainNode", "node-3") == {"node_id": "node-3", "state": "leaving", "epoch": 43}
+    assert (await served.request("adminUndrainNode", "node-3"))["state"] == "up"
+    await served.expect_error(ErrorCode.NODE_IN_USE, "adminRemoveNode", "node-3")
+    assert await served.request("adminRemoveNode", "node-3", query="force=true") == {"removed": "node-3", "epoch": 45}
 
 
 # Shards
 
 
-async def test_shards_are_listed_with_those_who_are_silent(served: Served) -> None:
+async def test_shards_are_listed_with_unreachable_nodes(served: ClusterApi) -> None:
     served.cluster.broken["node-3"] = PeerUnreachable("connection refused")
 
-    answer = await served.ask("adminShards")
+    answer = await served.request("adminShards")
 
     assert [shard["shard_id"] for shard in answer["items"]] == ["shard_001", "shard_002"]
     assert [node["node_id"] for node in answer["unreachable"]] == ["node-3"]
 
 
-async def test_what_only_the_leader_knows_is_left_out_without_it(served: Served) -> None:
+async def test_what_only_the_leader_knows_is_left_out_without_it(served: ClusterApi) -> None:
     lose(served, "node-2")
 
-    shard = await served.ask("adminShard", "shard_002")
+    shard = await served.request("adminShard", "shard_002")
 
     assert shard.keys().isdisjoint({"commit", "settled"})
     assert all("match" not in replica for replica in shard["replicas"])
 
 
-async def test_a_leader_is_moved(served: Served) -> None:
-    moved = await served.ask("adminTransferLeader", "shard_001", body={"target": "node-2"})
+async def test_a_leader_is_moved(served: ClusterApi) -> None:
+    moved = await served.request("adminTransferLeader", "shard_001", body={"target": "node-2"})
     assert moved == {"shard_id": "shard_001", "leader": "node-2", "leader_term": 6}
 
-    assert (await served.ask("adminTransferLeader", "shard_001", body={}))["leader"] != "node-2"
+    assert (await served.request("adminTransferLeader", "shard_001", body={}))["leader"] != "node-2"
 
 
-async def test_replicas_are_set_and_replaced(served: Served) -> None:
-    assert await served.ask("adminSetReplicas", body={"replicas": 1}) == {"replicas": 1, "epoch": 43}
-    await served.refused(
+async def test_replicas_are_set_and_replaced(served: ClusterApi) -> None:
+    assert await served.request("adminSetReplicas", body={"replicas": 1}) == {"replicas": 1, "epoch": 43}
+    await served.expect_error(
         ErrorCode.PLACEMENT_REFUSED, "adminReplaceReplica", "shard_001", body={"source": "node-1", "target": "node-2"}
     )
 
@@ -174,16 +174,16 @@ async def test_replicas_are_set_and_replaced(served: Served) -> None:
 # Join tokens
 
 
-async def test_a_token_is_told_once(served: Served) -> None:
+async def test_a_token_is_shown_once(served: ClusterApi) -> None:
     made = await served.raw("adminCreateJoinToken", body={"ttl_s": 60, "description": "rack 4"})
     token = json.loads(made.body)
 
     assert "Cache-Control: no-store\r\n" in made.head
-    (listed,) = (await served.ask("adminJoinTokens"))["items"]
+    (listed,) = (await served.request("adminJoinTokens"))["items"]
     assert token.pop("token").startswith("themis-join-")
     assert listed == token
-    assert await served.ask("adminRevokeJoinToken", token["token_id"]) == {"revoked": token["token_id"]}
-    await served.refused(ErrorCode.JOIN_TOKEN_NOT_FOUND, "adminRevokeJoinToken", token["token_id"])
+    assert await served.request("adminRevokeJoinToken", token["token_id"]) == {"revoked": token["token_id"]}
+    await served.expect_error(ErrorCode.JOIN_TOKEN_NOT_FOUND, "adminRevokeJoinToken", token["token_id"])
 
 
 # Bad input
@@ -221,31 +221,31 @@ async def test_a_token_is_told_once(served: Served) -> None:
     ],
 )  # fmt: skip
 async def test_bad_input_has_a_code(
-    served: Served, operation: str, parameters: list[str], body: object, code: ErrorCode
+    served: ClusterApi, operation: str, parameters: list[str], body: object, code: ErrorCode
 ) -> None:
-    await served.refused(code, operation, *parameters, body=body)
+    await served.expect_error(code, operation, *parameters, body=body)
 
 
 @pytest.mark.parametrize("query", ["force=yes", "force=true&force=true", "forse=true"])
-async def test_a_query_that_is_wrong_removes_nothing(served: Served, query: str) -> None:
-    await served.refused(ErrorCode.INVALID_PARAMETER, "adminRemoveNode", "node-3", query=query)
+async def test_a_query_that_is_wrong_removes_nothing(served: ClusterApi, query: str) -> None:
+    await served.expect_error(ErrorCode.INVALID_PARAMETER, "adminRemoveNode", "node-3", query=query)
 
     assert served.cluster.view.epoch == 42
 
 
-async def test_changes_say_that_the_metadata_is_away(served: Served) -> None:
+async def test_changes_report_unavailable_metadata(served: ClusterApi) -> None:
     served.cluster.refuse_changes = metadata_unavailable()
 
     for operation in ("adminDrainNode", "adminUndrainNode", "adminRemoveNode"):
-        await served.refused(ErrorCode.METADATA_UNAVAILABLE, operation, "node-2")
-    await served.refused(ErrorCode.METADATA_UNAVAILABLE, "adminSetReplicas", body={"replicas": 1})
+        await served.expect_error(ErrorCode.METADATA_UNAVAILABLE, operation, "node-2")
+    await served.expect_error(ErrorCode.METADATA_UNAVAILABLE, "adminSetReplicas", body={"replicas": 1})
 
 
-# The topology for everybody
+# The public topology
 
 
-async def test_a_leader_that_moves_while_the_topology_is_answered_is_told_next_time(
-    served: Served, monkeypatch: pytest.MonkeyPatch
+async def test_a_concurrent_leader_change_is_reported_next_time(
+    served: ClusterApi, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     wire = served.system_handlers._wire
 
@@ -262,10 +262,10 @@ async def test_a_leader_that_moves_while_the_topology_is_answered_is_told_next_t
     assert (await served.raw("getTopology", **{"If-None-Match": tag})).status == 200
 
 
-async def test_the_topology_has_health_kind_and_leaders_with_their_terms(served: Served) -> None:
+async def test_the_topology_has_health_kind_and_leaders_with_their_terms(served: ClusterApi) -> None:
     lose(served, "node-3")
 
-    topology = await served.ask("getTopology")
+    topology = await served.request("getTopology")
 
     nodes = {node["node_id"]: (node["health"], node["kind"]) for node in topology["nodes"]}
     assert nodes == {
@@ -275,10 +275,10 @@ async def test_the_topology_has_health_kind_and_leaders_with_their_terms(served:
     assert [(shard["leader"], shard["leader_term"]) for shard in topology["shards"]] == [("node-1", 5), ("node-2", 5)]
 
 
-async def test_a_shard_without_a_leader_has_no_term(served: Served) -> None:
+async def test_a_shard_without_a_leader_has_no_term(served: ClusterApi) -> None:
     del served.cluster.leaders[1]
 
-    shard = (await served.ask("getTopology"))["shards"][0]
+    shard = (await served.request("getTopology"))["shards"][0]
 
     assert shard["leader"] is None
     assert "leader_term" not in shard
@@ -294,7 +294,9 @@ async def test_a_shard_without_a_leader_has_no_term(served: Served) -> None:
     ],
     ids=["another leader", "the same leader in a later term", "a node that is down", "no leader"],
 )
-async def test_the_tag_moves_with_leaders_and_health(served: Served, change: Callable[[Served], object]) -> None:
+async def test_the_tag_moves_with_leaders_and_health(
+    served: ClusterApi, change: Callable[[ClusterApi], object]
+) -> None:
     first = await served.raw("getTopology")
     tag = first.head.partition("ETag: ")[2].partition("\r\n")[0]
     assert (await served.raw("getTopology", **{"If-None-Match": tag})).status == 304

@@ -50,7 +50,7 @@ values = st.recursive(
 documents = st.dictionaries(names, values, max_size=4)
 
 
-def refusal(raw: bytes, rules: DocumentRules = RULES, *, patch: bool = False) -> ThemisServerError:
+def rejection(raw: bytes, rules: DocumentRules = RULES, *, patch: bool = False) -> ThemisServerError:
     with pytest.raises(ThemisServerError) as raised:
         check_document(raw, rules, patch=patch)
     return raised.value
@@ -60,13 +60,13 @@ def refusal(raw: bytes, rules: DocumentRules = RULES, *, patch: bool = False) ->
 
 
 @given(documents, st.booleans())
-def test_every_json_object_within_the_limits_is_taken(document: dict[str, Any], strict: bool) -> None:
+def test_every_json_object_within_the_limits_is_accepted(document: dict[str, Any], strict: bool) -> None:
     check_document(json.dumps(document).encode(), DocumentRules(64, strict))
     check_document(json.dumps(document, ensure_ascii=False, indent=1).encode(), DocumentRules(64, strict))
 
 
 @given(st.binary(max_size=40) | st.text('{}[]",:0129eE+-.tfn\\u ', max_size=40).map(str.encode))
-def test_whatever_the_bytes_are_the_answer_is_one_of_the_api(raw: bytes) -> None:
+def test_any_document_gives_a_declared_response(raw: bytes) -> None:
     try:
         check_document(raw, STRICT)
     except ThemisServerError as error:
@@ -89,62 +89,62 @@ def test_whatever_the_bytes_are_the_answer_is_one_of_the_api(raw: bytes) -> None
         (b'{"a":"\\ud800"}', 6),
     ],
 )
-def test_what_is_no_json_is_refused_with_the_place(raw: bytes, position: int) -> None:
-    error = refusal(raw)
+def test_invalid_json_is_rejected_with_its_position(raw: bytes, position: int) -> None:
+    error = rejection(raw)
 
     assert error.code == ErrorCode.INVALID_JSON
     assert error.fields["position"] == pytest.approx(position, abs=1)
 
 
 @pytest.mark.parametrize("raw", [b'{"a":"\xff"}', b'{"a":"\xc0\xaf"}', b'\xef\xbb\xbf{"a":1}', b'{"a":Infinity}'])
-def test_what_only_looks_like_json_is_refused(raw: bytes) -> None:
-    assert refusal(raw).code == ErrorCode.INVALID_JSON
+def test_what_only_looks_like_json_is_rejected(raw: bytes) -> None:
+    assert rejection(raw).code == ErrorCode.INVALID_JSON
 
 
 @pytest.mark.parametrize(
     ("raw", "what"),
     [(b"[]", "an array"), (b'"a"', "a string"), (b"1", "a number"), (b"true", "a boolean"), (b"null", "null")],
 )
-def test_what_is_no_object_is_called_by_its_name(raw: bytes, what: str) -> None:
-    error = refusal(raw)
+def test_a_non_object_is_rejected_with_its_type(raw: bytes, what: str) -> None:
+    error = rejection(raw)
 
     assert (error.code, error.detail) == (
         ErrorCode.DOCUMENT_NOT_OBJECT,
         f"a document must be a JSON object, not {what}",
     )
-    assert refusal(raw, patch=True).detail.startswith("a merge patch")
+    assert rejection(raw, patch=True).detail.startswith("a merge patch")
 
 
 @pytest.mark.parametrize("name", ["_key", "_id", "_rev"])
-def test_the_databases_own_attributes_are_refused_at_the_top_only(name: str) -> None:
-    error = refusal(b'{"%b":1}' % name.encode())
+def test_the_databases_own_attributes_are_rejected_at_the_top_only(name: str) -> None:
+    error = rejection(b'{"%b":1}' % name.encode())
     check_document(b'{"a":{"%b":1}}' % name.encode(), RULES)
 
     assert (error.code, error.fields) == (ErrorCode.RESERVED_ATTRIBUTE, {"pointer": f"/{name}"})
-    assert refusal(b'{"%b":null}' % name.encode(), patch=True).code == ErrorCode.RESERVED_ATTRIBUTE
-    assert refusal(b'{"\\u005f%b":1}' % name[1:].encode()).code == ErrorCode.RESERVED_ATTRIBUTE
+    assert rejection(b'{"%b":null}' % name.encode(), patch=True).code == ErrorCode.RESERVED_ATTRIBUTE
+    assert rejection(b'{"\\u005f%b":1}' % name[1:].encode()).code == ErrorCode.RESERVED_ATTRIBUTE
 
 
 @pytest.mark.parametrize("number", [2**63 - 1, -(2**63), 2**64 - 1, 0])
-def test_integers_of_64_bits_are_taken(number: int) -> None:
+def test_integers_of_64_bits_are_accepted(number: int) -> None:
     check_document(b'{"a":%d}' % number, RULES)
 
 
 @pytest.mark.parametrize("number", [2**64, -(2**63) - 1, 10**30, 10**400, -(10**400)])
-def test_integers_beyond_64_bits_are_refused_rather_than_rounded(number: int) -> None:
+def test_integers_beyond_64_bits_are_rejected_rather_than_rounded(number: int) -> None:
     # (Python prints no more than 4,300 digits; a client may send as many as a body holds.)
-    assert refusal(b'{"a":[%d]}' % number).code == ErrorCode.INTEGER_OUT_OF_RANGE
+    assert rejection(b'{"a":[%d]}' % number).code == ErrorCode.INTEGER_OUT_OF_RANGE
 
 
-def test_an_integer_of_a_hundred_thousand_digits_is_refused_in_time() -> None:
-    error = refusal(b'{"a":%b}' % (b"9" * 100_000))
+def test_an_integer_of_a_hundred_thousand_digits_is_rejected_in_time() -> None:
+    error = rejection(b'{"a":%b}' % (b"9" * 100_000))
 
     assert error.code == ErrorCode.INTEGER_OUT_OF_RANGE
     assert len(error.detail) < 200
 
 
 @pytest.mark.parametrize("raw", [b'{"a":0.12345678901234567890}', b'{"a":1e30}', b'{"a":"99999999999999999999999"}'])
-def test_long_numbers_that_are_no_integers_are_taken(raw: bytes) -> None:
+def test_long_numbers_that_are_no_integers_are_accepted(raw: bytes) -> None:
     check_document(raw, RULES)
 
 
@@ -157,7 +157,7 @@ def test_documents_nest_to_the_limit_and_no_deeper(depth: int, refused: bool) ->
     if not refused:
         check_document(nested(depth), RULES)
         return
-    error = refusal(nested(depth))
+    error = rejection(nested(depth))
     assert (error.code, error.fields) == (ErrorCode.JSON_TOO_DEEP, {"limit": 5})
 
 
@@ -166,14 +166,14 @@ def test_arrays_count_as_levels_and_braces_in_strings_do_not() -> None:
     check_document(b'{"a":"%b"}' % (b"{[" * 50), RULES)
     check_document(b'{"a":[%b]}' % b",".join([b"{}"] * 50), RULES)
 
-    assert refusal(b'{"a":[[[[[1]]]]]}').code == ErrorCode.JSON_TOO_DEEP
+    assert rejection(b'{"a":[[[[[1]]]]]}').code == ErrorCode.JSON_TOO_DEEP
 
 
 @pytest.mark.parametrize("raw", [b'{"a":1,"a":1}', b'{"b":{"a":1,"c":2,"a":3}}', b'{"b":[{"a":1,"\\u0061":2}]}'])
-def test_a_member_that_occurs_twice_is_refused_where_that_is_wanted(raw: bytes) -> None:
+def test_a_member_that_occurs_twice_is_rejected_where_that_is_wanted(raw: bytes) -> None:
     check_document(raw, RULES)
 
-    error = refusal(raw, STRICT)
+    error = rejection(raw, STRICT)
 
     assert error.code == ErrorCode.DUPLICATE_KEY
     assert "'a'" in error.detail
@@ -182,7 +182,7 @@ def test_a_member_that_occurs_twice_is_refused_where_that_is_wanted(raw: bytes) 
 def test_a_duplicate_among_many_members_is_found_in_time() -> None:
     members = b",".join(b'"member %d":1' % number for number in range(50_000))
 
-    assert refusal(b'{%b,"member 49999":2}' % members, STRICT).code == ErrorCode.DUPLICATE_KEY
+    assert rejection(b'{%b,"member 49999":2}' % members, STRICT).code == ErrorCode.DUPLICATE_KEY
 
 
 # Typed bodies
@@ -199,7 +199,7 @@ def test_a_duplicate_among_many_members_is_found_in_time() -> None:
         (BatchDeleteRequest, b'{"items":{}}', "/items"),
     ],
 )
-def test_a_body_of_another_shape_is_refused_with_a_pointer_to_the_place(
+def test_a_body_of_another_shape_is_rejected_with_a_pointer_to_the_place(
     kind: type[msgspec.Struct], raw: bytes, pointer: str
 ) -> None:
     with pytest.raises(ThemisServerError) as raised:
@@ -209,7 +209,7 @@ def test_a_body_of_another_shape_is_refused_with_a_pointer_to_the_place(
 
 
 @given(st.binary(max_size=40), st.booleans())
-def test_whatever_a_body_is_the_answer_is_one_of_the_api(raw: bytes, strict: bool) -> None:
+def test_any_body_gives_a_declared_response(raw: bytes, strict: bool) -> None:
     with pytest.raises(ThemisServerError) as raised:
         decode_body(msgspec.json.Decoder(BatchPutRequest), raw, strict=strict)
 
@@ -226,7 +226,7 @@ def test_a_body_that_nests_without_end_is_too_deep(strict: bool) -> None:
     assert raised.value.code == ErrorCode.JSON_TOO_DEEP
 
 
-def test_a_member_that_occurs_twice_in_a_body_is_refused_where_that_is_wanted() -> None:
+def test_a_member_that_occurs_twice_in_a_body_is_rejected_where_that_is_wanted() -> None:
     decoder, raw = msgspec.json.Decoder(BatchGetRequest), b'{"urns":[],"urns":["a"]}'
     assert decode_body(decoder, raw, strict=False).urns == ["a"]
 
@@ -261,14 +261,14 @@ def test_conditions_are_read_as_the_vectors_say(vector: dict[str, Any]) -> None:
     assert {"any": versions is None, "versions": known} == vector["expect"]
 
 
-def test_a_tag_that_cannot_match_is_refused_on_writes_only() -> None:
+def test_a_tag_that_cannot_match_is_rejected_on_writes_only() -> None:
     for tag in ('W/"5"', '"5-gzip"'):
         assert parse_if_match(tag, of_write=False) == (0,)
         with pytest.raises(ThemisServerError, match="not a strong ETag"):
             parse_if_match(tag)
 
 
-def test_a_refusal_can_be_answered_whatever_the_header_held() -> None:
+def test_a_rejection_can_be_encoded_for_any_header_value() -> None:
     with pytest.raises(ThemisServerError) as raised:
         parse_if_match('"\udcff"')
     raised.value.detail.encode()
@@ -293,13 +293,13 @@ def test_a_cursor_goes_on_where_it_was_made_and_fits_into_a_query(scope: str, po
     assert cursor.replace("-", "").replace("_", "").isalnum()
 
 
-def test_a_cursor_of_another_listing_is_refused() -> None:
+def test_a_cursor_of_another_listing_is_rejected() -> None:
     with pytest.raises(ThemisServerError, match="belongs to another listing"):
         decode_cursor(encode_cursor("namespaces", "a"), "collections/a")
 
 
 @given(st.text())
-def test_a_text_that_is_no_cursor_is_refused_and_nothing_else_happens(text: str) -> None:
+def test_a_text_that_is_no_cursor_is_rejected_and_nothing_else_happens(text: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
         decode_cursor(text, "namespaces")
 
@@ -307,7 +307,7 @@ def test_a_text_that_is_no_cursor_is_refused_and_nothing_else_happens(text: str)
 
 
 @pytest.mark.parametrize("inside", [b"null", b"1", b'"ab"', b'["namespaces"]', b'["namespaces",1]', b'{"a":1,"b":2}'])
-def test_a_forged_cursor_is_refused(inside: bytes) -> None:
+def test_a_forged_cursor_is_rejected(inside: bytes) -> None:
     with pytest.raises(ThemisServerError) as raised:
         decode_cursor(base64.urlsafe_b64encode(inside).rstrip(b"=").decode(), "namespaces")
 

@@ -1,4 +1,4 @@
-"""One connection between a parser that is aiohttp's and an edge that is the test's: what arrives is bytes."""
+"""A connection with aiohttp's parser and a fake `Edge`, driven by raw bytes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PUT = b"PUT /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n"
 HIGH_WATER_BYTES = 64 << 10
 
 
-class Wire(asyncio.Transport):
+class FakeTransport(asyncio.Transport):
     """A transport that a client reads from when the test says so, and until then holds back like a real one."""
 
     def __init__(self) -> None:
@@ -66,20 +66,20 @@ class Wire(asyncio.Transport):
         self.aborted = self.closed = True
 
 
-class Handling:
-    """Stands for the edge: answers with what the test wants."""
+class FakeEdge:
+    """A fake `Edge` whose responses the test controls."""
 
     def __init__(self) -> None:
         self.targets: list[str] = []
         self.finish: Callable[[Response | None], object] = lambda answer: None
-        self.answer: Callable[[Request], Awaitable[Response]] = self._at_once
+        self.respond: Callable[[Request], Awaitable[Response]] = self._at_once
 
     async def _at_once(self, request: Request) -> Response:
         return Response(200, b"{}")
 
     async def handle(self, request: Request) -> Response:
         self.targets.append(request.target)
-        return await self.answer(request)
+        return await self.respond(request)
 
     def reject_malformed(self, error: ThemisServerError) -> Response:
         return Response(400, str(error.code).encode())
@@ -88,11 +88,11 @@ class Handling:
         return True
 
     def connection_closed(self, address: str) -> None:
-        """Nobody counts here."""
+        """Connections are not counted here."""
 
 
 async def read_all(request: Request) -> Response:
-    """Answer when the body is here."""
+    """Respond once the body has arrived."""
     while await request.content.readany():
         pass
     return Response(200)
@@ -102,9 +102,9 @@ class Client:
     """A client's end of one connection."""
 
     def __init__(self, idle_timeout_s: float = 60.0) -> None:
-        self.edge = Handling()
+        self.edge = FakeEdge()
         server = Server(cast(Edge, self.edge), access_log=None, keepalive_timeout=idle_timeout_s, auto_decompress=False)
-        self.wire = Wire()
+        self.wire = FakeTransport()
         self.connection = self.wire.connection = cast(Connection, server())
         self.connection.connection_made(self.wire)
 
@@ -139,7 +139,7 @@ async def test_requests_are_answered_in_order_on_one_connection(client: Client) 
     assert not client.wire.closed
 
 
-async def test_who_sends_many_requests_at_once_does_not_keep_others_waiting(client: Client) -> None:
+async def test_pipelining_does_not_starve_other_clients(client: Client) -> None:
     client.send(GET * 1000)
     turns = 0
     while len(client.edge.targets) < 1000:
@@ -155,7 +155,7 @@ async def test_to_a_client_that_reads_nothing_little_is_written(client: Client) 
     async def large(_request: Request) -> Response:
         return Response(200, b"x" * 50_000)
 
-    client.edge.answer = large
+    client.edge.respond = large
     client.send(GET * 100)
     for _ in range(200):
         await asyncio.sleep(0)
@@ -167,21 +167,21 @@ async def test_to_a_client_that_reads_nothing_little_is_written(client: Client) 
             await client.settle()
 
 
-async def test_a_client_that_takes_nothing_for_as_long_as_one_may_be_idle_is_let_go_of() -> None:
+async def test_a_stalled_reader_is_dropped_after_the_idle_timeout() -> None:
     client = Client(idle_timeout_s=0.01)
     client.wire.reads = False
 
     async def large(_request: Request) -> Response:
         return Response(200, b"x" * 100_000)
 
-    client.edge.answer = large
+    client.edge.respond = large
     client.send(GET)
     async with asyncio.timeout(5):
         while not client.wire.aborted:
             await asyncio.sleep(0.001)
 
 
-async def test_an_idle_client_that_takes_nothing_of_a_small_answer_is_let_go_of() -> None:
+async def test_an_idle_client_that_ignores_a_small_response_is_dropped() -> None:
     client = Client(idle_timeout_s=0.01)
     client.wire.reads = False
     client.send(GET)
@@ -190,7 +190,7 @@ async def test_an_idle_client_that_takes_nothing_of_a_small_answer_is_let_go_of(
             await asyncio.sleep(0.001)
 
 
-async def test_what_is_answered_before_its_body_has_arrived_closes_the_connection(client: Client) -> None:
+async def test_an_early_response_closes_the_connection(client: Client) -> None:
     client.send(b"PUT /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 45\r\n\r\n")
     assert b"Connection: close\r\n" in await client.settle()
     assert not client.wire.is_closing()  # or the client would lose the answer
@@ -206,7 +206,7 @@ async def test_what_is_answered_before_its_body_has_arrived_closes_the_connectio
     ("behind", "closes"),
     [(b"", False), (GET, True), (b"PUT /b HTTP/1.1\r\nHost: localhost\r\nContent-Length: 45\r\n\r\n", True)],
 )
-async def test_where_the_parser_forgets_what_stands_behind_an_upgrade_the_connection_ends(
+async def test_the_connection_closes_if_bytes_after_an_upgrade_are_lost(
     client: Client, behind: bytes, closes: bool
 ) -> None:
     upgrade = b"GET /up HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n"
@@ -228,10 +228,10 @@ async def test_behind_an_upgrade_whose_head_came_in_pieces_the_connection_ends(c
     assert client.wire.closed
 
 
-async def test_a_request_has_ended_when_the_client_has_its_answer(client: Client) -> None:
+async def test_a_request_has_ended_when_the_client_has_its_response(client: Client) -> None:
     ended: list[Response | None] = []
     client.edge.finish = ended.append
-    client.edge.answer = mock.AsyncMock(return_value=Response(200, b"x" * 100_000))
+    client.edge.respond = mock.AsyncMock(return_value=Response(200, b"x" * 100_000))
     client.wire.reads = False
     client.send(GET)
     for _ in range(20):
@@ -244,8 +244,8 @@ async def test_a_request_has_ended_when_the_client_has_its_answer(client: Client
     assert (before, len(ended)) == (0, 1)
 
 
-async def test_an_upgrade_that_is_passed_over_costs_no_connection(client: Client) -> None:
-    client.edge.answer = read_all
+async def test_an_upgrade_that_is_skipped_costs_no_connection(client: Client) -> None:
+    client.edge.respond = read_all
     for _ in range(2):
         client.send(PUT.replace(b"Host", b"Connection: Upgrade\r\nUpgrade: h2c\r\nHost"))
         client.send(b"{")
@@ -278,7 +278,7 @@ async def test_after_a_request_of_http_1_0_that_came_in_chunks_the_connection_en
 
 
 @pytest.mark.parametrize("apart", [False, True])
-async def test_the_clock_of_a_head_that_began_behind_a_request_runs_from_its_answer(
+async def test_the_clock_of_a_head_that_began_behind_a_request_runs_from_its_response(
     client: Client, apart: bool
 ) -> None:
     answered = asyncio.Event()
@@ -287,7 +287,7 @@ async def test_the_clock_of_a_head_that_began_behind_a_request_runs_from_its_ans
         await answered.wait()
         return Response(200)
 
-    client.edge.answer = later
+    client.edge.respond = later
     if apart:
         client.send(GET)
         await client.settle()
@@ -321,7 +321,7 @@ async def test_the_clock_of_a_head_that_began_behind_a_request_runs_from_its_ans
     ],
 )
 async def test_after_requests_that_came_whole_no_head_is_waited_for(client: Client, pieces: list[bytes]) -> None:
-    client.edge.answer = read_all
+    client.edge.respond = read_all
     for piece in pieces:
         client.send(piece)
         await client.settle()
@@ -330,14 +330,14 @@ async def test_after_requests_that_came_whole_no_head_is_waited_for(client: Clie
     assert not client.wire.closed
 
 
-async def test_who_reads_a_body_hears_at_once_that_it_is_malformed(client: Client) -> None:
+async def test_a_malformed_body_fails_its_reader_immediately(client: Client) -> None:
     async def read(request: Request) -> Response:
         assert await request.content.readany() == b"abc"
         with pytest.raises(web.RequestPayloadError):
             await request.content.readany()
         return Response(400)
 
-    client.edge.answer = read
+    client.edge.respond = read
     client.send(b"PUT /a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n")
     assert await client.settle() == b""
 
@@ -351,7 +351,7 @@ async def test_a_fault_of_the_edge_ends_the_connection(client: Client) -> None:
     async def fail(_request: Request) -> Response:
         raise ZeroDivisionError
 
-    client.edge.answer = fail
+    client.edge.respond = fail
     client.send(GET + GET)
 
     assert await client.settle() == b""
@@ -359,15 +359,15 @@ async def test_a_fault_of_the_edge_ends_the_connection(client: Client) -> None:
     assert len(client.edge.targets) == 1
 
 
-async def test_to_make_room_connections_go_that_were_idle_longest_and_none_that_is_in_use(
+async def test_only_the_longest_idle_connections_are_evicted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    server = Server(cast(Edge, Handling()), access_log=None, keepalive_timeout=60.0, auto_decompress=False)
+    server = Server(cast(Edge, FakeEdge()), access_log=None, keepalive_timeout=60.0, auto_decompress=False)
     now_s = 1000.0
     monkeypatch.setattr(server._loop, "time", lambda: now_s, raising=False)
     wires = []
     for _ in range(70):
-        wire = Wire()
+        wire = FakeTransport()
         wire.connection = cast(Connection, server())
         wire.connection.connection_made(wire)
         wires.append(wire)

@@ -18,8 +18,8 @@ from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 
-class Asked:
-    """A call, as far as consistency looks at it."""
+class FakeCall:
+    """The part of a `Call` that `consistency_of` uses."""
 
     def __init__(self, *tokens: str) -> None:
         self._tokens = tokens
@@ -29,15 +29,15 @@ class Asked:
         return ", ".join(self._tokens) if self._tokens else None
 
 
-def asked(level: str, max_lag_ms: int | None = None, *tokens: str) -> Consistency:
+def parse_consistency(level: str, max_lag_ms: int | None = None, *tokens: str) -> Consistency:
     query: dict[str, str | int | bool] = {"consistency": level}
     if max_lag_ms is not None:
         query["max_lag_ms"] = max_lag_ms
-    return consistency_of(cast(Call, Asked(*tokens)), query)
+    return consistency_of(cast(Call, FakeCall(*tokens)), query)
 
 
-def test_without_anything_said_a_read_is_strong() -> None:
-    assert asked("strong") is STRONG
+def test_reads_are_strong_by_default() -> None:
+    assert parse_consistency("strong") is STRONG
 
 
 @pytest.mark.parametrize(
@@ -49,21 +49,21 @@ def test_without_anything_said_a_read_is_strong() -> None:
     ],
 )
 def test_a_bound_has_a_default(level: str, max_lag_ms: int | None, expected: Consistency) -> None:
-    assert asked(level, max_lag_ms) == expected
+    assert parse_consistency(level, max_lag_ms) == expected
 
 
 def test_a_session_may_come_in_several_lines() -> None:
-    assert asked("eventual", None, "s1:5,s2:6", "s1:7").session == {"s1": 7, "s2": 6}
+    assert parse_consistency("eventual", None, "s1:5,s2:6", "s1:7").session == {"s1": 7, "s2": 6}
 
 
 @pytest.mark.parametrize("level", ["strong", "bounded", "eventual"])
-def test_a_session_that_is_none_is_refused_at_every_level(level: str) -> None:
+def test_a_malformed_session_is_rejected_at_every_level(level: str) -> None:
     with pytest.raises(ThemisServerError) as raised:
-        asked(level, None, "nonsense")
+        parse_consistency(level, None, "nonsense")
     assert raised.value.code == ErrorCode.INVALID_HEADER
 
 
-def test_an_answer_says_who_gave_it_and_what_it_has_seen() -> None:
+def test_a_response_has_provenance_and_session_headers() -> None:
     assert read_headers(ServedBy("node-2", "shard_001", "follower", 40, 7)) == (
         "Themis-Node: node-2\r\nThemis-Role: follower\r\nThemis-Lag-Ms: 40\r\nThemis-Session: shard_001:7\r\n"
     )
@@ -78,7 +78,7 @@ def test_an_answer_says_who_gave_it_and_what_it_has_seen() -> None:
     )
 
 
-def test_an_answer_of_many_is_as_weak_as_the_weakest() -> None:
+def test_a_multi_shard_response_reports_the_weakest_replica() -> None:
     sources = Provenance("node-1")
     assert multi_shard_headers(sources) == ""
     sources.add(ServedBy("node-2", "shard_002", "leader", 0, 9))
@@ -97,7 +97,7 @@ def test_an_answer_of_many_is_as_weak_as_the_weakest() -> None:
     assert "Themis-Lag-Ms" not in multi_shard_headers(sources, read=False)
 
 
-def test_that_there_is_no_such_entity_has_been_seen_too() -> None:
+def test_a_missing_entity_advances_the_session() -> None:
     error = ErrorWithHeaders(entity_not_found("urn"), read_headers(ServedBy("node-2", "shard_001", "leader", 0, 7)))
 
     answer = problem(error, instance="/", request_id="r")

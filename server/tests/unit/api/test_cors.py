@@ -30,7 +30,7 @@ def test_a_preflight_is_an_options_request_that_names_a_method() -> None:
     assert not CORS.is_preflight(request("GET", Origin=ORIGIN, Access_Control_Request_Method="PUT"))
 
 
-def test_a_page_of_an_allowed_origin_is_told_what_it_may_do() -> None:
+def test_an_allowed_origin_gets_cors_headers() -> None:
     answer = CORS.preflight(preflight_request(ORIGIN), ["GET", "PUT"])
 
     assert answer.status == 204
@@ -43,7 +43,7 @@ def test_a_page_of_an_allowed_origin_is_told_what_it_may_do() -> None:
 @pytest.mark.parametrize(
     "origin", ["https://evil.example", "null", ORIGIN + ".evil.example", ORIGIN.upper(), "http://console.example", "*"]
 )
-def test_a_page_of_another_origin_is_told_nothing(origin: str) -> None:
+def test_another_origin_gets_no_cors_headers(origin: str) -> None:
     assert CORS.preflight(preflight_request(origin), ["GET"]).head == ""
     assert CORS.head(request(Origin=origin)) == "Vary: Origin\r\n"
 
@@ -70,7 +70,7 @@ def test_of_other_sites_only_allowed_origins_write(method: str, site: str) -> No
         CORS.check_write(request(method, Origin="https://a.example", **headers))
 
 
-def test_what_a_page_may_add_to_a_type_unasked_does_not_make_it_json() -> None:
+def test_media_type_parameters_do_not_make_a_request_json() -> None:
     with pytest.raises(ThemisServerError):
         CORS.check_write(
             request("POST", Host="127.0.0.1:8080", Origin="https://a.example", Content_Type="text/plain;x=json")
@@ -89,7 +89,7 @@ def test_programs_and_pages_of_this_server_or_an_allowed_origin_may_post() -> No
     )
 
 
-def test_answers_to_an_allowed_origin_show_it_the_headers_that_clients_need() -> None:
+def test_responses_to_an_allowed_origin_show_it_the_headers_that_clients_need() -> None:
     head = CORS.head(request(Origin=ORIGIN))
 
     for name in ("ETag", "Themis-Topology-Epoch", "Retry-After", "X-Request-Id", "Idempotency-Replayed"):
@@ -98,5 +98,5 @@ def test_answers_to_an_allowed_origin_show_it_the_headers_that_clients_need() ->
     assert "Credentials" not in head
 
 
-def test_caches_keep_answers_to_different_origins_apart() -> None:
+def test_caches_keep_responses_to_different_origins_apart() -> None:
     assert CORS.head(request()) == "Vary: Origin\r\n"

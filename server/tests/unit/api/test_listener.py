@@ -38,7 +38,7 @@ class _Server:
         return Echo()
 
 
-def test_who_has_just_been_accepted_is_answered_though_the_port_closes() -> None:
+def test_an_accepted_connection_is_served_although_the_port_closes() -> None:
     async def run() -> bytes:
         sock = socket.create_server(("127.0.0.1", 0))
         sock.setblocking(False)

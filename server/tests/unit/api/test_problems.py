@@ -8,8 +8,8 @@ from themis_server.errors import ERRORS, ErrorCode, ThemisServerError, precondit
 
 
 def body(error: ThemisServerError, *, with_key: bool = False) -> dict[str, object]:
-    answer = problem(error, instance="/entity/a", request_id="r-1", with_key=with_key)
-    found: dict[str, object] = orjson.loads(answer.body)
+    response = problem(error, instance="/entity/a", request_id="r-1", with_key=with_key)
+    found: dict[str, object] = orjson.loads(response.body)
     return found
 
 
@@ -18,10 +18,10 @@ def test_every_code_is_a_problem_of_the_standard(code: ErrorCode) -> None:
     fields: dict[str, object] = {"allowed": ["GET"]} if code == ErrorCode.METHOD_NOT_ALLOWED else {}
     error = ThemisServerError(code, "why", **fields)
 
-    answer = problem(error, instance="/entity/a", request_id="r-1")
+    response = problem(error, instance="/entity/a", request_id="r-1")
 
-    assert (answer.status, answer.media_type) == (ERRORS[code].status, "application/problem+json")
-    assert orjson.loads(answer.body) == {
+    assert (response.status, response.media_type) == (ERRORS[code].status, "application/problem+json")
+    assert orjson.loads(response.body) == {
         "type": f"https://themisdb.dev/errors/{code}",
         "title": ERRORS[code].title,
         "status": ERRORS[code].status,
@@ -47,7 +47,7 @@ def test_an_unknown_outcome_is_retryable_with_a_key_only() -> None:
     assert item_error(error, with_key=True).retryable is True
 
 
-def test_when_to_come_back_and_what_is_allowed_are_headers_too() -> None:
+def test_retry_after_and_allow_are_also_headers() -> None:
     busy = problem(ThemisServerError(ErrorCode.TOO_MANY_REQUESTS, "", retry_after_s=3), instance="", request_id="")
     method = problem(
         ThemisServerError(ErrorCode.METHOD_NOT_ALLOWED, "", allowed=["GET", "PUT"]), instance="", request_id=""
@@ -65,7 +65,7 @@ def test_the_connection_closes_where_the_rest_of_the_request_is_in_the_way(code:
     assert problem(ThemisServerError(code, ""), instance="", request_id="").closes is closes
 
 
-def test_an_item_says_what_a_problem_says_without_the_request() -> None:
+def test_an_item_error_is_a_problem_without_request_fields() -> None:
     item = item_error(precondition_failed(7), with_key=False)
 
     assert (item.code, item.status, item.version, item.retryable) == ("precondition_failed", 412, 7, False)

@@ -68,7 +68,7 @@ def _outcome(read: Callable[[], QueryRequest]) -> object:
 
 
 @pytest.mark.parametrize("strict", [False, True])
-def test_what_was_read_before_is_read_the_same(strict: bool) -> None:
+def test_cached_and_uncached_parsing_agree(strict: bool) -> None:
     asking = QueryRequestParser(Query(), StatementCache(), strict_json=strict)
     for _ in range(3):
         for body in [*GOOD, *BAD]:
@@ -98,14 +98,14 @@ def test_each_request_has_its_own_values_and_session() -> None:
         assert (asked.params, asked.consistency.session) == (b'{"a":%d}' % value, session)
 
 
-def test_a_name_that_is_there_twice_is_refused_where_that_is_asked_for() -> None:
+def test_a_duplicate_member_is_rejected_with_strict_json() -> None:
     body = b'{"query":"RETURN 1","query":"RETURN 2"}'
     assert QueryRequestParser(Query(), StatementCache(), strict_json=False).parse(body, None).text == "RETURN 2"
     with pytest.raises(ThemisServerError, match="twice"):
         QueryRequestParser(Query(), StatementCache(), strict_json=True).parse(body, None)
 
 
-def test_what_is_wrong_in_a_value_is_said_with_its_place() -> None:
+def test_an_invalid_parameter_value_is_reported_with_its_location() -> None:
     with pytest.raises(ThemisServerError) as raised:
         QueryRequestParser(Query(), StatementCache(), strict_json=False).parse(
             b'{"query":"RETURN @a","params":{"a":"\xff"}}', None

@@ -13,7 +13,7 @@ def parts(raw: bytes) -> tuple[str, dict[str, str], bytes]:
     return line, dict(header.split(": ", 1) for header in headers), body
 
 
-def test_an_answer_is_a_status_line_headers_and_a_body() -> None:
+def test_a_response_is_a_status_line_headers_and_a_body() -> None:
     line, headers, body = parts(Response(200, b'{"a":1}', 'ETag: "5"\r\n').encode(request()))
 
     assert line == "HTTP/1.1 200 OK"
@@ -35,7 +35,7 @@ def test_a_head_has_the_headers_of_the_get_and_no_body() -> None:
 
 
 @pytest.mark.parametrize("status", [204, 304])
-def test_an_answer_without_content_says_nothing_of_content(status: int) -> None:
+def test_a_response_without_content_has_no_content_headers(status: int) -> None:
     _, headers, body = parts(Response(status).encode(request()))
 
     assert "Content-Length" not in headers
@@ -43,7 +43,7 @@ def test_an_answer_without_content_says_nothing_of_content(status: int) -> None:
     assert body == b""
 
 
-def test_an_answer_may_be_kept_only_if_it_says_so() -> None:
+def test_a_response_is_not_cacheable_by_default() -> None:
     _, headers, _ = parts(Response(200, b"{}", "Cache-Control: private, no-cache\r\n").encode(request()))
 
     assert headers["Cache-Control"] == "private, no-cache"
@@ -65,28 +65,28 @@ def test_a_problem_has_its_own_media_type() -> None:
         (HttpVersion10, False, False, "keep-alive"),
     ],
 )
-def test_a_connection_is_kept_unless_somebody_wants_it_closed(
+def test_keep_alive_unless_either_side_closes(
     version: HttpVersion, client_closes: bool, server_closes: bool, said: str | None
 ) -> None:
-    answer = Response(200)
-    answer.closes = server_closes
+    response = Response(200)
+    response.closes = server_closes
 
-    _, headers, _ = parts(answer.encode(request(version=version, closes=client_closes)))
+    _, headers, _ = parts(response.encode(request(version=version, closes=client_closes)))
 
     assert headers.get("Connection") == said
 
 
-def test_an_answer_without_a_request_closes_its_connection() -> None:
+def test_a_response_without_a_request_closes_its_connection() -> None:
     line, headers, body = parts(Response(429, b"{}").encode_standalone())
 
     assert (line, headers["Connection"], body) == ("HTTP/1.1 429 Too Many Requests", "close", b"{}")
 
 
 def test_a_large_body_is_not_copied_and_a_head_gets_none_of_it() -> None:
-    answer = Response(200, bytes(1 << 20))
+    response = Response(200, bytes(1 << 20))
 
-    head, body = answer.encode_pieces(request())
-    assert body is answer.body
+    head, body = response.encode_pieces(request())
+    assert body is response.body
     assert parts(head)[1]["Content-Length"] == str(1 << 20)
-    assert [parts(piece)[2] for piece in (head, *answer.encode_pieces(request("HEAD")))] == [b"", b""]
+    assert [parts(piece)[2] for piece in (head, *response.encode_pieces(request("HEAD")))] == [b"", b""]
     assert len(Response(200, b"{}").encode_pieces(request())) == 1

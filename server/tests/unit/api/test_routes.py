@@ -75,7 +75,7 @@ def test_a_path_of_no_operation_is_not_found(routes: Routes, path: str) -> None:
     assert raised.value.code == ErrorCode.ROUTE_NOT_FOUND
 
 
-def test_a_method_that_a_path_does_not_take_is_told_which_it_takes(routes: Routes) -> None:
+def test_an_unsupported_method_lists_the_allowed_ones(routes: Routes) -> None:
     with pytest.raises(ThemisServerError) as raised:
         routes.find("POST", f"/entity/{urn(1)}")
 
@@ -83,6 +83,6 @@ def test_a_method_that_a_path_does_not_take_is_told_which_it_takes(routes: Route
     assert raised.value.fields["allowed"] == ["DELETE", "GET", "HEAD", "PATCH", "PUT"]
 
 
-def test_the_methods_of_a_path_are_told_for_preflights(routes: Routes) -> None:
+def test_the_methods_of_a_path_are_listed_for_preflights(routes: Routes) -> None:
     assert routes.methods("/batch/get") == ["POST"]
     assert routes.methods("/nothing") == []

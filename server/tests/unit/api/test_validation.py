@@ -46,7 +46,7 @@ def patterns_of_parameters(node: Any) -> Iterator[str]:
         yield from patterns_of_parameters(member)
 
 
-def test_every_pattern_of_a_parameter_has_words() -> None:
+def test_every_parameter_pattern_has_a_description() -> None:
     api = json.loads(files("themis_server._generated").joinpath("openapi.json").read_bytes())
     patterns = set(patterns_of_parameters(api))
     assert len(patterns) >= 5

@@ -58,7 +58,7 @@ def test_a_node_that_is_started_as_printed_listens_where_others_and_clients_reac
     assert config["cluster"]["join"] == ["10.0.0.1:9080"]
 
 
-def test_a_node_that_is_there_gets_no_token_to_join() -> None:
+def test_an_existing_node_gets_no_join_token() -> None:
     options = argparse.Namespace(node="node-1", ttl=60, output="table", wait=False)
 
     with pytest.raises(AdminError, match="node-1 is already in the cluster"):
@@ -67,7 +67,7 @@ def test_a_node_that_is_there_gets_no_token_to_join() -> None:
 
 @pytest.mark.parametrize("command", [["join-token", "create"], ["add-node", "node-4"]])
 @pytest.mark.parametrize("ttl", ["2", "2592001", "day"])
-def test_a_lifetime_that_no_token_may_have_is_refused_by_the_name_of_its_flag(
+def test_an_invalid_ttl_is_rejected_by_flag_name(
     command: list[str], ttl: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(SystemExit):
@@ -76,9 +76,7 @@ def test_a_lifetime_that_no_token_may_have_is_refused_by_the_name_of_its_flag(
     assert "--ttl: must be 60 to 2592000 seconds" in capsys.readouterr().err
 
 
-def test_a_certificate_that_names_no_host_is_said_to_be_none_for_clients(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_certificate_without_a_host_prints_a_warning(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     make_ca(tmp_path, "shop", now=NOW)
 
     assert main(["certs", "node", "node-1", "--dir", str(tmp_path)]) == 0

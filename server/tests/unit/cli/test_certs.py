@@ -23,7 +23,7 @@ def _on_a_known_machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None
     monkeypatch.chdir(tmp_path)
 
 
-def test_a_node_starts_with_what_was_made_and_others_are_told_where_it_is(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_node_starts_with_the_generated_files_and_advertises_its_url(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["certs", "dev", "--port", "9000"]) == 0
 
     config = load(Path("certs/server/themis.toml"), {}, {})
@@ -39,7 +39,7 @@ def test_a_node_starts_with_what_was_made_and_others_are_told_where_it_is(capsys
     ("given", "url"),
     [("db1.example.org", "https://db1.example.org:8080"), ("FD00::1", "https://[fd00::1]:8080"), ("bücher", None)],
 )
-def test_the_first_name_that_is_given_is_the_one_that_others_are_told(given: str, url: str | None) -> None:
+def test_the_first_host_is_advertised(given: str, url: str | None) -> None:
     assert main(["certs", "dev", "--host", given]) == 0
 
     http = tomllib.loads(Path("certs/server/themis.toml").read_text())["http"]
@@ -80,7 +80,7 @@ def test_on_another_address_it_says_what_to_do(
     assert "missing: 10.0.0.8); delete this directory" in capsys.readouterr().err
 
 
-def test_what_is_no_host_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_invalid_host_is_rejected(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["certs", "dev", "--host", "db1:8080"]) == 1
 
     assert "'db1:8080' is neither an address nor a host name" in capsys.readouterr().err

@@ -93,7 +93,7 @@ def test_a_wrong_configuration_starts_nothing(
     assert "http.host: 0.0.0.0 is not a loopback address" in capsys.readouterr().err
 
 
-def test_what_kubernetes_says_of_a_service_is_left_alone_with_a_note(
+def test_a_kubernetes_service_variable_is_ignored_with_a_note(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     started = node(monkeypatch)
@@ -109,7 +109,7 @@ def test_what_kubernetes_says_of_a_service_is_left_alone_with_a_note(
     assert f"warning: {note}\n" in capsys.readouterr().err
 
 
-def test_a_bug_is_not_dressed_up_as_a_refusal(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_bug_is_not_reported_as_a_startup_error(monkeypatch: pytest.MonkeyPatch) -> None:
     node(monkeypatch, ZeroDivisionError("bug"))
 
     with pytest.raises(ZeroDivisionError):
@@ -162,7 +162,7 @@ def test_tls_files_are_checked_as_the_start_does(
     assert started.started == []
 
 
-def test_config_print_shows_what_is_in_force(
+def test_config_print_shows_the_effective_configuration(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("THEMIS_HTTP_PORT", "9000")
@@ -190,7 +190,7 @@ def test_config_print_refuses_what_start_would_refuse(capsys: pytest.CaptureFixt
     assert "http.port (command line): 'x' is not allowed" in capsys.readouterr().err
 
 
-def test_version_is_told_as_text_and_json(capsys: pytest.CaptureFixture[str]) -> None:
+def test_version_is_printed_as_text_and_json(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["version"]) == 0
     assert capsys.readouterr().out.startswith(f"themis-server {__version__} (Python ")
 
@@ -198,7 +198,7 @@ def test_version_is_told_as_text_and_json(capsys: pytest.CaptureFixture[str]) ->
     assert json.loads(capsys.readouterr().out)["server"] == __version__
 
 
-def test_a_reader_that_has_gone_is_no_error() -> None:
+def test_a_closed_pipe_is_not_an_error() -> None:
     code = "import sys; from themis_server.cli import main; sys.exit(main(['config', 'print', '--defaults']))"
     command = subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     assert command.stdout is not None

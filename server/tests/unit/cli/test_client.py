@@ -1,4 +1,4 @@
-"""`themis-admin` and nodes that speak HTTPS: who lacks a file is told the flag that names it."""
+"""`themis-admin` over HTTPS: a TLS failure names the flag that fixes it."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from themis_server.security.certificates import issue_client, issue_node, make_c
 NOW = datetime.now(UTC)
 
 
-class Answer(BaseHTTPRequestHandler):
-    """Answers that there is nothing."""
+class EmptyHandler(BaseHTTPRequestHandler):
+    """Responds with an empty list."""
 
     def do_GET(self) -> None:
         self.send_response(200)
@@ -39,7 +39,7 @@ def node(tmp_path: Path) -> Iterator[str]:
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=issued.ca)
     context.verify_mode = ssl.CERT_REQUIRED
     context.load_cert_chain(issued.certificate, issued.key)
-    with HTTPServer(("127.0.0.1", 0), Answer) as server:
+    with HTTPServer(("127.0.0.1", 0), EmptyHandler) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
         thread.start()
@@ -48,15 +48,13 @@ def node(tmp_path: Path) -> Iterator[str]:
         thread.join()
 
 
-def test_who_does_not_know_the_nodes_authority_is_told_how_to_name_it(
-    node: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_an_untrusted_ca_gives_a_hint(node: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["nodes", "--endpoint", node]) == 1
 
     assert "--ca" in capsys.readouterr().err
 
 
-def test_who_shows_no_certificate_or_a_strangers_is_told_how_to_show_one(
+def test_a_missing_or_untrusted_client_certificate_gives_a_hint(
     node: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     command = ["nodes", "--endpoint", node, "--ca", str(tmp_path / "ca.pem")]

@@ -22,8 +22,8 @@ NOW = datetime.now(UTC)
 Connect = Callable[[http.client.HTTPSConnection], None]
 
 
-class Starting(BaseHTTPRequestHandler):
-    """Says what a node says that is alive and not ready."""
+class StartingNode(BaseHTTPRequestHandler):
+    """Responds like a node that is alive but not ready."""
 
     def do_GET(self) -> None:
         alive = self.path == "/health/live"
@@ -39,7 +39,7 @@ class Starting(BaseHTTPRequestHandler):
 
 @contextmanager
 def serving(context: ssl.SSLContext | None = None) -> Iterator[str]:
-    with HTTPServer(("127.0.0.1", 0), Starting) as server:
+    with HTTPServer(("127.0.0.1", 0), StartingNode) as server:
         if context is not None:
             server.socket = context.wrap_socket(server.socket, server_side=True)
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
@@ -88,7 +88,7 @@ def test_a_node_that_does_not_take_its_own_certificate_is_alive(
 
 
 @pytest.mark.parametrize(("port", "why"), [("0", "http.port: is 0"), ("1", "no response from 127.0.0.1:1")])
-def test_who_cannot_be_asked_is_not_well(port: str, why: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unreachable_node_is_unhealthy(port: str, why: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["health", "--port", port]) == 1
 
     assert why in capsys.readouterr().err

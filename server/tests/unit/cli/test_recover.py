@@ -53,7 +53,7 @@ def test_a_plan_says_what_becomes_of_each_group_and_what_may_be_lost(
     assert sorted(path.name for path in tmp_path.iterdir()) == ["n001.json", "n002.json"]
 
 
-def test_a_plan_is_kept_once_and_shown_but_not_applied_without_the_confirmation(
+def test_a_plan_is_saved_once_and_not_applied_without_confirmation(
     surveys: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file = tmp_path / "plan.json"
@@ -71,7 +71,7 @@ def test_a_plan_is_kept_once_and_shown_but_not_applied_without_the_confirmation(
     assert "is not the data directory of a node" in capsys.readouterr().err
 
 
-def test_what_is_no_survey_is_refused(surveys: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_invalid_survey_is_rejected(surveys: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     empty = tmp_path / "empty.json"
     empty.touch()
     for arguments, why in (

@@ -85,7 +85,7 @@ def test_a_node_that_holds_something_still_is_not_drained(cluster: Cluster, why:
         waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
 
 
-def test_who_waits_for_a_node_that_nobody_can_take_over_from_is_told(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_drain_without_a_successor_gives_a_hint(capsys: pytest.CaptureFixture[str]) -> None:
     for spare in (True, False):
         for metadata, on in (("learner", ["shard_001"]), ("voter", [])):
             cluster = Cluster(on, voters=len(on), learners=0, metadata=metadata, spare=spare)
@@ -94,7 +94,7 @@ def test_who_waits_for_a_node_that_nobody_can_take_over_from_is_told(capsys: pyt
             assert ("add a node" in capsys.readouterr().err) != spare
 
 
-class Growing:
+class GrowingCluster:
     """Answers as a cluster of healthy nodes whose shards are all on the first `voters` of them, and settled."""
 
     def __init__(self, nodes: int, voters: int, *, down: int = 0, settled: bool = True) -> None:
@@ -114,13 +114,13 @@ class Growing:
 @pytest.mark.parametrize(
     "cluster",
     [
-        Growing(nodes=3, voters=1),  # nothing is on its way yet
-        Growing(nodes=4, voters=1),
-        Growing(nodes=5, voters=5),
-        Growing(nodes=3, voters=3, settled=False),
+        GrowingCluster(nodes=3, voters=1),  # nothing is on its way yet
+        GrowingCluster(nodes=4, voters=1),
+        GrowingCluster(nodes=5, voters=5),
+        GrowingCluster(nodes=3, voters=3, settled=False),
     ],
 )
-def test_shards_that_could_have_the_number_of_replicas_and_have_not_are_waited_for(cluster: Growing) -> None:
+def test_shards_that_could_have_the_number_of_replicas_and_have_not_are_waited_for(cluster: GrowingCluster) -> None:
     with pytest.raises(AdminError, match="1 shards"):
         waiting.until_replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
 
@@ -128,17 +128,17 @@ def test_shards_that_could_have_the_number_of_replicas_and_have_not_are_waited_f
 @pytest.mark.parametrize(
     "cluster",
     [
-        Growing(nodes=3, voters=3),
-        Growing(nodes=2, voters=1),  # two voters bear no more than one, so no second is made
-        Growing(nodes=2, voters=2),
-        Growing(nodes=3, voters=1, down=1),
+        GrowingCluster(nodes=3, voters=3),
+        GrowingCluster(nodes=2, voters=1),  # two voters bear no more than one, so no second is made
+        GrowingCluster(nodes=2, voters=2),
+        GrowingCluster(nodes=3, voters=1, down=1),
     ],
 )
-def test_replicas_that_no_node_can_take_are_not_waited_for(cluster: Growing) -> None:
+def test_replicas_that_no_node_can_take_are_not_waited_for(cluster: GrowingCluster) -> None:
     waiting.until_replicated(cluster, patient(0), 3)  # type: ignore[arg-type]
 
 
-class Restarting:
+class RestartingCluster:
     """Answers as a cluster of one node, which wants three replicas and always will, or of which something is amiss."""
 
     def __init__(self, **amiss: object) -> None:
@@ -159,7 +159,7 @@ class Restarting:
 
 
 def test_a_node_alone_may_be_restarted_although_it_has_no_others() -> None:
-    waiting.until_safe_to_restart(Restarting(), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
+    waiting.until_safe_to_restart(RestartingCluster(), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
@@ -177,4 +177,4 @@ def test_a_node_alone_may_be_restarted_although_it_has_no_others() -> None:
 )
 def test_no_node_may_be_restarted_while_another_is_missed(amiss: dict[str, object], why: str) -> None:
     with pytest.raises(AdminError, match=why):
-        waiting.until_safe_to_restart(Restarting(**amiss), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]
+        waiting.until_safe_to_restart(RestartingCluster(**amiss), argparse.Namespace(wait=True, timeout=0.0))  # type: ignore[arg-type]

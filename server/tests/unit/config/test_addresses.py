@@ -42,6 +42,6 @@ def test_an_address_is_a_host_and_a_port(text: str, host: str, port: int) -> Non
         "db1:9080\n",
     ],
 )
-def test_what_is_none_is_refused(text: str) -> None:
+def test_an_invalid_address_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r"is not HOST:PORT"):
         parse_host_port(text)

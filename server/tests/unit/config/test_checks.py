@@ -28,7 +28,7 @@ def test_loopback_addresses_are_accepted(host: str) -> None:
 @pytest.mark.parametrize(
     "host", ["0.0.0.0", "::", "10.0.0.1", "db1.example.org", "127.0.0.1.example.org", "[::1]", "0"]
 )
-def test_any_other_bind_is_refused_with_what_it_waits_for(host: str) -> None:
+def test_any_other_bind_is_rejected_with_what_it_waits_for(host: str) -> None:
     (problem,) = check(Config(http=Http(host=host)))
 
     assert problem.startswith(f"http.host: {host} is not a loopback address")
@@ -67,7 +67,7 @@ def test_tls_on_loopback_is_accepted(tmp_path: Path) -> None:
         (Http(tls_cert=__file__, tls_key="/absent.pem"), "http.tls_key: there is no file /absent.pem"),
     ],
 )
-def test_half_a_tls_setup_is_refused(http: Http, named: str) -> None:
+def test_half_a_tls_setup_is_rejected(http: Http, named: str) -> None:
     (problem,) = check(Config(http=http))
 
     assert problem.startswith(named)
@@ -95,7 +95,7 @@ def test_origins_are_accepted(origin: str) -> None:
         "http://[",
     ],
 )
-def test_what_is_no_origin_is_refused(origin: str) -> None:
+def test_an_invalid_origin_is_rejected(origin: str) -> None:
     (problem,) = check(Config(http=Http(cors_origins=(origin,))))
 
     assert problem.startswith("http.cors_origins")
@@ -115,7 +115,7 @@ def test_an_advertised_url_has_nothing_but_scheme_host_and_port() -> None:
         (Limits(proposal_bytes_max=1 << 20), "limits.proposal_bytes_max"),
     ],
 )
-def test_limits_that_exclude_each_other_are_refused(limits: Limits, named: str) -> None:
+def test_limits_that_exclude_each_other_are_rejected(limits: Limits, named: str) -> None:
     (problem,) = check(Config(limits=limits))
 
     assert problem.startswith(named)
@@ -137,7 +137,7 @@ def test_endpoints_are_urls() -> None:
     assert Http(advertise="https://db1.example.org:8080/").endpoint(1) == "https://db1.example.org:8080"
 
 
-def test_what_may_be_meant_is_warned_about(tmp_path: Path) -> None:
+def test_risky_settings_give_warnings(tmp_path: Path) -> None:
     risky = Config(raft=Raft(fsync=False), storage=Storage(disk_reserve_bytes=0))
 
     assert [warning.split(":")[0] for warning in warnings(risky)] == [

@@ -57,7 +57,7 @@ def test_with_and_without_tls_at_once_is_a_contradiction(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("host", ["0.0.0.0", "::"])
-def test_others_must_be_told_an_address_that_they_can_connect_to(tmp_path: Path, host: str) -> None:
+def test_a_wildcard_host_needs_an_advertised_address(tmp_path: Path, host: str) -> None:
     (problem,) = check(Config(peer=replace(peer(tmp_path), host=host)))
 
     assert problem.startswith("peer.advertise: must be set")
@@ -70,7 +70,7 @@ def test_an_advertised_address_is_host_and_port() -> None:
     assert problem == ("peer.advertise: 'https://db1:9080' is not HOST:PORT, like db1.example.org:9080 or [::1]:9080")
 
 
-def test_without_an_advertised_address_the_host_is_one_that_others_can_be_told(tmp_path: Path) -> None:
+def test_without_an_advertised_address_the_host_must_be_valid(tmp_path: Path) -> None:
     unsaid = replace(peer(tmp_path), host="knödel.example.org")
 
     (problem,) = check(Config(peer=unsaid))
@@ -136,7 +136,7 @@ def test_the_token_table_fits_into_the_metadata() -> None:
     assert problem.endswith("a cluster may have 32,000 with metadata.store = etcd; set it to 31 or less")
 
 
-def test_what_may_be_meant_is_warned_about(tmp_path: Path) -> None:
+def test_risky_settings_give_warnings(tmp_path: Path) -> None:
     quiet = Http(allow_insecure=True)
     secured = peer(tmp_path)
 

@@ -78,7 +78,7 @@ def test_an_empty_list_and_a_byte_order_mark_are_fine(tmp_path: Path) -> None:
         ("[zzzzzz]\n", 1, "the sections are node, http"),
     ],
 )
-def test_an_unknown_name_is_refused_with_its_line_and_the_nearest_name(
+def test_an_unknown_name_is_rejected_with_its_line_and_the_nearest_name(
     tmp_path: Path, text: str, line: int, hint: str
 ) -> None:
     file = written(tmp_path, text)
@@ -90,12 +90,12 @@ def test_an_unknown_name_is_refused_with_its_line_and_the_nearest_name(
 
 
 @pytest.mark.parametrize("variable", ["THEMIS_HTTP_PROT", "THEMIS_HTPP_PORT", "THEMIS_LIMITS_WHATEVER"])
-def test_a_variable_that_was_meant_for_a_setting_is_refused(variable: str) -> None:
+def test_a_variable_that_was_meant_for_a_setting_is_rejected(variable: str) -> None:
     assert variable in problems(None, {variable: "1"})
 
 
 @pytest.mark.parametrize("variable", ["THEMIS_ENDPOINT", "THEMIS_URL", "THEMIS_CA", "THEMISX", "PATH"])
-def test_variables_of_other_programs_are_none_of_ours(variable: str) -> None:
+def test_variables_of_other_programs_are_ignored(variable: str) -> None:
     loaded = load_with_origins(None, {variable: "x"}, {})
 
     assert (loaded.config, loaded.notes) == (Config(), ())
@@ -103,7 +103,7 @@ def test_variables_of_other_programs_are_none_of_ours(variable: str) -> None:
 
 @pytest.mark.parametrize("service", ["", "_HTTP", "_PEER", "_NODE", "_LOG", "_METADATA_ETCD", "_HTTP_PORT", "_0"])
 @pytest.mark.parametrize("address", ["10.96.0.17", "fd00::17"])
-def test_what_kubernetes_says_of_the_services_around_a_node_is_none_of_ours(service: str, address: str) -> None:
+def test_kubernetes_service_variables_are_ignored(service: str, address: str) -> None:
     name = f"THEMIS{service}"
     url = f"tcp://[{address}]:8080" if ":" in address else f"tcp://{address}:8080"
     variables = {
@@ -139,12 +139,12 @@ def test_a_variable_without_its_section_is_left_alone_with_a_note(variable: str,
     assert meant in loaded.notes[0]
 
 
-def test_an_unknown_flag_is_refused_with_the_nearest_name() -> None:
+def test_an_unknown_flag_is_rejected_with_the_nearest_name() -> None:
     assert "did you mean http.port?" in problems(None, flags={"http.prt": "1"})
     assert "did you mean http.port?" in problems(None, flags={"port": "1"})
 
 
-def test_all_wrong_values_are_told_at_once(tmp_path: Path) -> None:
+def test_all_invalid_values_are_reported_together(tmp_path: Path) -> None:
     file = written(tmp_path, '[http]\nport = "80a"\n[raft]\nfsync = 2\ntick_ms = true\n[log]\nlevel = "loud"\n')
 
     found = problems(file, {"THEMIS_SHARDS_COUNT": "many"}, {"limits.headers_max": "1"})
@@ -188,7 +188,7 @@ def test_a_file_is_read_as_people_type_and_save_it(tmp_path: Path, encoding: str
     assert (config.limits.drain_timeout_s, config.limits.body_bytes_max) == (60, 2 << 20)
 
 
-def test_a_value_without_quotes_that_stays_wrong_is_told_with_its_setting_and_line(tmp_path: Path) -> None:
+def test_an_invalid_unquoted_value_is_reported_with_its_line(tmp_path: Path) -> None:
     file = written(tmp_path, "[log]\nlevel = loud\n")
 
     assert problems(file) == (
@@ -206,14 +206,14 @@ def test_a_value_without_quotes_that_stays_wrong_is_told_with_its_setting_and_li
         (b"a = " + b"[" * 100_000, "nested too deeply"),
     ],
 )
-def test_a_file_that_is_no_toml_is_refused(tmp_path: Path, content: bytes, why: str) -> None:
+def test_a_file_that_is_no_toml_is_rejected(tmp_path: Path, content: bytes, why: str) -> None:
     file = tmp_path / "themis.toml"
     file.write_bytes(content)
 
     assert why in problems(file)
 
 
-def test_a_file_that_is_not_there_is_refused(tmp_path: Path) -> None:
+def test_a_file_that_is_not_there_is_rejected(tmp_path: Path) -> None:
     assert "cannot be read: No such file or directory" in problems(tmp_path / "absent.toml")
     assert "cannot be read: Is a directory" in problems(tmp_path)
 

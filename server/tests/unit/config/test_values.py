@@ -27,7 +27,7 @@ AB = ("http://a", "http://b")
 
 
 @given(st.integers())
-def test_an_integer_is_taken_within_its_bounds_only(number: int) -> None:
+def test_an_integer_is_accepted_within_its_bounds_only(number: int) -> None:
     if 0 <= number <= 65535:
         assert validate(PORT, number) == number == from_text(PORT, str(number))
     else:
@@ -38,7 +38,7 @@ def test_an_integer_is_taken_within_its_bounds_only(number: int) -> None:
 
 
 @given(st.floats())
-def test_a_number_is_taken_within_its_bounds_only(number: float) -> None:
+def test_a_number_is_accepted_within_its_bounds_only(number: float) -> None:
     if 0.05 <= number <= 3600:
         assert validate(TIMEOUT, number) == number == from_text(TIMEOUT, repr(number))
     else:
@@ -77,13 +77,13 @@ def test_a_whole_number_is_a_number_too() -> None:
         (ORIGINS, ["a\x1b"]),
     ],
 )
-def test_a_value_of_another_type_or_shape_is_refused(setting: Setting, raw: object) -> None:
+def test_a_value_of_another_type_or_shape_is_rejected(setting: Setting, raw: object) -> None:
     with pytest.raises(InvalidValueError, match="is not allowed; expected"):
         validate(setting, raw)
 
 
 @pytest.mark.parametrize("text", ["0x10", "1,000", "1 000", "1.000.000", "١", "", " ", "+-1", "1e999", "9" * 5000])
-def test_what_is_no_number_or_could_be_two_is_refused(text: str) -> None:
+def test_an_invalid_or_ambiguous_number_is_rejected(text: str) -> None:
     with pytest.raises(InvalidValueError):
         from_text(PORT, text)
 
@@ -133,7 +133,7 @@ def test_a_toml_value_of_a_near_type_is_understood(setting: Setting, raw: object
         (NAME, 1_000, ", in quotes"),
     ],
 )
-def test_what_could_be_meant_in_two_ways_is_refused_with_the_cause(setting: Setting, text: object, why: str) -> None:
+def test_an_ambiguous_value_is_rejected_with_the_cause(setting: Setting, text: object, why: str) -> None:
     with pytest.raises(InvalidValueError, match=re.escape(why)):
         validate(setting, text)
 

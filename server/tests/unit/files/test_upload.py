@@ -10,7 +10,7 @@ from themis_server.files.spool import Spool
 from themis_server.files.upload import Upload
 
 
-def test_a_part_that_would_take_the_reserve_of_the_disk_is_refused_and_may_come_again(tmp_path: Path) -> None:
+def test_a_part_that_would_take_the_reserve_of_the_disk_is_rejected_and_may_come_again(tmp_path: Path) -> None:
     upload = Upload(tmp_path / "spool" / "file", size=3, part_bytes=3)
 
     with pytest.raises(ThemisServerError) as refused:

@@ -1,4 +1,4 @@
-"""Everything that is wrong with a document is said, with where it is."""
+"""Schema validation reports every violation, with its location."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def _broken(shape: CompiledSchema, document: dict[str, Any]) -> set[tuple[str, s
     return {(one.pointer, one.rule) for one in shape.violations(document)}
 
 
-def test_all_violations_have_their_places() -> None:
+def test_all_violations_have_pointers() -> None:
     wrong = {"price": -1, "lines": [{"n": 1}, {}], "a/b": 1, "c": 2}
 
     found = {(one.column, one.pointer, one.rule) for one in CompiledSchema({**PRODUCT, "properties": {
@@ -57,7 +57,7 @@ def test_all_violations_have_their_places() -> None:
         ({"$defs": {"a": {"$id": "a.json"}}, "items": {"$ref": "b.json"}}, "/items/$ref"),
     ],
 )
-def test_a_schema_that_cannot_be_used_is_refused(schema: dict[str, Any], pointer: str) -> None:
+def test_a_schema_that_cannot_be_used_is_rejected(schema: dict[str, Any], pointer: str) -> None:
     with pytest.raises(InvalidSchema) as caught:
         CompiledSchema(schema)
     assert caught.value.pointer == pointer
@@ -124,7 +124,7 @@ def test_data_in_a_schema_is_not_taken_for_keywords() -> None:
 
 
 @pytest.mark.parametrize(("name", "value"), [("date-time", "2026-03-01T08:00:00"), ("email", "x"), ("uuid", "1")])
-def test_formats_assert_only_where_that_is_asked_for(name: str, value: str) -> None:
+def test_formats_are_asserted_only_on_request(name: str, value: str) -> None:
     schema = {"properties": {"a": {"format": name}}}
     asking = {**schema, "$vocabulary": {"https://json-schema.org/draft/2020-12/vocab/format-assertion": True}}
 
@@ -173,7 +173,7 @@ def test_patterns_mean_what_they_do_in_javascript(pattern: str, good: str, bad: 
 
 
 @pytest.mark.parametrize("negated", [False, True])
-def test_a_document_on_which_backtracking_takes_too_long_is_refused(
+def test_a_document_on_which_backtracking_takes_too_long_is_rejected(
     monkeypatch: pytest.MonkeyPatch, negated: bool
 ) -> None:
     monkeypatch.setattr(patterns, "SECONDS_MAX", 0.05)
@@ -222,7 +222,7 @@ def test_an_end_that_the_schema_names_is_checked() -> None:
     }
 
 
-def test_what_the_release_before_cannot_compile_is_told_apart() -> None:
+def test_schemas_that_release_0_3_cannot_compile_are_detected() -> None:
     assert is_usable_by_0_3(PRODUCT)
     assert not is_usable_by_0_3({"pattern": "(?=a)"})
     assert not is_usable_by_0_3({"items": {"$ref": "urn:a:b"}, "$defs": {"a": {"$id": "urn:a:b"}}})

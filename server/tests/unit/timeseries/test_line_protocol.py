@@ -65,14 +65,14 @@ def test_escapes_and_quotes(line: str, measurement: str, tags: dict[str, str], f
     assert read(f"{line} 5\nnext x=1i 6") == expected
 
 
-def test_what_is_no_line_is_passed_over() -> None:
+def test_blank_lines_and_comments_are_skipped() -> None:
     assert read('# a comment v=1 1\n\n   \n#"\nm v=1i 7  \r\n\r\n  m   v=2i   8\n') == {
         ("m", ()): {7: {"v": 1}, 8: {"v": 2}}
     }
 
 
 @pytest.mark.parametrize(("precision", "unit"), [("ns", 1), ("us", 10**3), ("ms", 10**6), ("s", 10**9)])
-def test_times_are_in_the_unit_said_and_now_where_there_is_none(precision: Precision, unit: int) -> None:
+def test_timestamps_use_the_precision_and_default_to_now(precision: Precision, unit: int) -> None:
     assert read("m v=1i 17\nm v=2i", precision) == {("m", ()): {17 * unit: {"v": 1}, NOW // unit * unit: {"v": 2}}}
 
 
@@ -125,11 +125,11 @@ def test_a_bad_line_is_named_and_the_others_count(line: str, reason: str) -> Non
     assert one.points.values == [[1, 2]]
 
 
-def test_a_line_that_is_not_utf8_is_refused() -> None:
+def test_a_line_that_is_not_utf8_is_rejected() -> None:
     assert read(b'm v=1i 1\nm v="\xff" 2\nm v=3i 3', errors=1) == {("m", ()): {1: {"v": 1}, 3: {"v": 3}}}
 
 
-def test_of_many_errors_the_first_are_told() -> None:
+def test_only_the_first_errors_are_reported() -> None:
     parsed = parse(b"\n".join([b"m v=x"] * 1000), NOW)
     assert (parsed.rejected, [error.line for error in parsed.errors]) == (1000, list(range(1, 21)))
 
@@ -176,7 +176,7 @@ def test_nothing_breaks_the_parser(body: bytes) -> None:
     assert parsed.accepted + parsed.rejected <= body.count(b"\n") + 1
 
 
-def test_sparse_series_share_a_limit_and_the_others_are_taken() -> None:
+def test_sparse_series_share_a_limit_and_the_others_are_accepted() -> None:
     sparse = [f"m,host={host} f{n}=1 {n}" for host in "ab" for n in range(1100)]
     alternating = [f"m,host=c f{n % 20}=1 {n}" for n in range(1100)]
 

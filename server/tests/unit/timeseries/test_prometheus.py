@@ -110,7 +110,7 @@ def test_a_stale_marker_comes_back_with_its_bits() -> None:
     assert struct.pack("<Q", STALE) in bytes(cramjam.snappy.decompress_raw(encode_read_response([[series]])))
 
 
-def test_metadata_and_histograms_are_passed_over_and_an_empty_label_is_none() -> None:
+def test_metadata_and_histograms_are_skipped_and_an_empty_label_is_none() -> None:
     request = MESSAGES["WriteRequest"](
         timeseries=[
             one({"__name__": "up", "gone": ""}, [(1, 1.0)]),
@@ -130,13 +130,13 @@ def test_a_series_that_comes_twice_is_one() -> None:
     assert found.series[0].points.values[0] == [2.0, 1.0, 3.0, 4.0]
 
 
-def test_series_whose_labels_cannot_be_tags_are_refused_alone() -> None:
+def test_series_whose_labels_cannot_be_tags_are_rejected_alone() -> None:
     found = decode_write(sent(one({"a": "b"}, [(1, 1.0)]), one({"a": "x" * 5000}, [(1, 1.0)]), one({}, [(1, 1.0)])))
     assert [some.tags for some in found.series] == [{"a": "b"}]
     assert len(found.rejected) == 2
 
 
-def test_answers_are_what_prometheus_reads() -> None:
+def test_responses_are_what_prometheus_reads() -> None:
     points = Points(
         np.array([-5 * 10**6, 7 * 10**6, 9 * 10**6]),
         {"value": Column(np.array([1, 2, 3]), np.array([True, True, False]))},
@@ -150,7 +150,7 @@ def test_answers_are_what_prometheus_reads() -> None:
     assert [(sample.timestamp, sample.value) for sample in first.samples] == [(-5, 1.0), (7, 2.0)]
 
 
-def test_questions_are_read() -> None:
+def test_read_queries_are_decoded() -> None:
     matchers = [{"type": kind, "name": f"n{kind}", "value": "v"} for kind in range(4)]
     request = MESSAGES["ReadRequest"](
         queries=[{"start_timestamp_ms": -1, "end_timestamp_ms": 2, "matchers": matchers}, {"end_timestamp_ms": 2**62}]
@@ -185,7 +185,7 @@ def test_matchers_mean_whole_labels_and_a_missing_one_is_empty(matcher: Matcher,
     assert [tags for tags in ({"job": "node"}, {"job": "nodes"}, {}) if fits(tags)] == fitting
 
 
-def test_regular_expressions_have_to_be_some_and_to_end() -> None:
+def test_invalid_regular_expressions_are_rejected_and_matching_terminates() -> None:
     with pytest.raises(InvalidMatcher, match="not a valid RE2 regular expression"):
         compile_matchers([Matcher("a", "=~", "(")])
     with pytest.raises(InvalidMatcher, match="not a valid RE2 regular expression"):
@@ -250,7 +250,7 @@ def test_one_version_is_not_taken_for_an_empty_request_of_the_other() -> None:
         decode_write_v2(sent(one({"a": "b"}, [(1, 1.0)])))
 
 
-def test_bodies_are_checked_before_they_are_unpacked() -> None:
+def test_bodies_are_checked_before_they_are_decompressed() -> None:
     body = bytes(cramjam.snappy.compress_raw(b"x" * 1000))
     assert decompress(body, 1000) == b"x" * 1000
     with pytest.raises(InvalidMessage, match="limit 999"):
@@ -261,13 +261,13 @@ def test_bodies_are_checked_before_they_are_unpacked() -> None:
 
 
 @given(st.binary())
-def test_other_bytes_are_refused_or_say_little(data: bytes) -> None:
+def test_other_bytes_are_rejected_or_say_little(data: bytes) -> None:
     for read in (decode_write, decode_read):
         with suppress(InvalidMessage):
             read(data)
 
 
-def test_a_cut_off_message_is_refused() -> None:
+def test_a_cut_off_message_is_rejected() -> None:
     data = sent(one({"__name__": "up"}, [(1, 1.0)]))
     for length in range(1, len(data)):
         with pytest.raises(InvalidMessage):

@@ -1,4 +1,4 @@
-"""Points come back as they were written, however they are stored: as rows, in blocks, or half of each."""
+"""Points round-trip through rows, blocks, and a mix of both."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def place(series: bytes, version: int) -> bytes:
     return series + version.to_bytes(8)
 
 
-def shown(points: Points) -> dict[int, dict[str, Any]]:
+def as_rows(points: Points) -> dict[int, dict[str, Any]]:
     """Return points as rows."""
     found: dict[int, dict[str, Any]] = {time: {} for time in points.times.tolist()}
     for name, column in points.fields.items():
@@ -73,7 +73,7 @@ class Bucket:
         self.deleted[series] = self.version
         self.written.pop(series, None)
 
-    def pack(self, *, is_over: bool, until: int | None = None) -> None:
+    def compact(self, *, is_over: bool, until: int | None = None) -> None:
         for step in list(compaction_steps(sorted(self.rows.items()), self.deleted, is_over=is_over))[:until]:
             for series, version in step.replaced:
                 del self.rows[place(series, version)]
@@ -83,7 +83,7 @@ class Bucket:
 
     def read(self) -> Written:
         found = read_bucket(sorted(self.rows.items()), self.deleted)
-        return {series: shown(points) for series, points in found.items()}
+        return {series: as_rows(points) for series, points in found.items()}
 
 
 def _value(name: str, random: Random) -> Any:
@@ -94,7 +94,7 @@ def _value(name: str, random: Random) -> Any:
 
 
 @pytest.mark.parametrize("seed", range(60))
-def test_what_was_written_is_read_however_it_is_packed(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_compaction_preserves_the_points(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("themis_server.timeseries.compaction._STEP_BYTES", 1)  # a step for each block
     random, bucket = Random(seed), Bucket()
     for _ in range(40):
@@ -104,9 +104,9 @@ def test_what_was_written_is_read_however_it_is_packed(seed: int, monkeypatch: p
         elif event < 0.75:
             bucket.delete(random.choice([A, B, C]))
         else:
-            bucket.pack(is_over=random.random() < 0.3, until=random.choice([1, 2, None]))
+            bucket.compact(is_over=random.random() < 0.3, until=random.choice([1, 2, None]))
         assert bucket.read() == bucket.written
-    bucket.pack(is_over=True)
+    bucket.compact(is_over=True)
     assert len(bucket.rows) == len(bucket.written), "each series is one block"
     assert bucket.read() == bucket.written
 
@@ -170,7 +170,7 @@ def test_a_point_of_each_of_many_series_is_written_as_if_they_came_alone(seed: i
         ([[1], [2]], [{"": [1]}, {"": [1]}]),
     ],
 )
-def test_series_that_are_not_alike_are_looked_at_apart(times: list[list[Any]], columns: list[dict[str, Any]]) -> None:
+def test_series_with_different_fields_skip_the_fast_path(times: list[list[Any]], columns: list[dict[str, Any]]) -> None:
     sent = [{"time": time, "values": values} for time, values in zip(times, columns, strict=True)]
     assert parse_samples(json.dumps(sent).encode(), "ms", 9) is None
 
@@ -201,11 +201,11 @@ def test_what_is_odd_is_left_to_the_decoder(odd: bytes) -> None:
 
 
 @pytest.mark.parametrize(("count", "are_read"), [(0, False), (1, False), (2, True), (3, True), (4, False)])
-def test_a_few_are_read_together(count: int, are_read: bool) -> None:
+def test_a_few_samples_use_the_fast_path(count: int, are_read: bool) -> None:
     assert (parse_samples(b"[%b]" % b",".join([_SAMPLE] * count), "ms", 3) is not None) is are_read
 
 
-def test_readings_take_little_room() -> None:
+def test_regular_readings_compress_well() -> None:
     random, times = Random(1), [minute * 60 * 10**9 for minute in range(1440)]
     gathered = gather(A, times, {"celsius": [round(random.gauss(21, 0.5), 1) for _ in times]})
     ((_, row),) = gathered.rows()
@@ -226,8 +226,8 @@ def test_points_of_several_days_are_a_row_each() -> None:
     stored = [(bucket.to_bytes(4) + place(MULTI_SERIES, 1), row) for bucket, row in sorted(rows)]
 
     found = assemble_series([Pointed("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
-    assert shown(found[A]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
-    assert shown(found[B]) == {DAY_NS: {"f": 9.0, "t": "e"}}
+    assert as_rows(found[A]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
+    assert as_rows(found[B]) == {DAY_NS: {"f": 9.0, "t": "e"}}
 
 
 def test_others_are_left_out_of_a_row() -> None:
@@ -240,7 +240,7 @@ def test_others_are_left_out_of_a_row() -> None:
 
     check(few)
     found = read_bucket([(place(MULTI_SERIES, 1), few)], {})
-    assert {series: shown(points) for series, points in found.items()} == {
+    assert {series: as_rows(points) for series, points in found.items()} == {
         A: {1: {}, 3: {"f": 1.0}},
         C: {2: {"i": 5, "t": "x"}, 4: {"i": 6}},
     }
@@ -253,11 +253,11 @@ def test_a_field_of_several_types_is_one_column() -> None:
         ((_, row),) = gather(A, [version], {"v": [value]}).rows()
         rows.append((place(MULTI_SERIES, version), row))
 
-    assert shown(read_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
-    assert [point["v"] for point in shown(read_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
+    assert as_rows(read_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
+    assert [point["v"] for point in as_rows(read_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
 
 
-def test_a_block_of_several_types_is_one_of_texts_for_the_release_before() -> None:
+def test_a_block_of_several_types_is_one_of_strings_for_the_release_before() -> None:
     rows = [
         (place(MULTI_SERIES, time), gather(A, [time], {"v": [value]}).rows()[0][1])
         for time, value in enumerate([2.5, True, "x"], 1)
@@ -272,7 +272,7 @@ def test_a_block_of_several_types_is_one_of_texts_for_the_release_before() -> No
     assert decode_block(block).fields["v"].values.tolist() == [2.5, True, "x"]
 
 
-def test_what_is_no_row_is_refused() -> None:
+def test_an_invalid_row_is_rejected() -> None:
     ((_, row),) = gather(A, [1], {"f": [1.0]}).rows()
     for wrong in (b"", b"\2" + row[1:], row[:-3], row[:5] + row[21:]):
         with pytest.raises((CorruptPoints, ValueError)):

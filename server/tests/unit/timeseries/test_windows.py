@@ -44,7 +44,7 @@ def rows(answer: Series) -> list[tuple[Any, ...]]:
     return list(zip(points.times.tolist(), *columns, strict=True))
 
 
-def ask(
+def aggregate(
     some: Series | list[Series], every: WindowSize, *functions: str, field: str = "v", **others: Any
 ) -> list[list[tuple[Any, ...]]]:
     wanted = {function: Aggregate(function, field) for function in functions}
@@ -66,7 +66,9 @@ def test_windows_have_what_pandas_finds_in_them(
     points: dict[int, float | None], every: int, start: int, length: int
 ) -> None:
     times = sorted(points)
-    found = ask(series(times, v=[points[time] for time in times]), every, *NUMBERS, start=start, end=start + length)
+    found = aggregate(
+        series(times, v=[points[time] for time in times]), every, *NUMBERS, start=start, end=start + length
+    )
     column = pd.Series({time: points[time] for time in times if start <= time < start + length}, dtype=float).dropna()
     groups = column.groupby(column.index // every * every)
     expected = pd.DataFrame(
@@ -84,7 +86,7 @@ def test_windows_have_what_pandas_finds_in_them(
 @given(st.dictionaries(st.integers(0, 100), values, min_size=1), st.integers(1, 50))
 def test_integers_stay_exact(points: dict[int, int | None], every: int) -> None:
     times = sorted(points)
-    found = ask(series(times, v=[points[time] for time in times]), every, "sum", "min", "max", "first", "last")
+    found = aggregate(series(times, v=[points[time] for time in times]), every, "sum", "min", "max", "first", "last")
     parts: dict[int, list[int]] = {}
     for time in times:
         value = points[time]
@@ -107,13 +109,13 @@ def test_days_weeks_and_months_are_those_of_a_time_zone(every: str, rule: str) -
     times = moments.as_unit("ns").asi8.tolist()
     sizes = pd.Series(1, moments.tz_convert(zone)).resample(rule, closed="left", label="left").sum()
     expected = [(pd.Timestamp(str(moment)).value, size) for moment, size in sizes.items() if size]
-    assert ask(series(times, v=[1] * len(times)), parse_window_size(every, zone), "count") == [expected]
+    assert aggregate(series(times, v=[1] * len(times)), parse_window_size(every, zone), "count") == [expected]
 
 
 def test_long_series_have_what_pandas_finds_whether_their_times_are_alike_or_not() -> None:
     random = np.random.default_rng(1)
     columns = [pd.Series(random.integers(0, 99, 800), np.arange(800) * step) for step in (3, 3, 40, 3)]
-    found = ask([series(column.index.to_list(), v=column.to_list()) for column in columns], 25, "sum")
+    found = aggregate([series(column.index.to_list(), v=column.to_list()) for column in columns], 25, "sum")
     assert found == [list(column.groupby(column.index // 25 * 25).sum().items()) for column in columns]
 
 
@@ -125,33 +127,33 @@ def test_many_long_series_have_to_the_last_bit_what_each_has_alone(every: int) -
     some[30].points.fields["v"].values[7] = math.nan
     # Series that are taken together are pooled the other way; one point more keeps the windows from being alike.
     longer = [series([*range(1440), 10**6], v=[*one.points.fields["v"].values.tolist(), 0.0]) for one in some]
-    alone = [ask([one, series([-1], v=[0.0])], every, *NUMBERS, by=())[0][1:-1] for one in longer]
-    assert ask(some, every, *NUMBERS) == alone
+    alone = [aggregate([one, series([-1], v=[0.0])], every, *NUMBERS, by=())[0][1:-1] for one in longer]
+    assert aggregate(some, every, *NUMBERS) == alone
 
 
 def test_integers_beside_floats_are_floats_however_many_series_lie_between() -> None:
     times = list(range(1000))
     some = [*(series(times, v=[2**53 + 1] * 1000) for _ in range(40)), series(times, v=[0.5] * 1000)]
-    assert ask(some, None, "last") == [*[[(0, float(2**53))]] * 40, [(0, 0.5)]]
-    assert ask([*some[:40], series(times, v=[True] * 1000)], None, "last")[-1][0][1] is True
+    assert aggregate(some, None, "last") == [*[[(0, float(2**53))]] * 40, [(0, 0.5)]]
+    assert aggregate([*some[:40], series(times, v=[True] * 1000)], None, "last")[-1][0][1] is True
 
 
 def test_a_window_has_its_start_and_not_its_end() -> None:
     points = series([0, 9, 10, 19, 20], v=[1, 2, 3, 4, 5])
-    assert ask(points, 10, "sum") == [[(0, 3), (10, 7), (20, 5)]]
-    assert ask(points, 10, "sum", start=9, end=20) == [[(0, 2), (10, 7)]]
-    assert ask(points, None, "sum", "count") == [[(0, 15, 5)]]
-    assert ask(points, 10, "sum", start=21, end=30) == []
+    assert aggregate(points, 10, "sum") == [[(0, 3), (10, 7), (20, 5)]]
+    assert aggregate(points, 10, "sum", start=9, end=20) == [[(0, 2), (10, 7)]]
+    assert aggregate(points, None, "sum", "count") == [[(0, 15, 5)]]
+    assert aggregate(points, 10, "sum", start=21, end=30) == []
 
 
-def test_texts_and_booleans_have_first_last_and_count() -> None:
+def test_strings_and_booleans_have_first_last_and_count() -> None:
     points = series([1, 2, 3, 11], text=["a", None, "c", "d"], on=[True, False, None, None])
-    assert ask(points, 10, "first", "last", "count", field="text") == [[(0, "a", "c", 2), (10, "d", "d", 1)]]
-    assert ask(points, 10, "first", "last", "count", field="on") == [[(0, True, False, 2)]]
+    assert aggregate(points, 10, "first", "last", "count", field="text") == [[(0, "a", "c", 2), (10, "d", "d", 1)]]
+    assert aggregate(points, 10, "first", "last", "count", field="on") == [[(0, True, False, 2)]]
     with pytest.raises(InvalidWindow, match="avg needs numbers"):
-        ask(points, 10, "avg", field="text")
+        aggregate(points, 10, "avg", field="text")
     with pytest.raises(InvalidWindow, match="rate needs numbers"):
-        ask(points, 10, "rate", field="on")
+        aggregate(points, 10, "rate", field="on")
 
 
 @pytest.mark.parametrize(
@@ -165,26 +167,29 @@ def test_texts_and_booleans_have_first_last_and_count() -> None:
         (0.5, [(0, 0.5), (10, 1), (20, 0.5), (30, 0.5), (40, 4), (50, 0.5)]),
     ],
 )
-def test_gaps_are_filled_as_asked(fill: Any, expected: list[Any]) -> None:
+def test_gaps_are_filled_as_requested(fill: Any, expected: list[Any]) -> None:
     points = series([12, 45], v=[1, 4])
-    assert ask(points, 10, "max", start=5, end=60, fill=fill) == [expected]
+    assert aggregate(points, 10, "max", start=5, end=60, fill=fill) == [expected]
 
 
 def test_nothing_is_carried_from_one_series_to_the_next() -> None:
     two = [series([5], {"host": "a"}, v=[1]), series([25], {"host": "b"}, v=[2])]
-    assert ask(two, 10, "last", fill="previous") == [[(0, 1), (10, 1), (20, 1)], [(0, None), (10, None), (20, 2)]]
-    assert ask(two, 10, "last", fill="linear") == [[(0, 1), (10, None), (20, None)], [(0, None), (10, None), (20, 2)]]
+    assert aggregate(two, 10, "last", fill="previous") == [[(0, 1), (10, 1), (20, 1)], [(0, None), (10, None), (20, 2)]]
+    assert aggregate(two, 10, "last", fill="linear") == [
+        [(0, 1), (10, None), (20, None)],
+        [(0, None), (10, None), (20, 2)],
+    ]
 
 
 def test_the_count_of_a_gap_is_0_and_a_text_is_carried() -> None:
     points = series([5, 25], v=["a", "b"])
-    assert ask(points, 10, "count", "last", fill="previous") == [[(0, 1, "a"), (10, 0, "a"), (20, 1, "b")]]
-    assert ask(points, 10, "last", fill=7) == [[(0, "a"), (10, None), (20, "b")]]
+    assert aggregate(points, 10, "count", "last", fill="previous") == [[(0, 1, "a"), (10, 0, "a"), (20, 1, "b")]]
+    assert aggregate(points, 10, "last", fill=7) == [[(0, "a"), (10, None), (20, "b")]]
 
 
 def test_a_counter_that_falls_was_reset() -> None:
     points = series([second * SECOND for second in (0, 10, 20, 30, 40)], v=[100, 160, 20, 50, 80])
-    assert ask(points, 20 * SECOND, "increase", "rate", "delta") == [
+    assert aggregate(points, 20 * SECOND, "increase", "rate", "delta") == [
         [(0, 60, 6.0, 60), (20 * SECOND, 50, 2.5, -110), (40 * SECOND, 30, 3.0, 30)]
     ]
 
@@ -193,12 +198,12 @@ def test_a_counter_that_falls_was_reset() -> None:
 def test_increases_of_windows_sum_up_to_what_was_counted(steps: list[int], every: int, start: int) -> None:
     counted = np.cumsum(steps).tolist()
     points = series(list(range(len(steps))), v=counted)
-    assert sum(row[1] for part in ask(points, every, "increase") for row in part) == counted[-1] - counted[0]
-    later = ask(points, every, "increase", start=start)
+    assert sum(row[1] for part in aggregate(points, every, "increase") for row in part) == counted[-1] - counted[0]
+    later = aggregate(points, every, "increase", start=start)
     assert sum(row[1] for part in later for row in part) == sum(steps[start:])
 
 
-def test_series_that_share_tags_are_taken_together() -> None:
+def test_series_that_share_tags_are_grouped() -> None:
     some = [
         series([0, 10], {"host": "a", "core": "0"}, v=[1, 2]),
         series([0, 12], {"host": "b", "core": "0"}, v=[10, 20]),
@@ -211,7 +216,7 @@ def test_series_that_share_tags_are_taken_together() -> None:
         [(0, 2.0, 3, None), (10, 3.0, 4, 2)],
         [(0, 10.0, 10, None), (10, 20.0, 20, 10)],
     ]
-    assert ask(some, None, "count", "rate", by=()) == [[(0, 6, pytest.approx(1e8 + 10 / 12 * 1e9 + 1 / 6 * 1e9))]]
+    assert aggregate(some, None, "count", "rate", by=()) == [[(0, 6, pytest.approx(1e8 + 10 / 12 * 1e9 + 1 / 6 * 1e9))]]
     assert [one.tags for one in aggregate_windows(some, WindowQuery(wanted, 10, by=("rack", "host")))] == [
         {"host": "a"},
         {"host": "b"},
@@ -240,7 +245,7 @@ def test_fields_that_only_some_series_have_leave_gaps() -> None:
     assert [rows(one) for one in answer] == [[(0, 1, None, 0), (10, 2, None, 0)], [(0, None, 5, 0)]]
 
 
-def test_series_are_taken_together_by_any_value_of_their_documents() -> None:
+def test_series_are_grouped_by_any_value_of_their_documents() -> None:
     racks: list[Any] = [["a", "b"], {"row": 1}, ["a", "b"], True, 1, None]
     answer = aggregate_windows(
         [series([0], {"rack": rack}, v=[1]) for rack in racks], WindowQuery({"n": SUM}, by=("rack",))
@@ -253,22 +258,24 @@ def test_series_are_taken_together_by_any_value_of_their_documents() -> None:
 
 def test_points_may_be_centuries_apart() -> None:
     points = series([-(2**62) - 2**61, 2**62 + 2**61], v=[0, 12])
-    assert ask(points, None, "rate")[0][0][1] == pytest.approx(12 / (3 * 2**62 / SECOND), abs=0, rel=1e-9)
-    assert ask(points, 1, "last", start=0, end=1, fill="linear") == [[(0, 6)]]
+    assert aggregate(points, None, "rate")[0][0][1] == pytest.approx(12 / (3 * 2**62 / SECOND), abs=0, rel=1e-9)
+    assert aggregate(points, 1, "last", start=0, end=1, fill="linear") == [[(0, 6)]]
 
 
 def test_infinities_are_values() -> None:
     points = series([0, 1, 2], v=[-math.inf, 1.0, math.inf])
-    assert ask(points, 10, "p0", "p25", "p50", "p75", "max") == [[(0, -math.inf, -math.inf, 1.0, math.inf, math.inf)]]
+    assert aggregate(points, 10, "p0", "p25", "p50", "p75", "max") == [
+        [(0, -math.inf, -math.inf, 1.0, math.inf, math.inf)]
+    ]
 
 
 def test_nan_is_no_value() -> None:
     points = series([0, 1, 2], v=[1.0, math.nan, 3.0])
-    assert ask(points, 10, "count", "avg", "last", "increase") == [[(0, 2, 2.0, 3.0, 2.0)]]
+    assert aggregate(points, 10, "count", "avg", "last", "increase") == [[(0, 2, 2.0, 3.0, 2.0)]]
 
 
 @pytest.mark.parametrize(
-    ("asked", "complaint"),
+    ("query", "complaint"),
     [
         (WindowQuery({"x": Aggregate("mean", "v")}, 10), "unknown aggregate 'mean'"),
         (WindowQuery({"x": Aggregate("p101", "v")}, 10), "unknown aggregate 'p101'"),
@@ -278,7 +285,7 @@ def test_nan_is_no_value() -> None:
         (WindowQuery({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "limit 1000000"),
     ],
 )
-def test_what_cannot_be_answered_is_said(asked: WindowQuery, complaint: str) -> None:
+def test_an_invalid_window_query_is_explained(asked: WindowQuery, complaint: str) -> None:
     with pytest.raises(InvalidWindow, match=complaint):
         aggregate_windows([series([0, 10], v=[1, 2])], asked)
 
@@ -286,12 +293,12 @@ def test_what_cannot_be_answered_is_said(asked: WindowQuery, complaint: str) -> 
 @pytest.mark.parametrize(
     ("text", "length"), [("5m", 300 * SECOND), ("1h30m", 5400 * SECOND), ("10us", 10_000), ("250ms", SECOND // 4)]
 )
-def test_lengths_of_time_are_read(text: str, length: int) -> None:
+def test_durations_are_parsed(text: str, length: int) -> None:
     assert parse_window_size(text) == length
 
 
 @pytest.mark.parametrize("text", ["", "5", "m", "5 m", "1d12h", "-5m", "1.5h", "5x", "1D"])
-def test_other_texts_are_no_lengths_of_time(text: str) -> None:
+def test_invalid_durations_are_rejected(text: str) -> None:
     with pytest.raises(InvalidWindow):
         parse_window_size(text)
 
