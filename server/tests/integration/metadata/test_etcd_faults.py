@@ -1,4 +1,4 @@
-"""The etcd store while etcd is stopped, restarted, led by another member, slow, out of reach, or an older one."""
+"""The etcd store while etcd is stopped, restarted, changing leaders, slow, unreachable or rolled back."""
 
 from __future__ import annotations
 
@@ -132,7 +132,7 @@ def _stored_epoch(member: Member, allowed_s: float) -> int:
 
 
 async def leader_of(cluster: EtcdCluster, store: EtcdStore) -> EtcdMember:
-    """Ask every member who it is and whom it follows, until all follow the same one."""
+    """Poll all members until they agree on a leader."""
 
     def ask(member: Member) -> tuple[int, int]:
         status = rpc.MaintenanceStub(member.channel).Status(rpc.StatusRequest(), 5)
@@ -163,7 +163,7 @@ async def test_a_restart_of_etcd_loses_no_event(etcd: EtcdCluster, how: signal.S
 
 
 async def answered(store: EtcdStore, key: str) -> bytes:
-    """Ask until there is an answer."""
+    """Retry until the call succeeds."""
     async with asyncio.timeout(_WAIT_S):
         while True:
             try:
@@ -176,7 +176,7 @@ async def answered(store: EtcdStore, key: str) -> bytes:
             return value.data
 
 
-async def test_while_etcd_is_away_nothing_is_done_and_it_is_said_which(etcd: EtcdCluster) -> None:
+async def test_requests_fail_with_the_right_error_while_etcd_is_down(etcd: EtcdCluster) -> None:
     async with opened(etcd.settings()) as patient:
         await patient.put("/a", b"1")
     async with opened(etcd.settings(0.5)) as store:
@@ -218,7 +218,7 @@ async def test_a_lease_outlives_a_restart_of_etcd(etcd: EtcdCluster) -> None:
 # Three members
 
 
-async def test_a_member_that_is_away_is_passed_over(three: EtcdCluster) -> None:
+async def test_the_client_fails_over_from_a_down_member(three: EtcdCluster) -> None:
     async with opened(three.settings()) as first:
         lead = await leader_of(three, first)
     follower = next(member for member in three.members if member is not lead)
@@ -314,7 +314,7 @@ async def test_a_watch_that_opens_while_etcd_is_restored_does_not_wait_on_the_ol
             await refused(watched(store, "/", at, 1), ErrorCode.METADATA_OUTDATED)
 
 
-async def test_a_node_whose_etcd_was_restored_goes_on_with_what_it_knew(etcd: EtcdCluster, tmp_path: Path) -> None:
+async def test_a_node_keeps_its_cached_topology_after_etcd_is_restored(etcd: EtcdCluster, tmp_path: Path) -> None:
     local = InMemoryCache()
 
     async with opened(etcd.settings(), local) as store:
@@ -379,7 +379,7 @@ async def test_a_slow_disk_of_etcd_makes_it_slow_and_nothing_else(etcd: EtcdClus
 # Security
 
 
-async def test_without_a_certificate_of_the_cluster_etcd_is_not_to_be_had(etcd: EtcdCluster) -> None:
+async def test_etcd_is_unavailable_without_a_client_certificate(etcd: EtcdCluster) -> None:
     full = etcd.settings(1)
 
     async with opened(EtcdSettings(full.endpoints, full.ca, timeout_s=1)) as stranger:
@@ -391,7 +391,7 @@ async def test_without_a_certificate_of_the_cluster_etcd_is_not_to_be_had(etcd: 
 # The catalog on top
 
 
-async def test_a_node_starts_with_the_catalog_that_it_knew_while_etcd_is_away(etcd: EtcdCluster) -> None:
+async def test_a_node_starts_with_its_cached_catalog_while_etcd_is_down(etcd: EtcdCluster) -> None:
     local = InMemoryCache()
     users = UrnPrefix("document", "app", "users")
 

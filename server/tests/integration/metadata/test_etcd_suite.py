@@ -1,4 +1,4 @@
-"""The etcd store, judged by the suite for all stores, on real servers of two releases with TLS both ways."""
+"""The store contract suite against real etcd servers of two releases, with mutual TLS."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from themis_server.metadata.etcd.connection import Member, rpc
 _names = itertools.count(1)
 
 
-class EtcdContestant:
+class EtcdHarness:
     """Two nodes of a cluster that keeps its metadata in etcd."""
 
     def __init__(self, cluster: EtcdCluster) -> None:
@@ -55,7 +55,7 @@ class TestEtcdStore(StoreSuite):
     """See `StoreSuite`."""
 
     @pytest.fixture
-    async def contestant(self, cluster: EtcdCluster) -> AsyncIterator[EtcdContestant]:
-        contestant = EtcdContestant(cluster)
-        yield contestant
-        await contestant.close()
+    async def harness(self, cluster: EtcdCluster) -> AsyncIterator[EtcdHarness]:
+        harness = EtcdHarness(cluster)
+        yield harness
+        await harness.close()

@@ -1,4 +1,4 @@
-"""What operators ask of the cluster and do with it, seen from node-1."""
+"""The cluster status and admin operations, as seen from node-1."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ def without(cluster: Clustered, name: str) -> None:
     cluster.reports.pop(name)
 
 
-# The whole
+# Cluster status
 
 
-async def test_all_is_well(cluster: Clustered) -> None:
+async def test_a_healthy_cluster_has_no_findings(cluster: Clustered) -> None:
     state = await cluster.operations.state()
 
     assert state.findings == ()
@@ -55,7 +55,7 @@ async def test_a_lost_node_degrades_its_shards_and_is_named(cluster: Clustered) 
 
 
 async def test_a_silent_node_is_named_long_before_its_lease_ends(cluster: Clustered) -> None:
-    """Who stops the next node when `status` has no findings would else take the majority."""
+    """Otherwise an operator who sees no findings would stop the next node and lose the quorum."""
     cluster.broken["node-3"] = PeerUnreachable("connection refused")
 
     (finding,) = (await cluster.operations.state()).findings
@@ -74,7 +74,7 @@ async def test_a_node_is_not_called_silent_for_one_lost_call(cluster: Clustered)
     assert not cluster.broken
 
 
-async def test_the_gravest_comes_first(cluster: Clustered) -> None:
+async def test_findings_are_ordered_by_severity(cluster: Clustered) -> None:
     without(cluster, "node-2")
     del cluster.leaders[2]
     cluster.metadata = MetadataState("etcd", "none of its members answers")
@@ -100,7 +100,7 @@ async def test_shards_with_a_single_copy_are_found(cluster: Clustered) -> None:
 
 
 async def test_a_group_with_a_voter_that_is_far_behind_is_found(cluster: Clustered) -> None:
-    """Who restarts nodes one by one waits for this to end: until one has caught up, the next one is needed."""
+    """A rolling restart waits for this finding to clear: until a node has caught up, the next one is needed."""
     cluster.reports["node-1"] = msgspec.structs.replace(cluster.reports["node-1"], lagging=(0,))
     cluster.reports["node-2"] = msgspec.structs.replace(cluster.reports["node-2"], lagging=(1, 2))
 
@@ -118,7 +118,7 @@ async def test_a_report_older_than_the_change_does_not_settle_a_shard(cluster: C
 
 
 async def test_the_metadata_is_unsettled_while_its_new_members_have_no_vote_yet(cluster: Clustered) -> None:
-    """Who stops its first node then stops the only one that can change the metadata."""
+    """Stopping the first node at that point would stop the only metadata voter."""
     cluster.reports["node-1"] = msgspec.structs.replace(cluster.reports["node-1"], unsettled=(0,))
 
     state = await cluster.operations.state()
@@ -130,7 +130,7 @@ async def test_the_metadata_is_unsettled_while_its_new_members_have_no_vote_yet(
 # Nodes
 
 
-async def test_a_node_says_what_it_holds(cluster: Clustered) -> None:
+async def test_a_node_reports_its_replicas(cluster: Clustered) -> None:
     first, _, _, reader = await cluster.operations.nodes()
 
     assert (first.voters, first.learners, first.leaders) == (2, 0, 1)
@@ -191,14 +191,14 @@ async def test_a_node_in_use_is_removed_only_by_force(cluster: Clustered) -> Non
 
 
 def move_off(cluster: Clustered, name: str) -> None:
-    """Let the topology want everything of a node on the others; the leaders have not begun yet."""
+    """Reassign a node's replicas in the topology; the leaders have not started the moves yet."""
     others = [ReplicaPlacement(each, "voter") for each in NAMES if each != name]
     metadata = [*others, ReplicaPlacement(name, "learner")]
     cluster.view.update(transitions.place(cluster.view.current, {1: others, 2: others}, metadata=metadata))
 
 
 def vote(cluster: Clustered, group: int, *names: str) -> None:
-    """Let the members of a group be others, as all of them say."""
+    """Set the members of a group in the status of all nodes."""
     for machine in cluster.machines.values():
         if group in machine.groups:
             voters = tuple(RAFT[name] for name in names)
@@ -218,7 +218,7 @@ async def test_a_node_is_not_removed_before_others_have_taken_over(cluster: Clus
     assert (await cluster.operations.remove("node-3", force=False)).node("node-3") is None
 
 
-async def test_a_node_is_not_removed_while_nobody_can_say_what_it_has(cluster: Clustered) -> None:
+async def test_a_node_is_not_removed_while_its_shards_have_no_leader(cluster: Clustered) -> None:
     move_off(cluster, "node-3")
     for group in range(3):
         vote(cluster, group, "node-1", "node-2")
@@ -230,7 +230,7 @@ async def test_a_node_is_not_removed_while_nobody_can_say_what_it_has(cluster: C
     assert (await cluster.operations.remove("node-3", force=True)).node("node-3") is None
 
 
-async def test_who_alone_has_a_shard_is_not_removed_by_force_either(cluster: Clustered) -> None:
+async def test_a_sole_voter_is_not_removed_even_by_force(cluster: Clustered) -> None:
     move_off(cluster, "node-3")
     cluster.lead(2, "node-3")
     vote(cluster, 2, "node-3")
@@ -241,10 +241,8 @@ async def test_who_alone_has_a_shard_is_not_removed_by_force_either(cluster: Clu
 
 
 @pytest.mark.parametrize("told", ["node-3", "node-2", ""])
-async def test_without_a_leader_those_that_have_a_replica_say_who_has_a_shard_alone(
-    cluster: Clustered, told: str
-) -> None:
-    """`told`: whom the others know as voters; nobody, if they have not got anything yet, or were never to."""
+async def test_without_a_leader_the_replicas_identify_a_sole_voter(cluster: Clustered, told: str) -> None:
+    """`told` is the voters known to the other nodes; empty if they have not received any state."""
     alone = transitions.place(cluster.view.current, {2: [ReplicaPlacement("node-3", "voter")]})
     cluster.view.update(transitions.place(alone, {2: [ReplicaPlacement("node-2", "voter")]}))
     cluster.lead(2, "node-3")
@@ -281,7 +279,7 @@ async def test_an_unknown_node_is_refused_by_name(cluster: Clustered, call: str)
     assert "node-7" in error.detail
 
 
-async def test_changes_wait_for_the_metadata_and_questions_do_not(cluster: Clustered) -> None:
+async def test_changes_need_the_metadata_and_status_requests_do_not(cluster: Clustered) -> None:
     cluster.refuse_changes = metadata_unavailable()
 
     await refused(cluster.operations.drain("node-2"), ErrorCode.METADATA_UNAVAILABLE)
@@ -292,7 +290,7 @@ async def test_changes_wait_for_the_metadata_and_questions_do_not(cluster: Clust
 # Shards
 
 
-async def test_the_leader_tells_how_far_each_replica_is(cluster: Clustered) -> None:
+async def test_the_leader_reports_the_progress_of_each_replica(cluster: Clustered) -> None:
     state = await cluster.operations.shard("shard_002")
 
     assert (state.health, state.leader, state.commit, state.settled) == ("healthy", Leader("node-2", 5), 100, True)
@@ -312,7 +310,7 @@ async def test_without_its_leader_a_shard_is_described_by_the_others(cluster: Cl
     assert state.replicas[0].applied == 98
 
 
-async def test_all_shards_come_with_those_who_did_not_answer(cluster: Clustered) -> None:
+async def test_the_shard_list_names_unreachable_nodes(cluster: Clustered) -> None:
     cluster.broken["node-3"] = PeerUnreachable("connection refused")
 
     states, silent = await cluster.operations.shards()
@@ -350,19 +348,19 @@ async def test_a_leader_here_is_moved_without_a_call(cluster: Clustered) -> None
     assert cluster.called == []
 
 
-async def test_a_leader_elsewhere_is_asked_to_hand_over(cluster: Clustered) -> None:
+async def test_a_remote_leader_is_called_to_transfer(cluster: Clustered) -> None:
     moved = await cluster.operations.transfer_leader("shard_002", "node-3")
 
     assert moved == Leader("node-3", 6)
     assert cluster.called == [("node-2", "node.transfer")]
 
 
-async def test_who_leads_already_is_left_alone(cluster: Clustered) -> None:
+async def test_a_transfer_to_the_current_leader_does_nothing(cluster: Clustered) -> None:
     assert await cluster.operations.transfer_leader("shard_002", "node-2") == Leader("node-2", 5)
     assert cluster.called == []
 
 
-async def test_without_a_target_the_furthest_voter_that_is_up_leads(cluster: Clustered) -> None:
+async def test_without_a_target_the_most_up_to_date_live_voter_leads(cluster: Clustered) -> None:
     facts = cluster.machines["node-1"].groups[1]
     match = {RAFT["node-1"]: 100, RAFT["node-2"]: 99, RAFT["node-3"]: 98, RAFT[READER]: 100}
     cluster.machines["node-1"].groups[1] = msgspec.structs.replace(facts, match=match)
@@ -374,7 +372,7 @@ async def test_without_a_target_the_furthest_voter_that_is_up_leads(cluster: Clu
     assert (await cluster.operations.transfer_leader("shard_001", None)).node_id == "node-3"
 
 
-async def test_a_node_that_led_before_says_who_does_now(cluster: Clustered) -> None:
+async def test_a_former_leader_redirects_the_transfer(cluster: Clustered) -> None:
     cluster.lead(2, "node-3")
     cluster.leaders[2] = (RAFT["node-2"], 5)  # node-1 has not heard of it yet
 
@@ -393,7 +391,7 @@ async def test_a_leader_that_has_just_lost_the_lead_names_the_next(cluster: Clus
 
 
 @pytest.mark.parametrize("target", [READER, "node-4"])
-async def test_who_does_not_vote_cannot_lead(cluster: Clustered, target: str) -> None:
+async def test_a_non_voter_cannot_become_leader(cluster: Clustered, target: str) -> None:
     topology = cluster.view.current
     cluster.view.update(msgspec.structs.replace(topology, epoch=43, nodes=(*topology.nodes, node("node-4", 4))))
 
@@ -402,7 +400,7 @@ async def test_who_does_not_vote_cannot_lead(cluster: Clustered, target: str) ->
     assert target in error.detail
 
 
-async def test_why_a_leader_does_not_hand_over_is_told(cluster: Clustered) -> None:
+async def test_a_failed_transfer_reports_the_reason(cluster: Clustered) -> None:
     cluster.machines["node-2"].transfer_fails = RuntimeError("a change of members is under way")
 
     error = await refused(cluster.operations.transfer_leader("shard_002", "node-1"), ErrorCode.TRANSFER_REFUSED)
@@ -417,7 +415,9 @@ async def test_why_a_leader_does_not_hand_over_is_told(cluster: Clustered) -> No
         (PeerLost("no answer within 6 s"), ErrorCode.OUTCOME_UNKNOWN),
     ],
 )
-async def test_a_leader_that_cannot_be_asked(cluster: Clustered, failure: Exception, code: ErrorCode) -> None:
+async def test_a_transfer_fails_if_the_leader_is_unreachable(
+    cluster: Clustered, failure: Exception, code: ErrorCode
+) -> None:
     cluster.broken["node-2"] = failure
 
     assert "node-2" in (await refused(cluster.operations.transfer_leader("shard_002", "node-1"), code)).detail
@@ -444,7 +444,7 @@ def with_two_more(cluster: Clustered) -> None:
         )
 
 
-async def test_a_replica_goes_where_it_is_told(cluster: Clustered) -> None:
+async def test_a_replica_moves_to_the_given_target(cluster: Clustered) -> None:
     with_two_more(cluster)
 
     shard = await cluster.operations.replace_replica("shard_001", "node-3", "node-4")
@@ -459,7 +459,7 @@ async def test_a_replica_is_not_sent_to_a_node_that_is_down(cluster: Clustered) 
     await refused(cluster.operations.replace_replica("shard_001", "node-3", "node-4"), ErrorCode.PLACEMENT_REFUSED)
 
 
-async def test_a_replica_without_a_leader_to_copy_it_is_not_given_up_unasked(cluster: Clustered) -> None:
+async def test_moving_a_replica_of_a_leaderless_shard_requires_force(cluster: Clustered) -> None:
     with_two_more(cluster)
     cluster.reports.pop("node-2")  # it leads shard_002, as far as is known
 
@@ -476,7 +476,7 @@ async def test_a_move_that_was_made_is_not_made_again(cluster: Clustered) -> Non
     assert await cluster.operations.replace_replica("shard_001", "node-3", "node-4") == once
 
 
-async def test_a_replica_goes_to_a_rack_of_its_own_and_to_a_node_that_is_well(cluster: Clustered) -> None:
+async def test_the_default_target_is_a_healthy_node_in_another_rack(cluster: Clustered) -> None:
     with_two_more(cluster)
     assert "node-5" in (await cluster.operations.replace_replica("shard_001", "node-3", None)).voters
 
@@ -484,5 +484,5 @@ async def test_a_replica_goes_to_a_rack_of_its_own_and_to_a_node_that_is_well(cl
     assert "node-4" in (await cluster.operations.replace_replica("shard_002", "node-3", None)).voters
 
 
-async def test_no_place_for_a_replica_is_said(cluster: Clustered) -> None:
+async def test_a_move_without_an_eligible_target_is_rejected(cluster: Clustered) -> None:
     await refused(cluster.operations.replace_replica("shard_001", "node-3", None), ErrorCode.PLACEMENT_REFUSED)

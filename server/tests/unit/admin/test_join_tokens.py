@@ -1,4 +1,4 @@
-"""Join tokens from their making to their end."""
+"""The lifecycle of join tokens."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def tokens(store: FakeStore, clock: ManualClock) -> JoinTokens:
     return JoinTokens(store, clock)  # type: ignore[arg-type]  # watches and leases are not needed
 
 
-async def test_a_token_is_good_until_it_expires(tokens: JoinTokens, clock: ManualClock) -> None:
+async def test_a_token_is_valid_until_it_expires(tokens: JoinTokens, clock: ManualClock) -> None:
     made = await tokens.create(60)
 
     await tokens.check(made.secret)
@@ -39,13 +39,13 @@ async def test_a_token_is_good_until_it_expires(tokens: JoinTokens, clock: Manua
     assert await tokens.live() == []
 
 
-async def test_a_token_is_good_for_a_day_by_default(tokens: JoinTokens, clock: ManualClock) -> None:
+async def test_a_token_is_valid_for_a_day_by_default(tokens: JoinTokens, clock: ManualClock) -> None:
     made = await tokens.create()
 
     assert made.record.expires_ms - clock.unix_ms() == 86_400_000
 
 
-async def test_a_revoked_token_is_good_no_more(tokens: JoinTokens) -> None:
+async def test_a_revoked_token_is_invalid(tokens: JoinTokens) -> None:
     made, other = await tokens.create(60), await tokens.create(60)
 
     await tokens.revoke(made.record.token_id)
@@ -64,7 +64,7 @@ async def test_the_secret_is_nowhere_in_the_store(tokens: JoinTokens, store: Fak
 
 
 @pytest.mark.parametrize("secret", ["", "themis-join-", "themis-join-" + "A" * 43, "x" * 10_000, "\ud800"])
-async def test_what_is_no_token_is_refused(tokens: JoinTokens, secret: str) -> None:
+async def test_a_malformed_token_is_rejected(tokens: JoinTokens, secret: str) -> None:
     await tokens.create(60)
 
     await refused(tokens.check(secret), ErrorCode.JOIN_TOKEN_INVALID)
@@ -79,7 +79,7 @@ async def test_the_oldest_comes_first(tokens: JoinTokens, clock: ManualClock) ->
     assert await tokens.live() == made
 
 
-async def test_those_that_expired_are_cleared_away(tokens: JoinTokens, store: FakeStore, clock: ManualClock) -> None:
+async def test_expired_tokens_are_deleted(tokens: JoinTokens, store: FakeStore, clock: ManualClock) -> None:
     await tokens.create(60)
     clock.advance(61)
     await tokens.create(60)
@@ -87,7 +87,7 @@ async def test_those_that_expired_are_cleared_away(tokens: JoinTokens, store: Fa
     assert len(store.values) == 1
 
 
-async def test_there_is_an_end_to_them(tokens: JoinTokens, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_the_number_of_tokens_is_limited(tokens: JoinTokens, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(join_tokens, "TOKENS_MAX", 2)
     await tokens.create(60)
     await tokens.create(60)

@@ -1,4 +1,4 @@
-"""What a node says of itself to others, over the wire."""
+"""The status and transfer methods that a node serves to its peers."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def cluster() -> Clustered:
     return Clustered()
 
 
-async def test_what_is_said_survives_the_wire(cluster: Clustered) -> None:
+async def test_the_status_round_trips_through_the_wire_encoding(cluster: Clustered) -> None:
     service = cluster.machines["node-1"].service
     cluster.clock.advance(12.5)
 
@@ -34,7 +34,7 @@ async def test_what_is_said_survives_the_wire(cluster: Clustered) -> None:
 
 
 @pytest.mark.parametrize(("asked", "answered"), [((1,), [1]), ((1, 99), [1]), ((), [])])
-async def test_only_the_groups_asked_for_are_answered(
+async def test_only_the_requested_groups_are_returned(
     cluster: Clustered, asked: tuple[int, ...], answered: list[int]
 ) -> None:
     said = await cluster.machines["node-1"].service.status(asked)
@@ -44,7 +44,7 @@ async def test_only_the_groups_asked_for_are_answered(
 
 @pytest.mark.parametrize("method", [node_status.STATUS, node_status.TRANSFER])
 @pytest.mark.parametrize("payload", [b"", b"\xc1", b"\x93\x01\x02\x03", b"\x81\xa6groups\xa1x", b"\xff" * 100])
-async def test_a_call_that_makes_no_sense_is_refused(cluster: Clustered, method: str, payload: bytes) -> None:
+async def test_a_malformed_call_is_rejected(cluster: Clustered, method: str, payload: bytes) -> None:
     handler = cluster.machines["node-1"].service.handlers(no_metrics)[method]
 
     with pytest.raises(ThemisServerError) as raised:
@@ -53,20 +53,20 @@ async def test_a_call_that_makes_no_sense_is_refused(cluster: Clustered, method:
     assert raised.value.code == ErrorCode.INVALID_BODY
 
 
-async def test_a_node_that_does_not_lead_says_who_does(cluster: Clustered) -> None:
+async def test_a_follower_returns_the_leader_as_a_hint(cluster: Clustered) -> None:
     service = cluster.machines["node-3"].service
 
     assert await service.transfer(TransferRequest(2, (RAFT["node-1"],))) == TransferReply("not_leader", RAFT["node-2"])
     assert await service.transfer(TransferRequest(99, (RAFT["node-1"],))) == TransferReply("not_leader", 0)
 
 
-async def test_nobody_to_hand_over_to(cluster: Clustered) -> None:
+async def test_a_transfer_without_an_eligible_voter_is_rejected(cluster: Clustered) -> None:
     reply = await cluster.machines["node-1"].service.transfer(TransferRequest(1, (RAFT["reader-1"], 77)))
 
     assert reply.outcome == "refused"
 
 
-async def test_a_hand_over_that_comes_to_nothing_is_given_up(cluster: Clustered) -> None:
+async def test_an_incomplete_transfer_times_out(cluster: Clustered) -> None:
     machine = cluster.machines["node-1"]
 
     async def begun(group: int, to: int) -> None:

@@ -1,4 +1,4 @@
-"""A shard put together from three sources that may contradict each other, or be silent."""
+"""The state of a shard, assembled from three sources that may conflict or be missing."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ FOLLOWER = msgspec.structs.replace(LEADER, role="follower", match={}, applied=40
 
 
 def all_say(**changed: GroupStatus | None) -> StatusByNode:
-    """Return what all nodes say, some of them something else; a node that is None does not answer."""
+    """Return the statuses of all nodes, with overrides; None means that a node does not respond."""
     said: dict[str, GroupStatus | None] = {"node-1": LEADER, **dict.fromkeys(("node-2", "node-3", READER), FOLLOWER)}
     said.update({name.replace("_", "-"): facts for name, facts in changed.items()})
     return {name: None if facts is None else {1: facts} for name, facts in said.items()}
@@ -33,7 +33,7 @@ def test_lag_is_counted_to_the_end_of_the_leaders_log() -> None:
     assert [replica.lag_entries for replica in state.replicas] == [0, 10, 50, 10]
 
 
-def test_of_two_that_say_to_lead_the_later_term_is_believed() -> None:
+def test_of_two_claimed_leaders_the_later_term_wins() -> None:
     later = msgspec.structs.replace(LEADER, term=8, leader=RAFT["node-2"], commit=55)
 
     state = assemble(TOPOLOGY, "shard_001", 1, PLACES, Leader("node-1", 7), all_say(node_2=later))
@@ -41,7 +41,7 @@ def test_of_two_that_say_to_lead_the_later_term_is_believed() -> None:
     assert (state.leader, state.commit) == (Leader("node-2", 8), 55)
 
 
-def test_a_leader_of_the_past_does_not_speak_for_the_shard() -> None:
+def test_a_deposed_leader_s_status_is_ignored() -> None:
     state = assemble(TOPOLOGY, "shard_001", 1, PLACES, Leader("node-3", 9), all_say())
 
     assert (state.leader, state.commit, state.settled) == (Leader("node-3", 9), None, None)
@@ -74,7 +74,7 @@ def test_a_shard_with_fewer_voters_than_wanted_is_degraded() -> None:
     assert assemble(topology, "shard_001", 1, PLACES, Leader("node-1", 7), all_say()).health == "degraded"
 
 
-def test_nobody_leads_and_nobody_answers() -> None:
+def test_a_shard_without_a_leader_or_responses_is_down() -> None:
     silent: StatusByNode = dict.fromkeys((*NAMES, READER))
 
     state = assemble(TOPOLOGY, "shard_001", 1, PLACES, None, silent)

@@ -1,4 +1,4 @@
-"""Group 0 on several nodes without Raft: entries are applied by the leader at once and by the others a little later."""
+"""A fake metadata group without Raft: the leader applies entries immediately, the followers a little later."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _LAG_S = 0.002
 
 
 async def lapse(store: EmbeddedStore, clock: ManualClock, seconds: float) -> None:
-    """Let time pass at a leader: leases that are not longer end."""
+    """Advance time on a leader, expiring the leases that are not longer."""
     sweeper = LeaseSweeper(store, clock, lambda: True)
     await sweeper.sweep()
     clock.advance(seconds)
@@ -25,7 +25,7 @@ async def lapse(store: EmbeddedStore, clock: ManualClock, seconds: float) -> Non
 
 
 class Member:
-    """One node's replica of group 0, and the store that stands on it."""
+    """One node's replica of group 0, and its store."""
 
     def __init__(self, group: LaggingGroup) -> None:
         self.engine = MemoryEngine()
@@ -39,7 +39,7 @@ class Member:
         return self.machine.state.applied_index
 
     def apply(self, index: int, payload: bytes) -> list[Result]:
-        """Apply one entry and let watchers know."""
+        """Apply one entry and notify the watchers."""
         overlay = Overlay(self.engine)
         results = self.machine.apply(index, 1, payload, overlay)
         self.engine.write(overlay)
@@ -47,14 +47,14 @@ class Member:
         return results
 
     async def barrier(self) -> None:
-        """Wait until it has all that the leader had at the call."""
+        """Wait until this replica has everything that the leader had at the time of the call."""
         self._group.check()
         wanted = len(self._group.entries)
         while self.applied < wanted:
             await asyncio.sleep(_LAG_S)
 
     def take_snapshot_of(self, other: Member) -> None:
-        """Put the state of another replica in the place of this one's."""
+        """Replace this replica's state with another's."""
         overlay = Overlay(self.engine)
         for key, _ in list(self.engine.scan(b"", b"\xff")):
             overlay.delete(key)
@@ -65,7 +65,7 @@ class Member:
 
 
 class LaggingGroup:
-    """A leader and followers; `down` while there is no leader, `held` while the followers are sent nothing."""
+    """A leader and followers; `down` simulates no leader, and `held` stops replication to the followers."""
 
     def __init__(self, followers: int = 1, catch_up_s: float = 5.0) -> None:
         self.clock = ManualClock()
@@ -77,12 +77,12 @@ class LaggingGroup:
         self.followers = [Member(self) for _ in range(followers)]
 
     def check(self) -> None:
-        """Raise no_leader while there is none."""
+        """Raise no_leader while the group is down."""
         if self.down:
             raise ThemisServerError(ErrorCode.NO_LEADER, "the metadata has no leader at the moment")
 
     async def change(self, command: bytes) -> Result:
-        """Put a command through the leader, from any node."""
+        """Propose a command through the leader, from any node."""
         await asyncio.sleep(0)
         self.check()
         payload = encode_entry(version.from_unix_ms(self.clock.unix_ms()), [command])

@@ -1,7 +1,7 @@
-"""What every metadata store does, as tests that each of them inherits: there is one protocol, so there is one suite.
+"""The contract tests of `MetadataStore`, inherited by the tests of each implementation.
 
-A store under test is a `Contestant`: two clients of one store (as two nodes have them), and the two things that no
-client can do by itself, let time pass and forget history.
+A `StoreHarness` provides two clients of one store (as on two nodes), and the two operations that no client can perform:
+expiring leases and compacting history.
 """
 
 from __future__ import annotations
@@ -27,23 +27,23 @@ LEASE_S = 1
 _WAIT_S = 15
 
 
-class Contestant(Protocol):
+class StoreHarness(Protocol):
     """A store under test."""
 
     store: MetadataStore
     other: MetadataStore
-    """The same store as another node has it."""
+    """A second client of the same store."""
 
     async def lapse(self) -> None:
-        """Let a lease of `LEASE_S` end that nobody keeps alive since before this."""
+        """Expire a lease of `LEASE_S` that is no longer renewed."""
         ...
 
     async def forget(self) -> None:
-        """Make both clients unable to tell what changed before now."""
+        """Compact the history for both clients."""
         ...
 
 
-async def taken(events: AsyncIterator[WatchEvent], count: int) -> list[WatchEvent]:
+async def take_events(events: AsyncIterator[WatchEvent], count: int) -> list[WatchEvent]:
     """Take `count` events of a watch."""
     async with asyncio.timeout(_WAIT_S):
         return [await anext(events) for _ in range(count)]
@@ -52,11 +52,11 @@ async def taken(events: AsyncIterator[WatchEvent], count: int) -> list[WatchEven
 async def watched(store: MetadataStore, prefix: str, after_revision: int, count: int) -> list[WatchEvent]:
     """Watch, and take `count` events."""
     async with aclosing(store.watch(prefix, after_revision)) as events:  # type: ignore[type-var]
-        return await taken(events, count)
+        return await take_events(events, count)
 
 
 async def add_one(store: MetadataStore, key: str) -> int:
-    """Count up in `key`, whoever else does; return the revision that it was done at."""
+    """Increment `key` by compare-and-swap; return the revision of the increment."""
     while True:
         known = await store.get(key)
         number = 0 if known is None else int(known.data)
@@ -66,19 +66,19 @@ async def add_one(store: MetadataStore, key: str) -> int:
 
 
 class StoreSuite:
-    """The rules. A subclass gives the fixture `contestant`."""
+    """The contract. A subclass provides the fixture `harness`."""
 
     @pytest.fixture
-    def store(self, contestant: Contestant) -> MetadataStore:
-        return contestant.store
+    def store(self, harness: StoreHarness) -> MetadataStore:
+        return harness.store
 
     @pytest.fixture
-    def other(self, contestant: Contestant) -> MetadataStore:
-        return contestant.other
+    def other(self, harness: StoreHarness) -> MetadataStore:
+        return harness.other
 
     # Values
 
-    async def test_what_is_put_is_got_with_its_revision_here_and_elsewhere(
+    async def test_a_put_value_is_read_with_its_revision_by_both_clients(
         self, store: MetadataStore, other: MetadataStore
     ) -> None:
         revision = await store.put("/a", b"1")
@@ -148,7 +148,7 @@ class StoreSuite:
 
         assert results.count(None) == 1
 
-    async def test_a_key_twice_in_a_transaction_is_what_was_said_last(self, store: MetadataStore) -> None:
+    async def test_the_last_operation_on_a_key_in_a_transaction_wins(self, store: MetadataStore) -> None:
         done = await store.transaction({}, [Put("/a", b"1"), Delete("/b"), Put("/a", b"2"), Put("/b", b"3")])
 
         assert done is not None
@@ -163,7 +163,7 @@ class StoreSuite:
 
     # Watches
 
-    async def test_a_watch_tells_every_change_in_order_from_where_it_is_asked(
+    async def test_a_watch_yields_every_change_in_order_from_the_given_revision(
         self, store: MetadataStore, other: MetadataStore
     ) -> None:
         start = await store.put("/t/a", b"0")
@@ -180,7 +180,7 @@ class StoreSuite:
                 WatchEvent("/t/b", b"2", last),
             ]
 
-    async def test_a_watch_waits_for_what_is_to_come(self, store: MetadataStore, other: MetadataStore) -> None:
+    async def test_a_watch_waits_for_future_changes(self, store: MetadataStore, other: MetadataStore) -> None:
         start = await store.put("/a", b"0")
         waiting = asyncio.ensure_future(watched(other, "/", start, 1))
         await asyncio.sleep(0)
@@ -190,7 +190,7 @@ class StoreSuite:
 
         assert await waiting == [WatchEvent("/a", b"1", revision)]
 
-    async def test_a_watch_tells_each_change_of_many_writers_once_and_in_order(
+    async def test_a_watch_yields_each_change_of_many_writers_once_and_in_order(
         self, store: MetadataStore, other: MetadataStore
     ) -> None:
         start = (await store.list("/")).revision
@@ -223,12 +223,12 @@ class StoreSuite:
                 after = max(after, int(event.data))
         await writing
 
-    async def test_a_watch_from_before_what_is_remembered_says_so_and_a_new_listing_helps(
-        self, contestant: Contestant, store: MetadataStore, other: MetadataStore
+    async def test_a_watch_from_a_compacted_revision_fails_and_a_new_listing_recovers(
+        self, harness: StoreHarness, store: MetadataStore, other: MetadataStore
     ) -> None:
         start = await store.put("/a", b"0")
         await store.put("/a", b"1")
-        await contestant.forget()
+        await harness.forget()
 
         for client in (store, other):
             with pytest.raises(Compacted):
@@ -241,14 +241,14 @@ class StoreSuite:
 
     # Leases
 
-    async def test_a_lease_that_is_not_kept_alive_takes_its_keys_along(
-        self, contestant: Contestant, store: MetadataStore, other: MetadataStore
+    async def test_an_expired_lease_deletes_its_keys(
+        self, harness: StoreHarness, store: MetadataStore, other: MetadataStore
     ) -> None:
         lease = await store.grant_lease(LEASE_S)
         start = await store.put("/nodes/1", b"up", lease=lease)
         await store.put("/nodes/2", b"up")
 
-        await contestant.lapse()
+        await harness.lapse()
 
         (event,) = await watched(other, "/nodes/1", start, 1)
         assert event.data is None
@@ -256,14 +256,14 @@ class StoreSuite:
         assert not await store.keep_lease(lease, LEASE_S)
 
     async def test_a_lease_is_kept_alive_by_its_holder(
-        self, contestant: Contestant, store: MetadataStore, other: MetadataStore
+        self, harness: StoreHarness, store: MetadataStore, other: MetadataStore
     ) -> None:
         kept, left = await store.grant_lease(LEASE_S * 4), await store.grant_lease(LEASE_S)
         await store.put("/nodes/kept", b"", lease=kept)
         await store.put("/nodes/left", b"", lease=left)
 
         assert await store.keep_lease(kept, LEASE_S * 4)
-        await contestant.lapse()
+        await harness.lapse()
 
         assert list((await other.list("/nodes/")).values) == ["/nodes/kept"]
         assert await store.keep_lease(kept, LEASE_S * 4)

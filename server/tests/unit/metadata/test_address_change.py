@@ -1,4 +1,4 @@
-"""A node that comes back with another address says where it is, until somebody who leads the metadata is heard."""
+"""A node with a new address announces it until it hears from a metadata leader."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ HERE = "10.0.0.9:9080"
 CALLER = Identity("themis", "node-9", 9, "0" * 32, 7, "0.2.0")
 
 
-class Returned:
-    """Node 3 of three, and whom it tells."""
+class MovedNode:
+    """Node 3 of three, recording its announcements."""
 
     def __init__(self, *, moved: bool = True, led: bool = False, seeds: tuple[str, ...] = ()) -> None:
         first = topologies.initial(node(1), 1, 1, replicas=3)
@@ -41,8 +41,8 @@ class Returned:
         self.found.append((who, at))
 
 
-async def test_everybody_is_told_and_the_seeds_too() -> None:
-    returned = Returned(seeds=("db1:9080", HERE))
+async def test_the_address_is_announced_to_all_members_and_seeds() -> None:
+    returned = MovedNode(seeds=("db1:9080", HERE))
 
     await returned.moving.announce()
 
@@ -53,15 +53,15 @@ async def test_everybody_is_told_and_the_seeds_too() -> None:
     ]
 
 
-@pytest.mark.parametrize("returned", [Returned(moved=False), Returned(led=True)], ids=["where it was", "heard"])
-async def test_nobody_is_told_what_is_known_or_can_be_entered(returned: Returned) -> None:
+@pytest.mark.parametrize("returned", [MovedNode(moved=False), MovedNode(led=True)], ids=["where it was", "heard"])
+async def test_nothing_is_announced_if_the_address_is_current_or_a_leader_is_known(returned: MovedNode) -> None:
     await returned.moving.announce()
 
     assert returned.told == []
 
 
-async def test_a_member_is_looked_for_where_it_says_and_for_itself_only() -> None:
-    member = Returned()
+async def test_only_the_caller_is_redialed_at_the_announced_address() -> None:
+    member = MovedNode()
 
     assert await member.moving.handlers[METHOD](CALLER, HERE.encode()) == b""
 

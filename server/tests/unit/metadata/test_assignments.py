@@ -1,4 +1,4 @@
-"""What a node has to do for a topology."""
+"""The replica assignments that a node derives from a topology."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def test_an_external_store_has_no_group() -> None:
     assert GROUP not in memberships(topologies.initial(node(1), 2, 1, embedded=False))
 
 
-def test_a_change_is_settled_when_the_leader_says_so_of_this_epoch() -> None:
+def test_a_change_is_settled_when_the_leader_reports_it_at_that_epoch() -> None:
     shard = MOVED.shards[0]
 
     assert not is_settled(shard, [])
@@ -61,7 +61,7 @@ def test_a_report_is_as_new_as_the_last_change_of_what_its_node_leads() -> None:
     assert report_epoch(MOVED, [2]) == report_epoch(MOVED, []) == 0
 
 
-def test_a_replica_that_is_not_wanted_any_more_stays_until_the_change_is_made() -> None:
+def test_an_unassigned_replica_stays_until_the_membership_change_completes() -> None:
     before = {"n001": report("n001", (1, 2, GROUP), epoch=MOVED.epoch, unsettled=(1,))}
     after = {"n002": report("n002", (1,), epoch=MOVED.epoch)}
 
@@ -70,13 +70,13 @@ def test_a_replica_that_is_not_wanted_any_more_stays_until_the_change_is_made() 
     assert removable_groups(MOVED, after, "n002", [GROUP, 1]) == frozenset()
 
 
-def test_a_node_that_still_believes_to_lead_is_no_witness_against_itself() -> None:
+def test_a_node_ignores_its_own_report_when_removing_groups() -> None:
     own = {"n001": report("n001", (1,), epoch=MOVED.epoch)}
 
     assert removable_groups(MOVED, own, "n001", [1]) == frozenset()
 
 
-def test_a_removed_node_is_done_with_everything_that_others_lead() -> None:
+def test_a_removed_node_drops_all_groups_that_others_lead() -> None:
     topology = replace(
         TWO, shards=(replace(TWO.shards[0], replicas=(ReplicaPlacement("n002", "voter"),)), TWO.shards[1])
     )

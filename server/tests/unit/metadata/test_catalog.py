@@ -30,7 +30,7 @@ def catalog(node: InProcess) -> Catalog:
 # The first write
 
 
-async def test_a_first_write_brings_namespace_and_collection_into_being(catalog: Catalog) -> None:
+async def test_a_first_write_creates_the_namespace_and_collection(catalog: Catalog) -> None:
     collection = await catalog.ensure(USERS, 5)
 
     assert (collection.namespace, collection.name, collection.record.model) == ("app", "users", "document")
@@ -51,7 +51,7 @@ async def test_many_collections_created_at_once_have_ids_of_their_own(catalog: C
     assert sorted(collection.id for collection in collections) == list(range(1, 11))
 
 
-async def test_two_models_race_for_a_name_and_one_of_them_is_told(catalog: Catalog) -> None:
+async def test_two_models_race_for_a_name_and_one_fails(catalog: Catalog) -> None:
     results = await asyncio.gather(
         catalog.ensure(prefix(model="document"), 5), catalog.ensure(prefix(model="graph"), 5), return_exceptions=True
     )
@@ -62,14 +62,14 @@ async def test_two_models_race_for_a_name_and_one_of_them_is_told(catalog: Catal
 
 
 @pytest.mark.parametrize(("namespaces", "collections"), [(True, False), (False, True)])
-async def test_where_it_is_switched_off_a_first_write_finds_nothing(namespaces: bool, collections: bool) -> None:
+async def test_without_auto_creation_a_first_write_is_not_found(namespaces: bool, collections: bool) -> None:
     async with InProcess(auto_create_namespaces=namespaces, auto_create_collections=collections) as node:
         await refused(node.catalog.ensure(USERS, 5), ErrorCode.NAMESPACE_NOT_FOUND)
 
         assert node.catalog.namespaces == {}
 
 
-async def test_a_namespace_can_switch_it_off_for_itself(catalog: Catalog) -> None:
+async def test_a_namespace_can_disable_auto_creation(catalog: Catalog) -> None:
     await catalog.create_namespace("app", NamespaceOptions(auto_create_collections=False), 5)
 
     await refused(catalog.ensure(USERS, 5), ErrorCode.COLLECTION_NOT_FOUND)
@@ -81,7 +81,7 @@ async def test_a_namespace_can_switch_it_off_for_itself(catalog: Catalog) -> Non
 # Looking up
 
 
-async def test_what_is_missing_is_named(catalog: Catalog) -> None:
+async def test_not_found_errors_name_the_missing_object(catalog: Catalog) -> None:
     with pytest.raises(ThemisServerError) as no_namespace:
         catalog.resolve(USERS)
     await catalog.create_namespace("app", NamespaceOptions(), 5)
@@ -101,7 +101,7 @@ async def test_a_name_is_unique_in_its_namespace_whatever_the_model(catalog: Cat
     assert error.fields["expected"] == "document"
 
 
-async def test_options_decide_how_long_a_reader_may_keep_an_answer(catalog: Catalog) -> None:
+async def test_options_determine_cache_control(catalog: Catalog) -> None:
     collection = await catalog.create_collection(USERS, CollectionOptions(), 5)
     cached = await catalog.alter_collection("app", "users", CollectionOptions(cache_max_age_s=60), 0)
 
@@ -123,7 +123,7 @@ async def test_what_exists_is_not_created_again(catalog: Catalog) -> None:
     )
 
 
-async def test_of_two_alterations_at_once_one_is_told_of_the_conflict(catalog: Catalog) -> None:
+async def test_one_of_two_concurrent_alterations_gets_a_conflict(catalog: Catalog) -> None:
     await catalog.create_collection(USERS, CollectionOptions(), 5)
 
     results = await asyncio.gather(
@@ -136,7 +136,7 @@ async def test_of_two_alterations_at_once_one_is_told_of_the_conflict(catalog: C
     assert error.retryable(with_key=False)
 
 
-async def test_what_a_change_writes_beside_itself_is_in_the_same_transaction(node: InProcess) -> None:
+async def test_transaction_extras_commit_atomically_with_the_change(node: InProcess) -> None:
     await node.catalog.create_namespace("app", NamespaceOptions(), 5, TransactionExtras({}, (Put("/beside", b"1"),)))
 
     beside, namespace = await node.store.get("/beside"), node.catalog.namespace("app")
@@ -145,7 +145,7 @@ async def test_what_a_change_writes_beside_itself_is_in_the_same_transaction(nod
     assert beside.revision == namespace.revision
 
 
-async def test_a_dropped_name_is_gone_at_once_and_its_id_is_owed(catalog: Catalog) -> None:
+async def test_a_drop_removes_the_name_at_once_and_records_the_id_for_cleanup(catalog: Catalog) -> None:
     collection = await catalog.ensure(USERS, 5)
 
     ids = await catalog.begin_drop_collection("app", "users")

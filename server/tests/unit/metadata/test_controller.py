@@ -1,4 +1,4 @@
-"""The coordinator: one node at a time plans, and what it plans is carried out."""
+"""The placement controller: one node at a time is elected, and its plans are applied."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ async def until(condition: Callable[[], object]) -> None:
 
 
 class Candidate:
-    """A node that may coordinate."""
+    """A node that runs for controller."""
 
     def __init__(self, number: int, member: Member, group: LaggingGroup, topology: topologies.Topology) -> None:
         self.store = member.store
@@ -65,7 +65,7 @@ class Candidate:
 
 
 class Cluster:
-    """Three nodes, all alive; the first one leads everything. Two of them may coordinate."""
+    """Three live nodes; the first leads every group. Two of them run for controller."""
 
     def __init__(self) -> None:
         self.group = LaggingGroup()
@@ -104,7 +104,7 @@ async def cluster() -> AsyncIterator[Cluster]:
         yield started
 
 
-async def test_one_of_all_coordinates_and_another_takes_over(cluster: Cluster) -> None:
+async def test_one_controller_is_elected_and_another_takes_over(cluster: Cluster) -> None:
     first, second = (candidate.coordinator for candidate in cluster.candidates)
 
     await asyncio.gather(first.step(), second.step())
@@ -117,7 +117,7 @@ async def test_one_of_all_coordinates_and_another_takes_over(cluster: Cluster) -
     assert (holder.active, other.active) == (False, True)
 
 
-async def test_the_office_of_a_silent_coordinator_ends_with_its_lease(cluster: Cluster) -> None:
+async def test_an_unresponsive_controller_loses_the_role_with_its_lease(cluster: Cluster) -> None:
     first, second = (candidate.coordinator for candidate in cluster.candidates)
     await first.step()
     await second.step()
@@ -134,7 +134,7 @@ async def test_the_office_of_a_silent_coordinator_ends_with_its_lease(cluster: C
     assert held.data == b"n002"
 
 
-async def test_a_coordinator_that_renews_stays_in_office(cluster: Cluster) -> None:
+async def test_a_controller_that_renews_keeps_the_role(cluster: Cluster) -> None:
     first, second = (candidate.coordinator for candidate in cluster.candidates)
     await first.step()
     sweeper = LeaseSweeper(cluster.leader, cluster.group.clock, lambda: True)
@@ -174,7 +174,7 @@ async def test_the_release_is_raised_when_the_last_node_has_it(cluster: Cluster)
     await until(lambda: second.view.current.release == "0.2")
 
 
-async def test_two_that_both_believe_to_coordinate_plan_once(cluster: Cluster) -> None:
+async def test_two_concurrent_controllers_apply_one_plan(cluster: Cluster) -> None:
     first, second = cluster.candidates
     epoch = first.view.epoch
     await first.coordinator._acquire()
@@ -186,7 +186,7 @@ async def test_two_that_both_believe_to_coordinate_plan_once(cluster: Cluster) -
     assert first.view.epoch == epoch + 1
 
 
-async def test_leaders_are_asked_to_move_and_not_again_at_once(cluster: Cluster) -> None:
+async def test_leadership_transfers_are_requested_and_not_repeated_at_once(cluster: Cluster) -> None:
     first, _ = cluster.candidates
     first.refuses = True
     await first.coordinator.step()
@@ -205,7 +205,7 @@ async def test_leaders_are_asked_to_move_and_not_again_at_once(cluster: Cluster)
     assert {transfer.source for transfer in first.asked} == {"n001"}
 
 
-async def test_without_the_metadata_nothing_is_planned_and_later_it_goes_on(cluster: Cluster) -> None:
+async def test_planning_pauses_without_the_metadata_and_resumes(cluster: Cluster) -> None:
     first, _ = cluster.candidates
     cluster.group.down = True
     await first.coordinator.step()
@@ -222,9 +222,7 @@ async def _full(_: object) -> topologies.Topology:
     raise ThemisServerError(ErrorCode.METADATA_UNAVAILABLE, "no room to note it")
 
 
-async def test_who_can_change_nothing_leaves_the_office_to_another(
-    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_failing_controller_resigns(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     first, second = cluster.candidates
     monkeypatch.setattr(first.keeper, "change", _full)
 
@@ -238,7 +236,7 @@ async def test_who_can_change_nothing_leaves_the_office_to_another(
     assert len(second.view.current.shards[0].voters) == 3
 
 
-async def test_who_left_the_office_takes_it_up_again_when_nobody_else_does(
+async def test_a_resigned_controller_is_reelected_if_no_other_node_runs(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first, _ = cluster.candidates

@@ -33,7 +33,7 @@ async def taken(events: AsyncIterator[WatchEvent], count: int) -> list[WatchEven
         return [await anext(events) for _ in range(count)]
 
 
-async def test_what_is_put_is_got_with_its_revision(store: EmbeddedStore) -> None:
+async def test_a_put_value_is_read_with_its_revision(store: EmbeddedStore) -> None:
     revision = await store.put("/a", b"1")
 
     assert await store.get("/a") == Value(b"1", revision)
@@ -73,7 +73,7 @@ async def test_removing_what_is_not_there_is_no_error(store: EmbeddedStore) -> N
     assert await store.delete("/b") == before + 1
 
 
-async def test_a_watch_tells_every_change_in_order_from_where_it_is_asked(store: EmbeddedStore) -> None:
+async def test_a_watch_yields_every_change_in_order_from_the_given_revision(store: EmbeddedStore) -> None:
     start = await store.put("/t/a", b"0")
     await store.put("/t/a", b"1")
     events = store.watch("/t/", start)
@@ -86,7 +86,7 @@ async def test_a_watch_tells_every_change_in_order_from_where_it_is_asked(store:
     assert await taken(events, 2) == [WatchEvent("/t/b", b"2", revision), WatchEvent("/t/a", None, revision)]
 
 
-async def test_a_watch_waits_for_what_is_to_come(store: EmbeddedStore) -> None:
+async def test_a_watch_waits_for_future_changes(store: EmbeddedStore) -> None:
     start = await store.put("/a", b"0")
     waiting = asyncio.ensure_future(taken(store.watch("/", start), 1))
     await asyncio.sleep(0)
@@ -97,7 +97,7 @@ async def test_a_watch_waits_for_what_is_to_come(store: EmbeddedStore) -> None:
     assert [event.data for event in await waiting] == [b"1"]
 
 
-async def test_a_change_is_published_before_its_maker_is_answered(store: EmbeddedStore) -> None:
+async def test_a_change_is_published_before_its_proposer_returns(store: EmbeddedStore) -> None:
     start = await store.put("/a", b"0")
     events = store.watch("/", start)
 
@@ -106,7 +106,7 @@ async def test_a_change_is_published_before_its_maker_is_answered(store: Embedde
     assert [event.data for event in await asyncio.wait_for(taken(events, 1), 0.1)] == [b"1"]
 
 
-async def test_a_watch_from_before_what_is_remembered_says_so(node: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_watch_from_a_compacted_revision_fails(node: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(embedded, "_RETAINED_EVENTS", 3)
     start = await node.store.put("/a", b"0")
     await node.crash()  # the store of the new start remembers three
@@ -121,9 +121,7 @@ async def test_a_watch_from_before_what_is_remembered_says_so(node: InProcess, m
     assert len(await taken(node.store.watch("/", start + 1), 3)) == 3
 
 
-async def test_a_watch_that_falls_behind_while_it_runs_says_so(
-    node: InProcess, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_watch_that_falls_behind_raises_compacted(node: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(embedded, "_RETAINED_EVENTS", 3)
     await node.crash()
     start = await node.store.put("/a", b"0")
@@ -138,7 +136,7 @@ async def test_a_watch_that_falls_behind_while_it_runs_says_so(
         await taken(events, 9)
 
 
-async def test_after_a_restart_values_are_there_and_older_changes_are_not_told(node: InProcess) -> None:
+async def test_a_restart_keeps_values_and_compacts_older_changes(node: InProcess) -> None:
     revision = await node.store.put("/a", b"1")
 
     await node.crash()
@@ -151,7 +149,7 @@ async def test_after_a_restart_values_are_there_and_older_changes_are_not_told(n
     assert [event.data for event in await taken(events, 1)] == [b"2"]
 
 
-async def test_a_lease_that_is_not_kept_alive_takes_its_keys_along(node: InProcess) -> None:
+async def test_an_expired_lease_deletes_its_keys(node: InProcess) -> None:
     store = node.store
     sweeper = LeaseSweeper(store, node.clock, lambda: True)
     dying, living = await store.grant_lease(10), await store.grant_lease(10)
@@ -180,7 +178,7 @@ async def test_an_ended_lease_removes_its_keys_and_watchers_learn_it(store: Embe
     assert await taken(store.watch("/nodes/", start), 1) == [WatchEvent("/nodes/1", None, start + 1)]
 
 
-async def test_a_change_whose_end_is_not_known_is_not_called_a_conflict() -> None:
+async def test_an_unknown_outcome_is_not_reported_as_a_conflict() -> None:
     async with InProcess(timeout_s=1) as node:
         node.lost = lambda group: True
 

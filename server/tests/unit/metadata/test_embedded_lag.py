@@ -10,7 +10,7 @@ import pytest
 
 from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.metadata.group import LaggingGroup
-from server.tests.unit.metadata.store_suite import taken
+from server.tests.unit.metadata.store_suite import take_events
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import SystemClock
 from themis_server.coordinator.graph_search import GraphSearch
@@ -53,16 +53,16 @@ async def test_without_a_leader_a_current_read_is_refused_and_a_stale_one_is_not
     assert await group.leader.store.get("/a", stale=True) is not None
 
 
-async def test_a_change_has_reached_the_node_that_made_it_when_it_is_answered(group: LaggingGroup) -> None:
+async def test_a_change_is_applied_locally_when_it_returns(group: LaggingGroup) -> None:
     store = group.followers[0].store
 
     revision = await store.put("/a", b"1")
 
     assert await store.get("/a", stale=True) is not None
-    assert await taken(store.watch("/", revision - 1), 1) == [WatchEvent("/a", b"1", revision)]
+    assert await take_events(store.watch("/", revision - 1), 1) == [WatchEvent("/a", b"1", revision)]
 
 
-async def test_a_transaction_that_failed_has_brought_what_it_failed_on(group: LaggingGroup) -> None:
+async def test_a_failed_transaction_waits_for_the_conflicting_change(group: LaggingGroup) -> None:
     store = group.followers[0].store
     await group.leader.store.put("/a", b"1")
 
@@ -73,7 +73,7 @@ async def test_a_transaction_that_failed_has_brought_what_it_failed_on(group: La
     assert known.data == b"1"
 
 
-async def test_a_change_that_does_not_arrive_here_is_not_said_to_have_failed() -> None:
+async def test_a_change_that_does_not_arrive_locally_has_an_unknown_outcome() -> None:
     group = LaggingGroup(catch_up_s=0.05)
     group.held = True
 
@@ -104,7 +104,7 @@ async def test_a_watch_over_an_installed_snapshot_is_compacted_and_a_new_one_goe
     assert listing.values["/a"].data == b"2"
     group.held = False
     revision = await follower.store.put("/a", b"3")
-    assert await taken(follower.store.watch("/", listing.revision), 1) == [WatchEvent("/a", b"3", revision)]
+    assert await take_events(follower.store.watch("/", listing.revision), 1) == [WatchEvent("/a", b"3", revision)]
 
 
 async def test_a_gap_in_what_is_published_is_noticed(group: LaggingGroup) -> None:
@@ -112,22 +112,22 @@ async def test_a_gap_in_what_is_published_is_noticed(group: LaggingGroup) -> Non
     start = await follower.store.put("/a", b"0")
     group.held = True
     await group.leader.store.put("/a", b"1")
-    follower.take_snapshot_of(group.leader)  # and nobody says so
+    follower.take_snapshot_of(group.leader)  # without a notification
     group.held = False
     revision = await follower.store.put("/a", b"2")
 
     with pytest.raises(Compacted):
         await anext(follower.store.watch("/", start))
-    assert await taken(follower.store.watch("/", revision - 1), 1) == [WatchEvent("/a", b"2", revision)]
+    assert await take_events(follower.store.watch("/", revision - 1), 1) == [WatchEvent("/a", b"2", revision)]
 
 
-async def test_changes_that_were_published_before_the_store_was_made_are_not_told_again(group: LaggingGroup) -> None:
+async def test_changes_from_before_the_store_was_created_are_not_published_again(group: LaggingGroup) -> None:
     store = group.leader.store
     revision = await store.put("/a", b"1")
 
     store.publish([meta.MetadataChange("/a", b"1", revision)])
 
-    assert [event.data for event in await taken(store.watch("/", revision - 1), 1)] == [b"1"]
+    assert [event.data for event in await take_events(store.watch("/", revision - 1), 1)] == [b"1"]
     assert len(store._events) == 1
 
 
@@ -160,7 +160,7 @@ async def test_a_node_whose_replica_lags_sees_its_own_changes(pair: tuple[Catalo
     assert altered.id == created.id
 
 
-async def test_a_node_whose_replica_lags_is_told_who_was_faster(
+async def test_a_lagging_node_reports_the_conflicting_change(
     group: LaggingGroup, pair: tuple[Catalog, Catalog]
 ) -> None:
     leading, lagging = pair
@@ -177,7 +177,7 @@ async def test_first_writes_on_both_nodes_make_one_collection_each(pair: tuple[C
     assert len({collection.id for collection in made}) == 3
 
 
-async def test_what_is_seen_too_late_is_not_said_to_have_failed(
+async def test_a_change_seen_too_late_has_an_unknown_outcome(
     monkeypatch: pytest.MonkeyPatch, pair: tuple[Catalog, Catalog]
 ) -> None:
     leading, _ = pair
@@ -185,7 +185,7 @@ async def test_what_is_seen_too_late_is_not_said_to_have_failed(
         await leading.wait_for_revision(1000, 0.01)
 
 
-async def test_a_catalog_that_cannot_look_stays_as_it_was_and_goes_on_later(
+async def test_the_catalog_is_unchanged_during_an_outage_and_resumes_later(
     monkeypatch: pytest.MonkeyPatch, group: LaggingGroup, pair: tuple[Catalog, Catalog]
 ) -> None:
     monkeypatch.setattr(catalogs, "_RETRY_S", 0.01)
@@ -205,7 +205,7 @@ async def test_a_catalog_that_cannot_look_stays_as_it_was_and_goes_on_later(
 # The copy of the last state
 
 
-async def test_a_copy_is_listed_only_when_asked_for_and_the_store_is_away(group: LaggingGroup) -> None:
+async def test_the_cache_serves_only_stale_listings_during_an_outage(group: LaggingGroup) -> None:
     local = InMemoryCache()
     remembering = CachingStore(group.leader.store, local, "/catalog/")
     await remembering.put("/catalog/a", b"1")
@@ -227,7 +227,7 @@ async def test_a_copy_follows_the_watch_of_its_prefix(group: LaggingGroup) -> No
     events = remembering.watch("/catalog/", listing.revision)
     await store.delete("/catalog/a")
     revision = await store.put("/catalog/c", b"2")
-    await taken(events, 2)
+    await take_events(events, 2)
     remembering.flush()
 
     kept = CachingStore(store, local, "/catalog/")._cached_listing()
@@ -236,7 +236,7 @@ async def test_a_copy_follows_the_watch_of_its_prefix(group: LaggingGroup) -> No
 
 
 class SmallDisk(InMemoryCache):
-    """Notes on a disk that is full at first."""
+    """A cache on a disk that is initially full."""
 
     full = True
     tried = 0

@@ -1,4 +1,4 @@
-"""The embedded store, judged by the suite for all stores: as the leader's node has it, and as a follower's has it."""
+"""The store contract suite against the embedded store, on the leader's node and on a follower's."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from server.tests.unit.metadata.group import LaggingGroup, lapse
 from server.tests.unit.metadata.store_suite import LEASE_S, StoreSuite
 
 
-class EmbeddedContestant:
-    """Two nodes of a cluster with the metadata in itself."""
+class EmbeddedHarness:
+    """Two nodes of a cluster with embedded metadata."""
 
     def __init__(self, *, follower_first: bool) -> None:
         self.group = LaggingGroup()
@@ -21,7 +21,7 @@ class EmbeddedContestant:
         await lapse(self.group.leader.store, self.group.clock, LEASE_S)
 
     async def forget(self) -> None:
-        """Forget all changes, as if both had been sent a snapshot."""
+        """Compact all changes, as if both nodes had installed a snapshot."""
         await self.group.followers[0].barrier()
         for member in (self.group.leader, *self.group.followers):
             member.store.on_snapshot_installed()
@@ -31,5 +31,5 @@ class TestEmbeddedStore(StoreSuite):
     """See `StoreSuite`."""
 
     @pytest.fixture(params=["leader", "follower"])
-    def contestant(self, request: pytest.FixtureRequest) -> EmbeddedContestant:
-        return EmbeddedContestant(follower_first=request.param == "follower")
+    def harness(self, request: pytest.FixtureRequest) -> EmbeddedHarness:
+        return EmbeddedHarness(follower_first=request.param == "follower")

@@ -1,4 +1,4 @@
-"""The etcd store with an etcd that has used up its space: one of our own, which answers as the real one does."""
+"""The etcd store against a fake etcd that has exceeded its space quota."""
 
 from __future__ import annotations
 
@@ -52,12 +52,12 @@ async def store(etcd: tuple[FullEtcd, int]) -> AsyncIterator[EtcdStore]:
     await opened.close()
 
 
-async def test_it_is_read_all_the_same(store: EtcdStore) -> None:
+async def test_a_full_etcd_can_be_read(store: EtcdStore) -> None:
     assert await store.get("/a") == Value(b"1", 5)
     assert (await store.list("/b")).revision == 7
 
 
-async def test_a_change_that_it_refused_is_told_from_one_that_it_made(
+async def test_a_rejected_change_is_distinguished_from_an_applied_one(
     etcd: tuple[FullEtcd, int], store: EtcdStore
 ) -> None:
     await store.get("/a")
@@ -84,7 +84,7 @@ async def test_a_change_that_it_refused_is_told_from_one_that_it_made(
         ("PERMISSION_DENIED", "etcdserver: permission denied", ErrorCode.METADATA_UNAVAILABLE),
     ],
 )
-async def test_a_change_that_may_have_been_made_is_not_called_refused(
+async def test_a_possibly_applied_change_has_an_unknown_outcome(
     etcd: tuple[FullEtcd, int], store: EtcdStore, code: str, detail: str, means: ErrorCode
 ) -> None:
     etcd[0].refusal = (grpc.StatusCode[code], detail)

@@ -29,7 +29,7 @@ def caller(of: Node) -> Identity:
 
 
 class Seed:
-    """A node that is asked."""
+    """A seed node."""
 
     def __init__(self) -> None:
         self.store = LaggingGroup().leader.store
@@ -55,7 +55,7 @@ async def seed() -> Seed:
     return started
 
 
-async def test_an_admitted_node_is_told_the_topology_that_it_is_in(seed: Seed) -> None:
+async def test_an_admitted_node_receives_the_topology(seed: Seed) -> None:
     answer = decode_response(await seed.ask(REQUEST))
 
     topology = answer.decoded()
@@ -64,7 +64,7 @@ async def test_an_admitted_node_is_told_the_topology_that_it_is_in(seed: Seed) -
     assert Fence().admit(answer.topology) == topology
 
 
-async def test_who_gets_no_answer_asks_again(seed: Seed) -> None:
+async def test_joining_is_idempotent(seed: Seed) -> None:
     first = await seed.ask(REQUEST)
 
     assert await seed.ask(REQUEST) == first
@@ -83,7 +83,9 @@ async def test_who_gets_no_answer_asks_again(seed: Seed) -> None:
         (replace(REQUEST, node=replace(NEW, peer="knödel:9082")), ErrorCode.BAD_REQUEST),
     ],
 )
-async def test_who_does_not_belong_here_is_told_why(seed: Seed, request_: JoinRequest, code: ErrorCode) -> None:
+async def test_an_ineligible_node_is_rejected_with_the_reason(
+    seed: Seed, request_: JoinRequest, code: ErrorCode
+) -> None:
     await refused(seed.ask(request_), code)
 
     assert seed.view.epoch == 1
@@ -110,7 +112,7 @@ async def test_a_removed_data_directory_is_refused(seed: Seed) -> None:
 
 
 @pytest.mark.parametrize("payload", [b"", b"\xc1", msgspec.msgpack.encode({"token": 1}), REQUEST.encoded()[:-3]])
-async def test_what_does_not_decode_is_refused(seed: Seed, payload: bytes) -> None:
+async def test_a_malformed_request_is_rejected(seed: Seed, payload: bytes) -> None:
     await refused(seed.joining.handle(caller(NEW), payload), ErrorCode.BAD_REQUEST)
 
 
@@ -126,5 +128,5 @@ async def test_what_does_not_decode_is_refused(seed: Seed, payload: bytes) -> No
         ("odd", "0.1.0", False),
     ],
 )
-def test_releases_next_to_each_other_work_together(ours: str, theirs: str, together: bool) -> None:
+def test_adjacent_releases_are_compatible(ours: str, theirs: str, together: bool) -> None:
     assert compatible(ours, theirs) is together

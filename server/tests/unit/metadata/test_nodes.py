@@ -1,4 +1,4 @@
-"""Which nodes live: registrations with leases, and the view of all of them."""
+"""Node liveness: leased registrations, and the view of all reports."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ async def until(condition: Callable[[], object]) -> None:
             await asyncio.sleep(0.002)
 
 
-class Watched:
-    """A node that registers, and another one that looks."""
+class WatchedNode:
+    """One node that registers, and another that watches."""
 
     def __init__(self) -> None:
         self.group = LaggingGroup()
@@ -51,9 +51,9 @@ class Watched:
 
 
 @pytest.fixture
-async def watched(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Watched]:
+async def watched(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[WatchedNode]:
     monkeypatch.setattr(nodes_module, "_RETRY_S", 0.01)
-    started = Watched()
+    started = WatchedNode()
     task = asyncio.create_task(started.view.follow())
     await until(lambda: started.view.loaded)
     yield started
@@ -61,7 +61,7 @@ async def watched(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Watched]:
     await asyncio.gather(task, return_exceptions=True)
 
 
-async def test_a_node_is_down_until_it_reports_and_when_it_says_goodbye(watched: Watched) -> None:
+async def test_a_node_is_down_before_its_first_report_and_after_it_stops(watched: WatchedNode) -> None:
     assert watched.view.health("n002") == "down"
 
     await watched.registration.step()
@@ -72,7 +72,7 @@ async def test_a_node_is_down_until_it_reports_and_when_it_says_goodbye(watched:
     await until(lambda: watched.view.health("n002") == "down")
 
 
-async def test_a_node_that_complains_is_degraded(watched: Watched) -> None:
+async def test_a_node_that_reports_problems_is_degraded(watched: WatchedNode) -> None:
     await watched.registration.step()
     watched.said = replace(watched.said, health="degraded", reasons=("the disk is short",))
 
@@ -82,7 +82,7 @@ async def test_a_node_that_complains_is_degraded(watched: Watched) -> None:
     assert watched.view.reports["n002"].reasons == ("the disk is short",)
 
 
-async def test_a_report_is_written_when_it_says_something_new(watched: Watched) -> None:
+async def test_a_report_is_written_only_when_it_changes(watched: WatchedNode) -> None:
     await watched.registration.step()
     before = len(watched.group.entries)
 
@@ -99,7 +99,7 @@ async def test_a_report_is_written_when_it_says_something_new(watched: Watched) 
     assert len(watched.group.entries) == before + 2
 
 
-async def test_a_lease_is_renewed_each_third_of_its_length(watched: Watched) -> None:
+async def test_a_lease_is_renewed_each_third_of_its_length(watched: WatchedNode) -> None:
     for _ in range(10):
         await watched.registration.step()
         await watched.let_pass(LEASE_S / 3)
@@ -107,7 +107,7 @@ async def test_a_lease_is_renewed_each_third_of_its_length(watched: Watched) -> 
     assert watched.view.health("n002") == "healthy"
 
 
-async def test_a_node_that_falls_silent_is_down_when_its_lease_has_run_out(watched: Watched) -> None:
+async def test_a_node_that_falls_silent_is_down_when_its_lease_has_run_out(watched: WatchedNode) -> None:
     await watched.registration.step()
     await until(lambda: watched.view.health("n002") == "healthy")
 
@@ -116,7 +116,7 @@ async def test_a_node_that_falls_silent_is_down_when_its_lease_has_run_out(watch
     await until(lambda: watched.view.health("n002") == "down")
 
 
-async def test_a_node_whose_lease_was_lost_registers_again(watched: Watched) -> None:
+async def test_a_node_whose_lease_was_lost_registers_again(watched: WatchedNode) -> None:
     await watched.registration.step()
     await watched.let_pass(LEASE_S)
     await until(lambda: watched.view.health("n002") == "down")
@@ -127,7 +127,7 @@ async def test_a_node_whose_lease_was_lost_registers_again(watched: Watched) -> 
     await until(lambda: watched.view.health("n002") == "healthy")
 
 
-async def test_without_the_store_nobody_is_called_down_and_later_all_goes_on(watched: Watched) -> None:
+async def test_a_store_outage_marks_no_node_down(watched: WatchedNode) -> None:
     await watched.registration.step()
     await until(lambda: watched.view.health("n002") == "healthy")
     watched.group.down = True
@@ -141,7 +141,7 @@ async def test_without_the_store_nobody_is_called_down_and_later_all_goes_on(wat
     assert await watched.group.leader.store.get(NODES + "n002") is not None
 
 
-async def test_it_is_known_since_when_nodes_are_away(watched: Watched) -> None:
+async def test_the_start_of_an_absence_is_tracked(watched: WatchedNode) -> None:
     began_s = watched.clock.monotonic_s()
     assert watched.view.absent_since_s(TOPOLOGY) == {"n001": began_s, "n002": began_s}
     watched.clock.advance(5)
@@ -155,11 +155,11 @@ async def test_it_is_known_since_when_nodes_are_away(watched: Watched) -> None:
     assert watched.view.absent_since_s(TOPOLOGY) == {"n001": began_s, "n002": began_s + 5}
 
 
-async def test_an_absence_that_has_ended_does_not_count_for_the_next(watched: Watched) -> None:
+async def test_an_absence_that_has_ended_does_not_count_for_the_next(watched: WatchedNode) -> None:
     began_s = watched.clock.monotonic_s()
     assert watched.view.absent_since_s(TOPOLOGY)["n002"] == began_s
     await watched.registration.step()
-    await until(lambda: watched.view.health("n002") == "healthy")  # and nobody asks while it is there
+    await until(lambda: watched.view.health("n002") == "healthy")  # not polled while it is up
     watched.clock.advance(86_400)
 
     await watched.registration.stop()
@@ -168,24 +168,24 @@ async def test_an_absence_that_has_ended_does_not_count_for_the_next(watched: Wa
     assert watched.view.absent_since_s(TOPOLOGY)["n002"] == began_s + 86_400
 
 
-async def test_before_the_reports_were_read_nobody_is_away() -> None:
-    view = Watched().view
+async def test_no_node_is_absent_before_the_reports_are_loaded() -> None:
+    view = WatchedNode().view
 
     assert view.absent_since_s(TOPOLOGY) == {}
     assert view.health("n001") == "healthy"
 
 
-async def test_a_report_that_does_not_decode_is_none(watched: Watched) -> None:
+async def test_an_undecodable_report_is_ignored(watched: WatchedNode) -> None:
     await watched.store.put(NODES + "n002", b"{")
     await until(lambda: watched.changes > 1)
 
     assert watched.view.health("n002") == "down"
 
 
-# Who ends leases
+# Lease expiry
 
 
-async def test_a_new_leader_gives_everybody_the_length_of_a_lease_to_renew(watched: Watched) -> None:
+async def test_a_new_leader_restarts_every_lease_period(watched: WatchedNode) -> None:
     leads = False
     sweeper = LeaseSweeper(watched.group.leader.store, watched.clock, lambda: leads)
     await watched.registration.step()
@@ -203,7 +203,7 @@ async def test_a_new_leader_gives_everybody_the_length_of_a_lease_to_renew(watch
 
 
 @pytest.mark.parametrize("hours", [1, -1])
-async def test_a_wall_clock_that_was_wrong_changes_no_lease(watched: Watched, hours: int) -> None:
+async def test_a_wall_clock_that_was_wrong_changes_no_lease(watched: WatchedNode, hours: int) -> None:
     right_ms = watched.clock.unix_ms()
     watched.clock.set_unix_ms(right_ms + hours * 3_600_000)
     await watched.registration.step()
@@ -216,7 +216,7 @@ async def test_a_wall_clock_that_was_wrong_changes_no_lease(watched: Watched, ho
     assert await watched.group.leader.store.get(NODES + "n002") is None
 
 
-async def test_a_lease_that_is_renewed_at_the_last_moment_goes_on(watched: Watched) -> None:
+async def test_a_lease_that_is_renewed_at_the_last_moment_goes_on(watched: WatchedNode) -> None:
     store = watched.group.leader.store
     await watched.registration.step()
     (seen,) = store.leases()
@@ -227,7 +227,7 @@ async def test_a_lease_that_is_renewed_at_the_last_moment_goes_on(watched: Watch
     assert await store.get(NODES + "n002") is not None
 
 
-async def test_a_leader_that_lost_the_metadata_meanwhile_sweeps_no_more(watched: Watched) -> None:
+async def test_a_leader_that_lost_the_metadata_meanwhile_sweeps_no_more(watched: WatchedNode) -> None:
     await watched.registration.step()
     await watched.sweeper.sweep()
     watched.clock.advance(LEASE_S)

@@ -1,4 +1,4 @@
-"""The placer, second by second on a simulated cluster. `World` checks at every step that no majority is given away."""
+"""The placer on a simulated cluster; `World` checks at every step that no group loses its quorum."""
 
 from __future__ import annotations
 
@@ -140,10 +140,10 @@ def test_no_more_shards_move_at_once_than_allowed() -> None:
 @pytest.mark.parametrize(
     ("away", "then", "safe"),
     [
-        ("", "1 2 4", True),  # of free will, and all are there
-        ("3", "1 2 4", True),  # the one that is away goes
+        ("", "1 2 4", True),  # a live voter is removed, and all are alive
+        ("3", "1 2 4", True),  # the down voter is removed
         ("3", "1 4 3", False),  # one of two that are left would go
-        ("4", "1 2 4", False),  # its successor is not there
+        ("4", "1 2 4", False),  # its replacement is down
         ("2 3", "1 4 5", False),  # no majority could decide it
         ("", "1 2 3 4 5", True),  # growing
         ("3", "1 2 3 4 5", True),
@@ -154,7 +154,7 @@ def test_no_more_shards_move_at_once_than_allowed() -> None:
         ("3", "1 3", False),
     ],
 )
-def test_a_majority_is_there_before_and_after_and_none_that_lives_is_given_up_while_others_are_away(
+def test_a_change_needs_a_quorum_before_and_after_and_keeps_live_voters_while_others_are_down(
     away: str, then: str, safe: bool
 ) -> None:
     world = World([node(n) for n in range(1, 6)], shards=1)
@@ -164,7 +164,7 @@ def test_a_majority_is_there_before_and_after_and_none_that_lives_is_given_up_wh
     assert survey.is_safe_change({"n001", "n002", "n003"}, {f"n00{n}" for n in then.split()}) is safe
 
 
-def test_what_is_reported_by_an_older_topology_is_not_taken_for_settled() -> None:
+def test_a_report_from_an_older_epoch_does_not_settle_a_shard() -> None:
     world = World([node(n) for n in range(1, 4)], shards=40)
     world.settle()
     world.join(node(4))
@@ -334,7 +334,7 @@ def test_a_drained_node_gives_up_its_vote_on_the_metadata_unless_only_two_others
 # Leaders
 
 
-def test_leaders_are_not_moved_to_who_lags() -> None:
+def test_leaders_are_not_moved_to_lagging_voters() -> None:
     world = World([node(1), node(2), node(3)])
     world.lagging = set(range(1, 9))
     world.settle()
@@ -373,7 +373,7 @@ def test_few_leaders_move_at_once_and_none_twice_in_a_row() -> None:
 
 
 @pytest.mark.parametrize("seed", range(12))
-def test_whatever_comes_and_goes_no_majority_is_given_away_and_it_ends_in_balance(seed: int) -> None:
+def test_random_failures_never_cost_a_quorum_and_end_in_balance(seed: int) -> None:
     chance = random.Random(seed)
     nodes = [node(n, rack=f"r{chance.randrange(4)}") for n in range(1, 8)]
     world = World(nodes, shards=20, settings=Settings(replace_after_s=15), settle_s=chance.randrange(6))

@@ -30,7 +30,7 @@ def test_a_node_that_is_away_for_a_while_keeps_its_replicas() -> None:
     assert world.topology.shards == before
 
 
-def test_a_leader_that_is_new_is_no_reason_to_take_back_what_was_made_long_ago() -> None:
+def test_a_new_leader_does_not_roll_back_a_completed_change() -> None:
     world = World([node(n) for n in range(1, 4)])
     world.settle()
     before = world.topology.shards
@@ -132,7 +132,7 @@ def test_a_node_that_runs_full_keeps_no_replica_waiting() -> None:
     assert not any("n002" in shard.voters for shard in world.topology.shards)
 
 
-def test_nodes_that_run_full_in_turn_keep_no_replica_going_to_and_fro() -> None:
+def test_nodes_that_fill_up_in_turn_do_not_make_replicas_oscillate() -> None:
     world = World([node(n) for n in range(1, 4)], settings=SOON)
     world.settle()
     world.join(node(4))
@@ -154,7 +154,7 @@ def test_nodes_that_run_full_in_turn_keep_no_replica_going_to_and_fro() -> None:
     assert all(shard.voters == {"n001", "n002", "n003"} for shard in world.topology.shards)
 
 
-def test_a_node_that_is_slow_keeps_what_is_on_its_way_to_it() -> None:
+def test_a_slow_node_keeps_its_pending_replicas() -> None:
     world = World([node(n) for n in range(1, 6)], settings=SOON, shards=30, settle_s=50)
     world.settle()
     world.join(node(6))
@@ -167,7 +167,7 @@ def test_a_node_that_is_slow_keeps_what_is_on_its_way_to_it() -> None:
     assert world.topology.shards == moving
 
 
-def test_a_full_node_that_only_reads_is_given_nothing_until_it_has_room() -> None:
+def test_a_full_read_replica_node_gets_no_replicas_until_it_has_space() -> None:
     world = World([node(1), node(2), node(3)])
     world.settle()
     world.join(node(4, kind="read_replica"))

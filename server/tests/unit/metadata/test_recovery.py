@@ -1,4 +1,4 @@
-"""What is decided when a majority is lost: which groups are kept, which copy goes on, and what is refused."""
+"""Recovery planning after quorum loss: which groups are kept, which copy is chosen, and what is rejected."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def by_name(plan: Plan) -> dict[str, GroupPlan]:
     return {group.name: group for group in plan.groups}
 
 
-def test_the_most_advanced_log_goes_on_the_term_of_its_last_entry_first() -> None:
+def test_the_most_advanced_log_is_chosen_by_last_term_first() -> None:
     known = topology([ALL, ALL, ALL])
     everybody = config(*ALL)
     plan = make_plan(
@@ -131,7 +131,7 @@ def test_a_group_with_a_majority_is_kept_and_nothing_of_it_is_discarded() -> Non
     [
         (config("n001", "n004", "n005", outgoing=("n001", "n002", "n003")),),  # joint: both halves must have one
         (config("n001", "n002", "n003"), config("n001", "n004", "n005", outgoing=("n001", "n002", "n003"))),
-        (config("n001", "n004", "n005"), config("n001", "n002")),  # not in force before the old members commit it
+        (config("n001", "n004", "n005"), config("n001", "n002")),  # not active until the old members commit it
     ],
 )
 def test_a_change_of_members_in_the_log_needs_a_majority_as_well(memberships: Sequence[Configuration]) -> None:
@@ -147,7 +147,7 @@ def test_a_change_of_members_in_the_log_needs_a_majority_as_well(memberships: Se
     assert by_name(plan)["shard_001"].action == "rebuilt"
 
 
-def test_the_lost_nodes_leave_the_topology_for_good_and_nothing_of_before_is_accepted() -> None:
+def test_lost_nodes_are_removed_and_earlier_epochs_and_terms_are_fenced() -> None:
     known = topology([ALL])
     newer = msgspec.structs.replace(known, epoch=44)
     everybody = config(*ALL)
@@ -170,7 +170,7 @@ def test_the_lost_nodes_leave_the_topology_for_good_and_nothing_of_before_is_acc
     assert made.tokens == known.tokens
 
 
-def test_a_learner_goes_on_where_no_voter_is_left_and_one_that_was_taken_out_does_not() -> None:
+def test_a_learner_is_used_if_no_voter_survives_but_a_removed_replica_is_not() -> None:
     known = topology([("n003", "n004", "n005"), ("n003", "n004", "n005")])
     others = config("n003", "n004", "n005")
     surveys = [
@@ -206,7 +206,7 @@ def test_equal_logs_are_spread_over_the_survivors() -> None:
 
 
 @pytest.mark.parametrize("embedded", [True, False], ids=["embedded", "etcd"])
-def test_metadata_that_is_not_lost_decides_itself_who_is_removed(embedded: bool) -> None:
+def test_lost_nodes_must_be_removed_first_if_the_metadata_survives(embedded: bool) -> None:
     shards = [("n001", "n004", "n005")]
     before = topology(shards, embedded=embedded)
     after = topology([("n001",)], names=ALL[:3], epoch=44, embedded=embedded)
@@ -231,7 +231,7 @@ def test_metadata_that_is_not_lost_decides_itself_who_is_removed(embedded: bool)
         assert by_name(plan)["metadata"].action == "kept"
 
 
-def test_what_does_not_fit_together_is_refused_by_name() -> None:
+def test_inconsistent_inputs_are_rejected_with_the_reason() -> None:
     known = topology([ALL])
     copies = (copy(0, config(*ALL)), copy(1, config(*ALL)))
     first, second = survey(known, "n001", *copies), survey(known, "n002", *copies)
@@ -264,7 +264,7 @@ def test_what_does_not_fit_together_is_refused_by_name() -> None:
         make_plan([survey(whole, "n001", *both), survey(whole, "n002", *both)], set())
 
 
-def test_files_are_what_was_put_into_them_and_a_plan_that_was_changed_is_refused() -> None:
+def test_files_round_trip_and_an_edited_plan_is_rejected() -> None:
     known = topology([ALL])
     copies = (copy(0, config(*ALL)), copy(1, config(*ALL)))
     first, second = survey(known, "n001", *copies), survey(known, "n002", *copies)

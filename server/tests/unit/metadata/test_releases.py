@@ -1,4 +1,4 @@
-"""Which releases work together, and how a cluster goes on to a newer one: when all of its nodes have, and for good."""
+"""Release compatibility, and the irreversible advance of the cluster release once all nodes are upgraded."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_cluster_has_reached_what_its_oldest_node_runs(running: tuple[str, ...
         ("0.2", "a build of one's own", True),
     ],
 )
-def test_what_a_cluster_keeps_is_read_by_every_release_since(reached: str, release: str, taken: bool) -> None:
+def test_every_later_release_can_read_a_cluster_s_data(reached: str, release: str, taken: bool) -> None:
     why = releases.downgrade_error(reached, release)
 
     assert (why == "") is taken
@@ -86,7 +86,7 @@ def test_running_nodes_are_of_one_release_or_next_to_what_all_have_reached(
     assert not far or (theirs in why and f"others run {far};" in why)
 
 
-def test_shards_go_by_the_newest_rules_that_all_nodes_know() -> None:
+def test_shards_use_the_newest_rules_version_that_all_nodes_support() -> None:
     assert [releases.rules_version(reached) for reached in ("", "0.1", "0.2", "0.3", "0.4", "1.0")] == [
         0,
         0,
@@ -125,7 +125,7 @@ def test_as_long_as_one_node_is_of_the_release_before_any_may_go_back_to_it() ->
     assert [one.version for one in back.nodes] == ["0.1.0"] * 3
 
 
-def test_when_all_have_gone_on_none_goes_back_and_both_releases_are_named() -> None:
+def test_a_downgrade_after_a_complete_upgrade_is_rejected_naming_both_releases() -> None:
     known = cluster("0.2.0", "0.2.0", "0.2.0")
 
     said = refused(ErrorCode.VERSION_UNSUPPORTED, lambda: transitions.enter(known, of(2, "0.1.4")))
@@ -142,13 +142,13 @@ def test_a_member_may_come_back_as_any_later_release_and_a_new_node_must_be_of_o
     assert "0.4.0" in refused(ErrorCode.VERSION_UNSUPPORTED, lambda: transitions.admit(known, of(3, "0.4.0")))
 
 
-def test_what_is_noted_is_never_lowered() -> None:
+def test_the_cluster_release_never_decreases() -> None:
     known = replace(cluster("0.2.0"), nodes=(of(1, "0.1.0"),))
 
     assert transitions.raise_release(known).release == "0.2"
 
 
-def test_a_topology_of_a_release_that_did_not_note_it_is_read_and_brought_up_to_date() -> None:
+def test_a_topology_without_a_release_is_read_and_updated() -> None:
     stored = msgspec.json.decode(topologies.encode(cluster("0.1.0", "0.1.0")))
     del stored["release"]
 
@@ -158,7 +158,7 @@ def test_a_topology_of_a_release_that_did_not_note_it_is_read_and_brought_up_to_
     assert transitions.raise_release(known).release == "0.1"
 
 
-def test_what_a_later_release_notes_beside_it_is_passed_over() -> None:
+def test_unknown_topology_fields_are_ignored() -> None:
     known = cluster("0.1.0", "0.1.0")
     stored = msgspec.json.decode(topologies.encode(known))
     stored["later"] = {"a": 1}
@@ -167,7 +167,7 @@ def test_what_a_later_release_notes_beside_it_is_passed_over() -> None:
     assert topologies.decode(msgspec.json.encode(stored)) == known
 
 
-def test_who_does_not_know_of_it_and_writes_the_topology_without_it_does_not_lower_it() -> None:
+def test_a_writer_that_omits_the_release_does_not_lower_it() -> None:
     fence = Fence()
     known = cluster("0.2.0", "0.2.0")
     fence.admit(topologies.encode(known))

@@ -63,7 +63,7 @@ async def test_a_changed_endpoint_raises_the_epoch_by_one_and_moves_nothing() ->
         assert await load_or_create(node.store, moved, SHARDS, VIRTUAL_NODES) == topology
 
 
-async def test_a_node_that_nobody_admitted_is_refused() -> None:
+async def test_a_node_that_was_never_admitted_is_rejected() -> None:
     async with InProcess() as node:
         stranger = msgspec.structs.replace(ME, node_id="node-2", raft_id=2)
 
@@ -125,7 +125,7 @@ async def test_a_view_takes_newer_topologies_only() -> None:
     assert view.epoch == 2
 
 
-async def test_who_waits_for_a_newer_topology_is_woken_by_it() -> None:
+async def test_a_newer_topology_wakes_waiters() -> None:
     view = TopologyView(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
     waiting = asyncio.ensure_future(view.wait_newer(2, 60))
     await asyncio.sleep(0)

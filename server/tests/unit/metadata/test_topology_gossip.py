@@ -1,4 +1,4 @@
-"""Who is away is told where the cluster's members are."""
+"""Pushing and pulling topologies for nodes that return from downtime."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def cluster(epoch: int, numbers: tuple[int, ...], name: str = "id") -> Topology:
     return msgspec.structs.replace(first, epoch=epoch, nodes=tuple(node(number) for number in numbers))
 
 
-class Teller:
-    """A node that leads the metadata, and what it does."""
+class GossipNode:
+    """A gossiping node that leads the metadata, recording its calls."""
 
     def __init__(
         self, topology: Topology, *, leads: bool = True, led: bool = True, absent: tuple[int, ...] = ()
@@ -29,7 +29,7 @@ class Teller:
         self.asked: list[tuple[str, str, Topology]] = []
         self.dialled: list[int] = []
         self.members: dict[str, TopologyGossip] = {}
-        """Who answers when this node asks what it has missed."""
+        """The nodes that respond to its pulls."""
         self.telling = TopologyGossip(
             node(1).node_id,
             TopologyView(topology),
@@ -51,17 +51,17 @@ class Teller:
         return b""
 
 
-async def test_the_leader_tells_everybody_who_is_away_also_when_some_cannot_be_reached() -> None:
+async def test_the_leader_pushes_to_all_absent_nodes_even_if_some_are_unreachable() -> None:
     known = cluster(5, (1, 2, 3, 4))
-    teller = Teller(known, absent=(2, 3, 8))
+    teller = GossipNode(known, absent=(2, 3, 8))
 
     await teller.telling.push()
 
     assert teller.asked == [(node(2).node_id, METHOD, known), (node(3).node_id, METHOD, known)]
 
 
-async def test_nobody_else_does() -> None:
-    teller = Teller(cluster(5, (1, 2, 3)), leads=False, absent=(2, 3))
+async def test_a_follower_does_not_push() -> None:
+    teller = GossipNode(cluster(5, (1, 2, 3)), leads=False, absent=(2, 3))
 
     await teller.telling.push()
 
@@ -78,8 +78,8 @@ async def test_nobody_else_does() -> None:
     ],
     ids=["newer", "the same", "older", "of another cluster"],
 )
-async def test_only_a_newer_topology_of_the_cluster_says_whom_to_dial(told: Topology, dialled: list[int]) -> None:
-    teller = Teller(cluster(5, (1, 2)))
+async def test_only_a_newer_topology_of_the_same_cluster_is_applied(told: Topology, dialled: list[int]) -> None:
+    teller = GossipNode(cluster(5, (1, 2)))
 
     assert await teller.telling.handlers[METHOD](CALLER, topologies.encode(told)) == b""
 
@@ -87,8 +87,8 @@ async def test_only_a_newer_topology_of_the_cluster_says_whom_to_dial(told: Topo
 
 
 @pytest.mark.parametrize("method", [METHOD, NEWER])
-async def test_what_makes_no_sense_is_refused(method: str) -> None:
-    teller = Teller(cluster(5, (1, 2)))
+async def test_a_malformed_payload_is_rejected(method: str) -> None:
+    teller = GossipNode(cluster(5, (1, 2)))
 
     with pytest.raises(ThemisServerError) as raised:
         await teller.telling.handlers[method](CALLER, b"\xff")
@@ -96,11 +96,11 @@ async def test_what_makes_no_sense_is_refused(method: str) -> None:
     assert raised.value.code == ErrorCode.BAD_REQUEST
 
 
-async def test_who_hears_of_no_leader_asks_the_members_that_it_knows_what_it_has_missed() -> None:
-    away = Teller(cluster(5, (1, 2, 3, 4)), leads=False, led=False)
+async def test_a_node_without_a_leader_pulls_from_the_known_members() -> None:
+    away = GossipNode(cluster(5, (1, 2, 3, 4)), leads=False, led=False)
     away.members = {
-        node(3).node_id: Teller(cluster(5, (1, 2, 3, 4))).telling,  # it knows no more itself
-        node(4).node_id: Teller(cluster(8, (1, 3, 4, 5))).telling,
+        node(3).node_id: GossipNode(cluster(5, (1, 2, 3, 4))).telling,  # it has nothing newer
+        node(4).node_id: GossipNode(cluster(8, (1, 3, 4, 5))).telling,
     }
 
     await away.telling.pull()
@@ -108,9 +108,9 @@ async def test_who_hears_of_no_leader_asks_the_members_that_it_knows_what_it_has
     assert away.dialled == [8]
 
 
-async def test_who_knows_the_leader_asks_nobody() -> None:
-    follower = Teller(cluster(5, (1, 2)), leads=False)
-    follower.members = {node(2).node_id: Teller(cluster(8, (1, 2, 3))).telling}
+async def test_a_node_with_a_leader_does_not_pull() -> None:
+    follower = GossipNode(cluster(5, (1, 2)), leads=False)
+    follower.members = {node(2).node_id: GossipNode(cluster(8, (1, 2, 3))).telling}
 
     await follower.telling.pull()
 

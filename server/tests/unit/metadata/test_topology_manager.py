@@ -1,4 +1,4 @@
-"""The topology as a node keeps it: changed by compare-and-swap, fenced, followed, and known while the store is away."""
+"""The topology manager: compare-and-swap, fencing, watching, and startup during a store outage."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class Cluster:
         self.keeper = TopologyManager(self.store, self.view, fence, lambda: node(1))
 
     async def overwrite(self, topology: Topology) -> None:
-        """Set the stored topology behind everybody's back, as a restored backup does."""
+        """Overwrite the stored topology directly, as a restored backup does."""
         await self.group.leader.store.put(KEY, topologies.encode(topology))
 
 
@@ -73,7 +73,7 @@ async def until(condition: Callable[[], object]) -> None:
 # Changing
 
 
-async def test_changes_that_meet_are_all_made_each_with_an_epoch_of_its_own(cluster: Cluster) -> None:
+async def test_concurrent_changes_each_get_their_own_epoch(cluster: Cluster) -> None:
     made = await asyncio.gather(
         *[cluster.keeper.change(lambda t, n=n: transitions.admit(t, node(n))) for n in range(2, 8)]  # type: ignore[misc]
     )
@@ -95,8 +95,8 @@ async def test_a_refused_change_is_refused(cluster: Cluster) -> None:
     await refused(cluster.keeper.change(lambda topology: transitions.drain(topology, "n009")), ErrorCode.NODE_NOT_FOUND)
 
 
-class Uncertain(EmbeddedStore):
-    """Says once of a change that its end is not known; it was made or not."""
+class UncertainStore(EmbeddedStore):
+    """Reports one change as outcome_unknown, whether or not it was applied."""
 
     made = True
     told = False
@@ -111,9 +111,9 @@ class Uncertain(EmbeddedStore):
 
 
 @pytest.mark.parametrize("made", [True, False])
-async def test_a_change_whose_end_was_not_known_is_made_once(cluster: Cluster, made: bool) -> None:
+async def test_a_change_with_an_unknown_outcome_is_applied_once(cluster: Cluster, made: bool) -> None:
     follower = cluster.group.followers[0]
-    store = Uncertain(follower.engine, cluster.group.change, follower.barrier)
+    store = UncertainStore(follower.engine, cluster.group.change, follower.barrier)
     follower.store, store.made = store, made
 
     topology = await keepers.change(store, Fence(), lambda t: transitions.admit(t, node(2)))
@@ -124,20 +124,20 @@ async def test_a_change_whose_end_was_not_known_is_made_once(cluster: Cluster, m
     assert topologies.decode(stored.data) == topology
 
 
-async def test_a_change_whose_end_cannot_be_looked_up_may_have_been_made(cluster: Cluster) -> None:
+async def test_an_outcome_that_cannot_be_checked_stays_unknown(cluster: Cluster) -> None:
     follower = cluster.group.followers[0]
 
     async def barrier() -> None:
         cluster.group.down = store.told
         await follower.barrier()
 
-    store = Uncertain(follower.engine, cluster.group.change, barrier)
+    store = UncertainStore(follower.engine, cluster.group.change, barrier)
 
     await refused(keepers.change(store, Fence(), lambda t: transitions.admit(t, node(2))), ErrorCode.OUTCOME_UNKNOWN)
 
 
-class Slow(EmbeddedStore):
-    """Answers a reader with what was true before `meanwhile`."""
+class SlowStore(EmbeddedStore):
+    """Returns the value from before `meanwhile` ran."""
 
     async def get(self, key: str, *, stale: bool = False) -> Value | None:
         stored = await super().get(key, stale=stale)
@@ -148,9 +148,9 @@ class Slow(EmbeddedStore):
         """Let nothing happen."""
 
 
-async def test_a_late_answer_is_not_taken_for_a_store_that_went_back_in_time(cluster: Cluster) -> None:
+async def test_a_late_response_is_not_mistaken_for_a_rollback(cluster: Cluster) -> None:
     leader = cluster.group.leader
-    store = Slow(leader.engine, cluster.group.change, leader.barrier)
+    store = SlowStore(leader.engine, cluster.group.change, leader.barrier)
     fence = Fence()
     once = iter([True])
 
@@ -189,8 +189,8 @@ async def test_a_snapshot_of_the_metadata_reaches_the_view(cluster: Cluster) -> 
         await until(lambda: cluster.view.epoch == 2)
 
 
-class Late(EmbeddedStore):
-    """Tells what happened once more, late."""
+class LateStore(EmbeddedStore):
+    """Replays an old event late."""
 
     news: tuple[WatchEvent, ...] = ()
 
@@ -202,16 +202,16 @@ class Late(EmbeddedStore):
             yield event
 
 
-async def test_late_news_are_not_taken_for_a_store_that_went_back_in_time(cluster: Cluster) -> None:
+async def test_a_late_watch_event_is_not_mistaken_for_a_rollback(cluster: Cluster) -> None:
     first = await cluster.store.get(KEY)
     assert first is not None
     await cluster.keeper.change(lambda t: transitions.admit(t, node(2)))
     follower = cluster.group.followers[0]
-    store = Late(follower.engine, cluster.group.change, follower.barrier)
+    store = LateStore(follower.engine, cluster.group.change, follower.barrier)
     store.news = (WatchEvent(KEY, first.data, first.revision), WatchEvent(KEY, None, first.revision))
     cluster.keeper._store = store
     refusals: list[str] = []
-    cluster.keeper.fence = Watched(cluster.local, refusals)
+    cluster.keeper.fence = RecordingFence(cluster.local, refusals)
 
     async with following(cluster):
         await until(lambda: not store.news)
@@ -219,8 +219,8 @@ async def test_late_news_are_not_taken_for_a_store_that_went_back_in_time(cluste
     assert refusals == []
 
 
-class Watched(Fence):
-    """Notes every refusal."""
+class RecordingFence(Fence):
+    """Records every rejection."""
 
     def __init__(self, local: InMemoryCache, refusals: list[str]) -> None:
         self._refusals = refusals
@@ -264,7 +264,7 @@ async def test_a_node_brings_its_own_entry_up_to_date_when_the_store_is_back(clu
 
 
 async def test_a_node_that_stops_lets_its_other_tasks_run(cluster: Cluster) -> None:
-    """Clients that wait for a newer topology are let go then; who follows it for the node has to wait as before."""
+    """Long-polling clients are released at shutdown; the node's own watchers must keep waiting."""
     async with following(cluster):
         client = asyncio.create_task(cluster.view.wait_newer(cluster.view.epoch, 60))
         await asyncio.sleep(0.01)
@@ -304,7 +304,7 @@ async def ahead(cluster: Cluster) -> Topology:
     return old
 
 
-async def test_an_older_topology_is_refused_by_name_and_changes_with_it(cluster: Cluster) -> None:
+async def test_an_older_topology_is_rejected_and_blocks_changes(cluster: Cluster) -> None:
     old = await ahead(cluster)
     async with following(cluster):
         await cluster.overwrite(old)
@@ -333,7 +333,7 @@ async def test_the_topology_of_another_cluster_is_refused(cluster: Cluster) -> N
     assert "another cluster" in error.detail
 
 
-async def test_an_empty_store_is_refused_and_not_filled_anew(cluster: Cluster) -> None:
+async def test_an_empty_store_is_rejected_and_not_reinitialized(cluster: Cluster) -> None:
     cluster.group = LaggingGroup()
     cluster.store = cluster.group.followers[0].store
 
@@ -354,7 +354,7 @@ async def test_the_fence_outlasts_a_restart(cluster: Cluster) -> None:
     assert cluster.keeper.fence.rejection
 
 
-async def test_a_store_that_is_right_again_is_believed_again(cluster: Cluster) -> None:
+async def test_a_repaired_store_is_accepted_again(cluster: Cluster) -> None:
     old = await ahead(cluster)
     newest = cluster.view.current
     async with following(cluster):
@@ -369,7 +369,7 @@ async def test_a_store_that_is_right_again_is_believed_again(cluster: Cluster) -
 # Starting without the store
 
 
-async def test_a_node_starts_with_what_it_knows_while_the_metadata_has_no_leader(cluster: Cluster) -> None:
+async def test_a_node_starts_from_its_cache_while_the_metadata_has_no_leader(cluster: Cluster) -> None:
     cluster.group.down = True
 
     await cluster.start()
@@ -385,8 +385,8 @@ async def test_a_new_node_does_not_start_without_the_metadata() -> None:
     await refused(cluster.start(), ErrorCode.NO_LEADER)
 
 
-class Refusing(EmbeddedStore):
-    """Takes no changes, for a reason that passes."""
+class RejectingStore(EmbeddedStore):
+    """Rejects changes with a transient error."""
 
     code = ErrorCode.DISK_FULL
 
@@ -395,9 +395,9 @@ class Refusing(EmbeddedStore):
 
 
 @pytest.mark.parametrize("code", [ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN, ErrorCode.TOPOLOGY_CONFLICT])
-async def test_a_store_that_takes_no_changes_just_now_excludes_nobody(cluster: Cluster, code: ErrorCode) -> None:
+async def test_a_transient_store_error_does_not_exclude_the_node(cluster: Cluster, code: ErrorCode) -> None:
     follower = cluster.group.followers[0]
-    store = Refusing(follower.engine, cluster.group.change, follower.barrier)
+    store = RejectingStore(follower.engine, cluster.group.change, follower.barrier)
     store.code = code
     moved = replace(node(1), endpoint="http://elsewhere")
     fence = Fence(cluster.local)

@@ -1,4 +1,4 @@
-"""The changes of a topology that people and nodes ask for."""
+"""The topology changes requested by operators and nodes."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def test_an_admitted_node_joins_with_a_replica_of_the_metadata_and_is_up_when_it
     assert started.epoch == 3
 
 
-def test_a_node_that_asks_again_is_admitted_once() -> None:
+def test_a_repeated_join_admits_the_node_once() -> None:
     admitted = transitions.admit(ONE, node(2))
 
     assert transitions.admit(admitted, node(2)) is not ONE
@@ -55,7 +55,7 @@ def test_a_node_that_asks_again_is_admitted_once() -> None:
 
 
 @pytest.mark.parametrize("change", [transitions.admit, transitions.enter])
-def test_a_node_that_others_could_not_dial_is_not_taken(change: Callable[[Topology, Node], Topology]) -> None:
+def test_a_node_with_an_invalid_peer_address_is_rejected(change: Callable[[Topology, Node], Topology]) -> None:
     nowhere = replace(node(2), peer="knödel:9080")
 
     assert "HOST:PORT" in refused(ErrorCode.BAD_REQUEST, lambda: change(TWO, nowhere))

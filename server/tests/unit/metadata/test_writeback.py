@@ -1,4 +1,4 @@
-"""Whether what a node knows may be written back to a store that was restored, and what is written then."""
+"""Whether cached metadata may be written back to a restored store, and what is written."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def comparison(
     return Comparison(CachedMetadata(_NEW, _CATALOG, 95, 80), stored, others, without)
 
 
-def test_an_older_store_is_given_the_catalogue_and_the_topology_with_the_next_epoch() -> None:
+def test_an_older_store_gets_the_catalog_and_the_topology_with_the_next_epoch() -> None:
     made = comparison()
 
     assert made.needed
@@ -53,7 +53,7 @@ def test_an_older_store_is_given_the_catalogue_and_the_topology_with_the_next_ep
     ops = made.catalog()
     assert Delete("/catalog/collections/app/old") in ops
     assert Put("/catalog/collections/app/late", b"late") in ops
-    assert Put("/catalog/namespaces/app", b"app") in ops  # the same, and yet with a revision that nobody has seen
+    assert Put("/catalog/namespaces/app", b"app") in ops  # unchanged, but rewritten at a revision that no node has seen
     assert Put("/catalog/next_id", b"%d" % (7 + IDS_SKIPPED)) in ops
     assert made.differences() == (1, 0, 1)
 
@@ -72,17 +72,17 @@ def test_a_store_that_lacks_nothing_is_left_alone() -> None:
     assert comparison((other("n002", revision=96),), topology=_NEW, revision=95, last_change=80).needed
 
 
-def test_a_node_that_knows_more_has_to_be_the_one() -> None:
+def test_write_back_is_rejected_if_another_node_has_newer_metadata() -> None:
     assert "n002 has newer metadata" in comparison((other("n002", epoch=_NEW.epoch + 1),)).rejection_reason()
     assert "n002 has newer metadata" in comparison((other("n002", last_change=81, catalog="other"),)).rejection_reason()
 
 
-def test_a_later_change_that_was_not_one_of_the_catalogue_does_no_harm() -> None:
+def test_a_later_change_outside_the_catalog_does_not_block_write_back() -> None:
     assert comparison((other("n002", last_change=81),)).rejection_reason() == ""
     assert comparison((other("n002", last_change=79, catalog="other"),)).rejection_reason() == ""
 
 
-def test_a_node_that_does_not_answer_has_to_be_left_out_by_name() -> None:
+def test_an_unresponsive_node_must_be_excluded_explicitly() -> None:
     silent = (PeerState("n002"), other("n003"))
 
     assert "n002 is not responding" in comparison(silent).rejection_reason()
@@ -100,7 +100,7 @@ def test_a_store_of_another_cluster_and_a_newer_one_are_not_written_to() -> None
     assert "newer than this node's" in comparison(topology=newer).rejection_reason()
 
 
-def test_what_a_node_knows_is_read_from_its_notes() -> None:
+def test_cached_metadata_is_loaded_from_disk() -> None:
     local = InMemoryCache()
     assert load_cached(local, (0, 0)) is None
     local.save("topology", topologies.encode(_NEW))

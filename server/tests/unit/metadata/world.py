@@ -22,11 +22,11 @@ def node(number: int, rack: str = "", datacenter: str = "dc1", kind: topologies.
 
 
 class World:
-    """Nodes, what is desired of them, and what is real.
+    """The nodes with their desired and actual replicas.
 
-    A change of a group becomes real `settle_s` seconds after it was asked, if the nodes that it needs are there; a
-    leader that is lost is succeeded at the next second, and as long as it is new the reports say little of its group.
-    `second` lets one pass: the placer plans, the rest follows.
+    A membership change completes `settle_s` seconds after it was requested, if the required nodes are up. A lost leader
+    is replaced in the next second, and a new leader's reports are incomplete at first. `second` advances the
+    simulation: the placer plans, then the cluster reacts.
     """
 
     def __init__(self, nodes: Iterable[Node], shards: int = 8, *, settings: Settings | None = None, **of: int) -> None:
@@ -71,16 +71,16 @@ class World:
         """Let nodes come back."""
         self.alive |= set(node_ids)
 
-    # What the placer is shown
+    # The placer's input
 
     def desired(self) -> dict[int, tuple[tuple[ReplicaPlacement, ...], int]]:
-        """Return the desired places of every group, and since which epoch."""
+        """Return the desired replicas of every group, and the epoch that set them."""
         wanted = {shard.group: (shard.replicas, shard.since) for shard in self.topology.shards}
         wanted[GROUP] = (self.topology.metadata, self.topology.metadata_since)
         return wanted
 
     def reports(self) -> dict[str, NodeReport]:
-        """Return what the nodes that live report."""
+        """Return the reports of the live nodes."""
         led: dict[str, list[int]] = {node_id: [] for node_id in self.alive}
         for group, leader in self.leaders.items():
             if leader in led and (group not in self.elected or group % 2):  # of the others it has not reported yet
@@ -109,7 +109,7 @@ class World:
         return tuple(voters), tuple(learners)
 
     def planned(self) -> Plan:
-        """Ask the placer, and change nothing."""
+        """Run the placer without applying its plan."""
         for one in self.topology.nodes:
             if one.node_id in self.alive:
                 self.absent.pop(one.node_id, None)
@@ -186,9 +186,8 @@ class World:
                 del self._pending[group]
 
     def _check(self, following: Topology) -> None:
-        """Assert that no group that could work is asked to become one that could not, and no place is taken twice.
-
-        And that none gives up replicas that it has and shall have.
+        """Assert that no group loses its quorum, no node gets two replicas of a group, and no desired replica is
+        dropped.
         """
         names = {one.node_id for one in following.nodes}
         for shard in following.shards:
@@ -201,7 +200,7 @@ class World:
                 assert 2 * sum(after) > len(after), shard
             assert len(after) >= min(len(before), following.replicas), shard
 
-    # Figures
+    # Statistics
 
     def replicas_by_node(self) -> Counter[str]:
         """Count voters by node that lives, data nodes only."""
@@ -216,5 +215,5 @@ class World:
         return counted
 
     def voters(self, group: int) -> set[str]:
-        """Return who shall vote in a group."""
+        """Return the desired voters of a group."""
         return set(voters_of(self.desired()[group][0]))

@@ -1,4 +1,4 @@
-"""A node that runs for months says in time that its certificate ends, and takes the next one without a restart."""
+"""A long-running node warns before its certificate expires, and reloads a new one without a restart."""
 
 from __future__ import annotations
 
@@ -30,9 +30,7 @@ def opened(config: Config) -> PeerPort:
     return PeerPort(config, PeerAuthorizer(config, Identity(FORMAT, "node-1", "themis", 2, 1, "1" * 32), None))
 
 
-def test_a_certificate_that_ends_soon_is_said_every_day_not_only_at_the_start(
-    tmp_path: Path, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_an_expiring_certificate_is_logged_daily(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
     authority = make_ca(tmp_path, "themis", now=NOW)
     port = opened(configured(*issue_node(authority, "node-1", [], tmp_path, now=NOW, valid_days=40)))
 

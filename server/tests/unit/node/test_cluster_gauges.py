@@ -1,4 +1,4 @@
-"""What the metrics say of a node among others, looked up from views, counters and a survey."""
+"""The cluster metrics, derived from group views, counters and group statistics."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Reach:
 
 
 class World:
-    """Everything that is looked at, and what a scrape then shows."""
+    """Fakes of all sources, and the resulting scrape."""
 
     def __init__(self) -> None:
         self.instruments = Instruments("0.1.0")
@@ -81,7 +81,7 @@ class World:
         )
 
     def look(self) -> dict[str, float]:
-        """Look everything up, and return what a scrape shows, as `name{label="value"}`."""
+        """Update the gauges and return a scrape, keyed by `name{label="value"}`."""
         self.gauges.update()
         shown = {}
         for family in text_string_to_metric_families(self.instruments.render().decode()):
@@ -200,7 +200,7 @@ def test_lag_is_shown_for_the_nodes_that_have_replicas_and_no_others(world: Worl
     assert "themis_apply_lag_entries{shard=shard_002}" not in shown
 
 
-def test_the_age_of_a_proof_is_the_oldest_among_those_that_were_proven(world: World) -> None:
+def test_the_read_barrier_age_is_the_oldest_of_the_completed_barriers(world: World) -> None:
     assert "themis_replica_proven_age_seconds" not in world.look()
 
     world.views = {1: view(1, leader=2), 2: view(2, leader=3), 3: view(3, leader=3), 0: view(0, leader=1)}
@@ -226,7 +226,7 @@ def test_groups_are_at_risk_when_no_further_voter_may_fail(
     assert shown["themis_nodes{health=down}"] == len(down)
 
 
-def test_a_lost_majority_is_seen_although_the_metadata_calls_nobody_down_any_more(world: World) -> None:
+def test_a_lost_quorum_is_detected_without_a_metadata_leader(world: World) -> None:
     world.port.connected = set()
 
     shown = world.look()
@@ -302,7 +302,7 @@ def test_the_lag_for_the_history_is_that_of_reachable_followers(world: World) ->
     assert lag() is None
 
 
-def test_a_survey_finds_who_lacks_what_and_how_much_log_is_kept() -> None:
+def test_group_stats_report_member_lag_and_retained_log() -> None:
     network = Network((1, 2, 3), dict.fromkeys(range(1, 5), (1, 2, 3)), DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)
     network.until(
@@ -324,7 +324,7 @@ def test_a_survey_finds_who_lacks_what_and_how_much_log_is_kept() -> None:
     assert found.log_bytes > 1001 * 20
 
 
-def test_a_voter_lags_that_lacks_what_was_committed_at_the_last_look_already() -> None:
+def test_a_voter_lags_if_it_lacks_entries_committed_before_the_last_collection() -> None:
     """Under load the slowest voter always lacks what was just written: that alone must not raise an alarm."""
     network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(entry_bytes_max=1))
     leader = network.leader(1)

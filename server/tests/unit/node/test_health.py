@@ -1,4 +1,4 @@
-"""A node whose disk is full or slow gives its leaderships to nodes that are well, and takes them again later."""
+"""A node with a full or slow disk hands its leaderships to healthy nodes, and accepts them again later."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def node() -> _Node:
     return _Node()
 
 
-def test_a_node_that_is_well_leads(node: _Node) -> None:
+def test_a_healthy_node_leads(node: _Node) -> None:
     for _ in range(10):
         node.observer.logged(1, 100, 0.002)
     node.wellness.check(WELL)
@@ -71,7 +71,7 @@ def test_a_full_disk_and_a_slow_one_are_named_and_cost_the_lead(node: _Node) -> 
     assert node.thread.told == ["hand_over", "hand_over"], "as long as it lasts: it may be elected again"
 
 
-def test_a_node_that_was_restored_from_an_old_copy_says_so_and_what_to_do(node: _Node) -> None:
+def test_a_node_restored_from_an_old_copy_reports_the_problem_and_remedy(node: _Node) -> None:
     node.thread.views[2].has_lost_entries = True
     (complaint,) = node.wellness.problems()
     assert "it lacks entries that it had acknowledged, in 1 of its groups" in complaint
@@ -80,7 +80,7 @@ def test_a_node_that_was_restored_from_an_old_copy_says_so_and_what_to_do(node: 
     assert node.wellness.problems() == []
 
 
-def test_a_node_that_is_well_again_keeps_what_it_leads(node: _Node) -> None:
+def test_a_recovered_node_keeps_its_leaderships(node: _Node) -> None:
     node.space.is_short = True
     node.wellness.check(WELL)
     node.space.is_short = False
@@ -89,7 +89,7 @@ def test_a_node_that_is_well_again_keeps_what_it_leads(node: _Node) -> None:
     assert node.thread.told == ["hand_over", "keep_leading"]
 
 
-def test_where_nobody_is_well_leaders_stay(node: _Node) -> None:
+def test_leaders_stay_if_no_node_is_healthy(node: _Node) -> None:
     node.space.is_short = True
     node.wellness.check(NOBODY_ELSE_WELL)
     node.wellness.check([NodeReport("node-1", "a")])

@@ -1,4 +1,4 @@
-"""A node that joins asks its seeds until one admits it, or all of them refuse."""
+"""A joining node calls its seeds until one admits it or all reject it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ADMITTED = JoinResponse(topologies.encode(topologies.initial(node(1), 1, 1)))
 
 
 class Seeds:
-    """Answers of seeds by their port; the last of each is given again and again."""
+    """The responses of seeds by port; the last response of each repeats."""
 
     def __init__(self, **answers: list[Exception | JoinResponse]) -> None:
         self.answers = answers
@@ -51,7 +51,7 @@ async def joined(config: Config, seeds: Seeds) -> JoinResponse:
     return await join.join(config, cast(PeerCalls, seeds), node(4))
 
 
-async def test_a_node_that_is_in_the_list_of_seeds_itself_asks_the_others(config: Config) -> None:
+async def test_a_node_listed_as_its_own_seed_tries_the_others(config: Config) -> None:
     seeds = Seeds(one=[ITSELF], two=[PeerUnreachable("connection refused"), ADMITTED])
 
     assert await joined(config, seeds) == ADMITTED
@@ -59,21 +59,19 @@ async def test_a_node_that_is_in_the_list_of_seeds_itself_asks_the_others(config
     assert seeds.asked == ["one", "two", "one", "two"]
 
 
-async def test_when_all_refuse_there_is_nothing_to_wait_for(config: Config) -> None:
+async def test_the_join_fails_at_once_if_all_seeds_reject_it(config: Config) -> None:
     with pytest.raises(StartRefusedError, match=r"one:1.*connected to itself.*two:1.*join_token_invalid"):
         await joined(config, Seeds(one=[ITSELF], two=[NO_TOKEN]))
 
 
 @pytest.mark.parametrize("code", ["topology_conflict", "disk_full", "shutting_down", "no_leader", "outcome_unknown"])
-async def test_a_seed_that_cannot_admit_anybody_just_now_is_asked_again(config: Config, code: str) -> None:
+async def test_a_temporarily_failing_seed_is_retried(config: Config, code: str) -> None:
     seeds = Seeds(one=[PeerRefused(code, "not now", {}), ADMITTED], two=[NO_TOKEN])
 
     assert await joined(config, seeds) == ADMITTED
 
 
-async def test_a_node_that_waits_does_not_say_so_at_every_attempt(
-    config: Config, caplog: pytest.LogCaptureFixture
-) -> None:
+async def test_the_waiting_warning_is_rate_limited(config: Config, caplog: pytest.LogCaptureFixture) -> None:
     waits = PeerUnreachable("connection refused")
     seeds = Seeds(one=[waits], two=[*[waits] * 20, ADMITTED])
 

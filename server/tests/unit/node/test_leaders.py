@@ -1,4 +1,4 @@
-"""Who leads what, followed by word of the Raft thread."""
+"""Leader tracking from the Raft thread's notifications."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ async def test_leaders_of_groups_that_are_not_here_are_known_as_soon_as_they_are
         thread.move(7, term=3, leader=2)
         await until(lambda: changes == 2)
         assert (leaders.leader(7), leaders.leader_of(7)) == ((2, 3), 2)
-        thread.leaders_moved()  # nothing new: nobody is bothered
+        thread.leaders_moved()  # no change, so no callback
         for _ in range(20):
             await asyncio.sleep(0)
         assert (changes, thread.asked) == (2, 2)

@@ -1,4 +1,4 @@
-"""What a node concludes of itself from the greetings that it refused."""
+"""Split-brain detection from rejected handshakes."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode
 ME = Identity("prod", "a", 1, "1" * 32, 1, "0.1.0", "the id of this cluster")
 
 
-class Alone:
-    """A cluster of one node, which looks every second at who has greeted it."""
+class SingleNode:
+    """A single-node cluster that checks its rejected handshakes every second."""
 
     def __init__(self) -> None:
         self.clock = ManualClock()
@@ -29,7 +29,7 @@ class Alone:
         self.belonging = MembershipMonitor("a", view, cast(TopologyManager, None), [self.counters], self.clock)
 
     def second(self, *greetings: Identity) -> bool:
-        """Let a second pass with these greetings; tell whether the node is estranged then."""
+        """Advance one second with these handshakes; return whether a split brain is detected."""
         for other in greetings:
             greeting = HandshakeValidator(ME, certificate=None, secured=False, expected=None, admit=None)
             verdict = greeting.validate(encode_hello(other))
@@ -48,24 +48,24 @@ def other(cluster: str) -> Identity:
     [("test", False), ("prod", True)],
     ids=["somebody has a wrong address", "others take it for one of theirs"],
 )
-def test_who_goes_on_greeting_a_cluster_of_one_tells_whether_it_was_founded_by_mistake(
+def test_repeated_handshakes_indicate_split_brain_only_from_a_cluster_of_the_same_name(
     cluster: str, estranged: bool
 ) -> None:
-    alone = Alone()
+    alone = SingleNode()
 
     assert [alone.second(other(cluster)) for _ in range(4)] == [False, *[estranged] * 3]
 
 
-def test_a_single_greeting_says_nothing() -> None:
-    alone = Alone()
+def test_a_single_handshake_is_not_a_split_brain() -> None:
+    alone = SingleNode()
 
     for _ in range(3):
         assert not alone.second(other("prod"), other("prod"))
         assert not any(alone.second() for _ in range(10))
 
 
-def test_a_node_that_is_dialled_no_more_belongs_to_itself_again() -> None:
-    alone = Alone()
+def test_split_brain_clears_when_the_dialing_stops() -> None:
+    alone = SingleNode()
     alone.second(other("prod"))
     alone.second(other("prod"))
 

@@ -1,4 +1,4 @@
-"""Whom a node speaks to, by the releases: as far as its cluster has come, and one minor release further."""
+"""Peer authorization by release and by topology epoch."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def seen(release: str) -> Topology:
     return replace(topologies.initial(OTHER, 2, 1), release=release)
 
 
-def doorman(release: str, data_dir: Path) -> PeerAuthorizer:
+def make_authorizer(release: str, data_dir: Path) -> PeerAuthorizer:
     config = replace(Config(), node=replace(Config().node, data_dir=str(data_dir)))
     directory = DirectoryIdentity(FORMAT, config.node.id, config.node.cluster, 2, 1, "1" * 32)
     return PeerAuthorizer(config, directory, seen(release))
@@ -41,12 +41,10 @@ def doorman(release: str, data_dir: Path) -> PeerAuthorizer:
         (f"{MAJOR + 1}.{MINOR}.0", False),
     ],
 )
-def test_who_greets_with_a_release_that_is_too_far_away_is_refused_by_name(
-    release: str, taken: bool, tmp_path: Path
-) -> None:
+def test_a_peer_with_too_distant_a_release_is_rejected(release: str, taken: bool, tmp_path: Path) -> None:
     greeting = Identity("themis", OTHER.node_id, OTHER.raft_id, OTHER.instance, 1, release)
 
-    refusal = doorman(f"{MAJOR}.{MINOR}", tmp_path).admit(greeting)
+    refusal = make_authorizer(f"{MAJOR}.{MINOR}", tmp_path).admit(greeting)
 
     if taken:
         assert refusal is None
@@ -56,8 +54,8 @@ def test_who_greets_with_a_release_that_is_too_far_away_is_refused_by_name(
         assert release in refusal.detail
 
 
-def test_who_greets_with_a_release_that_all_nodes_have_left_is_refused_by_name(tmp_path: Path) -> None:
-    known = doorman("", tmp_path)
+def test_a_peer_older_than_the_cluster_release_is_rejected(tmp_path: Path) -> None:
+    known = make_authorizer("", tmp_path)
     known.topology = seen(f"{MAJOR}.{MINOR + 1}")
 
     refusal = known.admit(Identity("themis", OTHER.node_id, OTHER.raft_id, OTHER.instance, 1, __version__))
@@ -68,18 +66,18 @@ def test_who_greets_with_a_release_that_all_nodes_have_left_is_refused_by_name(t
     assert f"{MAJOR}.{MINOR + 1}" in refusal.detail
 
 
-def test_a_node_does_not_start_where_its_cluster_has_gone_on_without_its_release(tmp_path: Path) -> None:
+def test_a_node_older_than_the_cluster_release_does_not_start(tmp_path: Path) -> None:
     with pytest.raises(StartRefusedError) as refused:
-        doorman(f"{MAJOR}.{MINOR + 1}", tmp_path)
+        make_authorizer(f"{MAJOR}.{MINOR + 1}", tmp_path)
 
     assert __version__ in str(refused.value)
     assert f"{MAJOR}.{MINOR + 1}" in str(refused.value)
     assert str(tmp_path) in str(refused.value)
 
 
-def test_who_says_that_a_newer_topology_has_it_is_not_believed_on_its_word(tmp_path: Path) -> None:
-    """A certificate alone, without a join token, would else make a member of whoever claims a high epoch."""
-    known = doorman(f"{MAJOR}.{MINOR}", tmp_path)
+def test_an_unknown_peer_that_claims_a_newer_epoch_is_rejected(tmp_path: Path) -> None:
+    """Otherwise any certificate holder could become a member without a join token, by claiming a high epoch."""
+    known = make_authorizer(f"{MAJOR}.{MINOR}", tmp_path)
     stranger = node(2)
 
     def refused(epoch: int) -> str | None:
@@ -93,8 +91,8 @@ def test_who_says_that_a_newer_topology_has_it_is_not_believed_on_its_word(tmp_p
     assert refused(2) is None
 
 
-def test_who_was_refused_and_claims_to_know_more_makes_a_node_ask(tmp_path: Path) -> None:
-    known = doorman(f"{MAJOR}.{MINOR}", tmp_path)
+def test_a_claim_of_a_newer_epoch_marks_the_node_as_behind(tmp_path: Path) -> None:
+    known = make_authorizer(f"{MAJOR}.{MINOR}", tmp_path)
     stranger = node(2)
     behind = [known.is_behind]
 
@@ -107,8 +105,8 @@ def test_who_was_refused_and_claims_to_know_more_makes_a_node_ask(tmp_path: Path
     assert behind == [False, True, False]
 
 
-def test_what_members_told_of_is_not_given_up_for_the_older_one_that_is_in_force_here(tmp_path: Path) -> None:
-    known = doorman(f"{MAJOR}.{MINOR}", tmp_path)
+def test_a_gossiped_topology_is_not_replaced_by_an_older_active_one(tmp_path: Path) -> None:
+    known = make_authorizer(f"{MAJOR}.{MINOR}", tmp_path)
     told, in_force = replace(seen(""), epoch=5), replace(seen(""), epoch=4)
     assert not known.is_outdated(told)
 

@@ -1,4 +1,4 @@
-"""Where a node finds the others."""
+"""The peer addresses derived from a topology."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from themis_server.metadata import topology as topologies
 from themis_server.node.peer_port import addresses_of
 
 
-def test_a_node_whose_address_says_nothing_is_left_out_and_the_others_are_dialled() -> None:
+def test_a_node_with_an_invalid_address_is_skipped() -> None:
     known = topologies.initial(node(1), 2, 1)
     topology = replace(known, nodes=(*known.nodes, replace(node(2), peer="knödel:9080"), node(3)))
 

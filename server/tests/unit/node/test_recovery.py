@@ -1,4 +1,4 @@
-"""The directory of a stopped node is surveyed, and given what a plan says: once, or after any number of crashes."""
+"""Surveying a stopped node's directory and applying a recovery plan, including after crashes."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ from themis_server.storage.tuning import Role
 NAMES = ("node-1", "node-2", "node-3", "node-4", "node-5")
 STRANGER = 77
 SHARDS = 3
-"""Of which the first has its log on node-1, the second is to be discarded there, the third nobody has."""
+"""The first has its log on node-1, the second is discarded there, and the third has no copy."""
 
 CRASHING = """
 import os, shutil, signal, sys
@@ -138,7 +138,7 @@ def databases(path: Path) -> Iterator[tuple[RocksEngine, RocksEngine]]:
         log.close()
 
 
-def laid_down(path: Path, logs: dict[int, Sequence[bytes | None]], name: str = "node-1") -> Path:
+def create_directory(path: Path, logs: dict[int, Sequence[bytes | None]], name: str = "node-1") -> Path:
     """Make the directory of a node with these logs, of which it knows two entries to be committed, and no state."""
     directory = DataDirectory(path)
     directory.identify(Identity(FORMAT, name, "themis", SHARDS, 1, instance(name)))
@@ -158,7 +158,7 @@ def laid_down(path: Path, logs: dict[int, Sequence[bytes | None]], name: str = "
 
 
 def metadata_log() -> list[bytes | None]:
-    """Return what the metadata was told: a lease and what it holds, the catalogue's counter, a token, the topology."""
+    """Return the metadata log: a lease with its key, the catalog's id counter, a join token and the topology."""
     ops = (
         MetadataOp("/nodes/node-2", b"report", 1),
         MetadataOp(catalog.NEXT_ID, b"12"),
@@ -176,7 +176,7 @@ def metadata_log() -> list[bytes | None]:
 def survivor(tmp_path: Path) -> Path:
     """Give the directory of the survivor node-1."""
     puts = [encode_entry(0, [encode_command(putting(number))]) for number in range(100)]
-    return laid_down(
+    return create_directory(
         tmp_path / "node-1",
         {0: metadata_log(), 1: [*puts[:40], None, *puts[40:]], 2: puts[:3]},
     )
@@ -184,9 +184,9 @@ def survivor(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def plan(survivor: Path, tmp_path: Path) -> Plan:
-    """Give a plan by which node-1 goes on with group 0 and shard 1, drops its copy of shard 2 and begins shard 3."""
+    """Provide a plan in which node-1 keeps group 0 and shard 1, discards shard 2 and restarts shard 3 empty."""
     puts = [encode_entry(0, [encode_command(putting(number))]) for number in range(5)]
-    other = laid_down(tmp_path / "node-2", {2: puts}, "node-2")
+    other = create_directory(tmp_path / "node-2", {2: puts}, "node-2")
     surveys = [recovery.survey(survivor), recovery.survey(other)]
     return make_plan(surveys, NAMES[2:], {"shard_003"})
 
@@ -208,7 +208,7 @@ def restarted(path: Path, name: str = "node-1") -> dict[int, Group]:
     return groups
 
 
-def test_what_was_surveyed_is_what_the_directory_has(survivor: Path) -> None:
+def test_the_survey_matches_the_directory(survivor: Path) -> None:
     before = content(survivor)
     found = recovery.survey(survivor)
 
@@ -223,7 +223,7 @@ def test_what_was_surveyed_is_what_the_directory_has(survivor: Path) -> None:
     assert recovery.survey(survivor).fingerprint == found.fingerprint
 
 
-def test_the_chosen_log_goes_on_alone_and_whole(survivor: Path, plan: Plan) -> None:
+def test_the_chosen_log_is_kept_in_full_with_one_voter(survivor: Path, plan: Plan) -> None:
     said: list[str] = []
     recovery.apply(survivor, plan, said.append)
 
@@ -257,7 +257,7 @@ def test_the_chosen_log_goes_on_alone_and_whole(survivor: Path, plan: Plan) -> N
     assert any("shard_002: this copy is discarded; the group continues from node-2" in line for line in said)
 
 
-def test_a_shard_that_nobody_has_begins_anew_with_one_voter(survivor: Path, plan: Plan) -> None:
+def test_a_shard_without_a_copy_restarts_empty_with_one_voter(survivor: Path, plan: Plan) -> None:
     other = survivor.parent / "node-2"
     recovery.apply(other, plan, lambda line: None)
 
@@ -282,7 +282,7 @@ def test_a_plan_that_was_applied_is_applied_again_without_effect(survivor: Path,
     assert said == [f"Plan {plan.plan_id} was applied to node-1 before: there is nothing to do."]
 
 
-def test_a_crash_anywhere_is_made_good_by_applying_the_plan_again(survivor: Path, plan: Plan, tmp_path: Path) -> None:
+def test_a_crash_at_any_point_is_repaired_by_reapplying_the_plan(survivor: Path, plan: Plan, tmp_path: Path) -> None:
     file, crashes = tmp_path / "plan.json", tmp_path / "crashes"
     file.write_bytes(encode(plan))
     crashes.mkdir()
@@ -316,9 +316,7 @@ def test_a_crash_anywhere_is_made_good_by_applying_the_plan_again(survivor: Path
     assert begun > 10
 
 
-def test_what_the_plan_was_not_made_for_is_refused_and_nothing_is_changed(
-    survivor: Path, plan: Plan, tmp_path: Path
-) -> None:
+def test_a_mismatched_plan_is_rejected_without_changes(survivor: Path, plan: Plan, tmp_path: Path) -> None:
     before = content(survivor)
     cases = [
         (msgspec.structs.replace(plan, lost=()), "damaged or was edited"),

@@ -33,7 +33,7 @@ class Driver:
         """Take note of what does not matter here."""
 
 
-async def test_a_node_speaks_to_all_others_and_not_to_itself() -> None:
+async def test_the_driver_s_peers_are_all_other_nodes() -> None:
     driver = Driver()
     first = topologies.initial(node(1), 1, 1, replicas=3, cluster="id")
     topology = msgspec.structs.replace(first, nodes=(node(1), node(2), node(3)))

@@ -1,4 +1,4 @@
-"""A node alone keeps its data as it was before an upgrade, as a directory that the release before can go on with."""
+"""A single node checkpoints its data before an upgrade, as a directory that the previous release can open."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def kept(stores: Stores) -> list[Path]:
     return sorted(stores.directory.path.glob("before*"))
 
 
-def test_what_was_kept_is_a_data_directory_without_what_was_written_since(stores: Stores) -> None:
+def test_the_checkpoint_is_a_data_directory_without_later_writes(stores: Stores) -> None:
     for engine in (stores.log, stores.state):
         put(engine, b"Lbefore")
 
@@ -69,15 +69,13 @@ def test_what_was_kept_is_a_data_directory_without_what_was_written_since(stores
     [None, replace(ALONE, release=__version__), replace(ALONE, nodes=(node(1), node(2)))],
     ids=["a new node", "a node that has this release", "one of several, which goes back with the others"],
 )
-def test_nothing_is_kept_where_there_is_nothing_to_go_back_to_or_another_way(
-    stores: Stores, seen: Topology | None
-) -> None:
+def test_no_checkpoint_is_made_without_a_single_node_upgrade(stores: Stores, seen: Topology | None) -> None:
     rollback_checkpoint.checkpoint_before_upgrade(stores, seen)
 
     assert kept(stores) == []
 
 
-def test_a_later_start_that_goes_on_from_the_old_release_keeps_what_is_there_then(stores: Stores) -> None:
+def test_a_repeated_upgrade_replaces_the_checkpoint(stores: Stores) -> None:
     rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
     put(stores.state, b"Lsince")
 
@@ -89,7 +87,7 @@ def test_a_later_start_that_goes_on_from_the_old_release_keeps_what_is_there_the
     again.close(Instruments(__version__))
 
 
-def test_a_start_after_one_that_was_cut_off_keeps_what_was_there_before_both(stores: Stores) -> None:
+def test_an_interrupted_upgrade_keeps_the_first_checkpoint(stores: Stores) -> None:
     rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
     put(stores.state, b"Lsince")
 
@@ -103,7 +101,7 @@ def test_a_start_after_one_that_was_cut_off_keeps_what_was_there_before_both(sto
     again.close(Instruments(__version__))
 
 
-def test_the_way_back_can_be_given_up(stores: Stores) -> None:
+def test_checkpoints_can_be_removed(stores: Stores) -> None:
     rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
 
     rollback_checkpoint.remove_checkpoints(stores.directory.path)
@@ -111,7 +109,7 @@ def test_the_way_back_can_be_given_up(stores: Stores) -> None:
     assert kept(stores) == []
 
 
-def test_what_cannot_be_kept_is_not_gone_on_from(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failed_checkpoint_stops_the_upgrade(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> None:
         raise OSError(28, "No space left on device")
 

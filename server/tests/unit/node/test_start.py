@@ -1,4 +1,4 @@
-"""A start that comes to nothing says why, in words for an operator."""
+"""A failed start reports the reason to the operator."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ME = topologies.Node("node-1", 1, "http://127.0.0.1:1", "dc1", "rack1", "up", "0
 
 
 def configured(path: Path, store: MetadataKind = "embedded") -> Config:
-    """Return the configuration of a node alone, with an etcd that nobody runs."""
+    """Return the configuration of a single node whose etcd is not running."""
     defaults = Config()
     return replace(
         defaults,
@@ -45,7 +45,7 @@ async def test_a_new_node_whose_etcd_cannot_be_reached_does_not_start(
         await lifecycle.Node(configured(tmp_path)).start()
 
 
-async def test_a_cluster_that_keeps_its_own_metadata_is_not_taken_to_etcd_by_a_setting(tmp_path: Path) -> None:
+async def test_a_setting_cannot_switch_embedded_metadata_to_etcd(tmp_path: Path) -> None:
     node = lifecycle.Node(configured(tmp_path))
     await node.start()
     await node.stop()
@@ -58,7 +58,7 @@ async def test_a_cluster_that_keeps_its_own_metadata_is_not_taken_to_etcd_by_a_s
 
 
 @pytest.mark.parametrize("kind", ["embedded", "etcd"])
-def test_where_the_metadata_is_stays_as_the_cluster_was_made(tmp_path: Path, kind: MetadataKind) -> None:
+def test_the_store_kind_is_fixed_when_the_cluster_is_created(tmp_path: Path, kind: MetadataKind) -> None:
     other: MetadataKind = "embedded" if kind == "etcd" else "etcd"
     seen = topologies.initial(ME, 2, 1, embedded=kind == "embedded")
     groups = [0, 1, 2] if kind == "embedded" else [1, 2]
@@ -70,5 +70,5 @@ def test_where_the_metadata_is_stays_as_the_cluster_was_made(tmp_path: Path, kin
 
 
 @pytest.mark.parametrize("kind", ["embedded", "etcd"])
-def test_a_node_that_was_in_no_cluster_yet_may_choose_where_the_metadata_is(tmp_path: Path, kind: MetadataKind) -> None:
+def test_a_new_node_may_use_either_store_kind(tmp_path: Path, kind: MetadataKind) -> None:
     check_store_kind(configured(tmp_path, kind), None, [])

@@ -9,7 +9,7 @@ import pytest
 from themis_server.node import tasks
 
 
-async def test_what_has_no_end_begins_anew_when_an_error_ends_it(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_run_forever_restarts_after_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tasks, "_RESTART_S", 0.001)
     begun = 0
     going_on = asyncio.Event()

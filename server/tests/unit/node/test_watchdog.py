@@ -1,4 +1,4 @@
-"""A node whose event loop hangs gives up what it leads, and keeps what it leads again when that goes on."""
+"""A node gives up leadership while its event loop is blocked, and accepts it again afterwards."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DEADLINE_S = 20.0
 
 
 class RaftLoop:
-    """A second loop on a thread of its own, and what the driver there is told."""
+    """A second loop on its own thread, with a fake driver that records `set_serving` calls."""
 
     def __init__(self) -> None:
         self.loop = asyncio.new_event_loop()
@@ -41,7 +41,7 @@ class RaftLoop:
         step(cast(Driver, self))
 
     def wait_for(self, told: list[bool]) -> None:
-        """Hold up whoever calls until the driver was told so much."""
+        """Block until the driver has received these calls."""
         with self.hears:
             assert self.hears.wait_for(lambda: self.told == told, DEADLINE_S), self.told
 
@@ -58,7 +58,7 @@ def raft() -> Iterator[RaftLoop]:
     made.end()
 
 
-async def test_a_loop_that_hangs_is_noticed_from_the_other_one_and_so_is_its_return(raft: RaftLoop) -> None:
+async def test_the_raft_loop_detects_a_blocked_event_loop_and_its_recovery(raft: RaftLoop) -> None:
     attendance = EventLoopWatchdog(cast(DriverThread, raft), every_s=EVERY_S)
     attendance.start()
 

@@ -1,4 +1,4 @@
-"""What a stopped node compares before it writes to an etcd, while the others go on."""
+"""The comparison before a write-back, while the other nodes keep running."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _TOPOLOGY = topologies.initial(node(1), 2, 1, cluster="c1", embedded=False)
 
 
 class Etcd:
-    """A store that changes whenever somebody looks at it."""
+    """A store that changes on every read."""
 
     def __init__(self) -> None:
         self.revision = 50
@@ -48,7 +48,7 @@ class Etcd:
         return {"n002": NodeStatus("n002", _TOPOLOGY.epoch, 1.0, 1, (), MetadataSeen(revision, revision, ""))}
 
 
-async def test_what_changes_meanwhile_was_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_concurrent_change_is_not_mistaken_for_a_rollback(monkeypatch: pytest.MonkeyPatch) -> None:
     etcd = Etcd()
     monkeypatch.setattr(writeback, "configured_etcd", lambda _: SimpleNamespace(store=lambda _: etcd))
 

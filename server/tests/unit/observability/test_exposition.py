@@ -16,7 +16,7 @@ SECONDS = MetricSpec("took_seconds", Kind.HISTOGRAM, "Time.", ("operation",), (0
 
 
 def parsed(registry: Registry) -> dict[str, Metric]:
-    """Read what we write with Prometheus' own parser; a figure that fails fails the test."""
+    """Parse the output with Prometheus' own parser; a failing metric fails the test."""
 
     def fail(name: str, failed: Exception) -> None:
         raise AssertionError(name) from failed
@@ -100,7 +100,7 @@ def test_hooks_run_before_every_scrape() -> None:
     assert [parsed(registry)["depth"].samples[0].value for _ in range(3)] == [1, 2, 3]
 
 
-def test_a_figure_that_fails_is_left_out_and_told_and_the_others_are_shown() -> None:
+def test_a_failing_metric_is_reported_and_omitted() -> None:
     registry = Registry()
     registry.counter(OPERATION).labels("a", "200").inc()
     registry.gauge(DEPTH).labels().follow(lambda: 1 // 0)
@@ -119,7 +119,7 @@ def test_a_figure_that_fails_is_left_out_and_told_and_the_others_are_shown() -> 
     assert any("broken" in name for name in failures)
 
 
-def test_an_empty_registry_is_a_valid_answer() -> None:
+def test_an_empty_registry_renders_validly() -> None:
     assert parsed(Registry()) == {}
 
 

@@ -1,4 +1,4 @@
-"""What a node has done stays known for seven days, ever coarser, and over a restart."""
+"""The metrics history: seven days at decreasing resolution, saved across restarts."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def history() -> History:
     return made
 
 
-def test_the_older_the_coarser(history: History) -> None:
+def test_older_rows_have_a_coarser_resolution(history: History) -> None:
     now_ms = 8 * 86_400_000
     for minutes, step_ms, count in ((15, 5000, 180), (16, 60_000, 15), (360, 60_000, 359), (10_080, 600_000, 1007)):
         rows = history.rows(minutes, now_ms)
@@ -44,7 +44,7 @@ def test_the_older_the_coarser(history: History) -> None:
     assert set(figure(history.rows(10_080, now_ms), "rss_bytes")) == {None}
 
 
-def test_it_is_kept_from_one_run_to_the_next(history: History, tmp_path: Path) -> None:
+def test_the_history_survives_a_restart(history: History, tmp_path: Path) -> None:
     path = tmp_path / "history"
     path.write_bytes(history.encode())
     again = History()
@@ -60,7 +60,7 @@ def test_it_is_kept_from_one_run_to_the_next(history: History, tmp_path: Path) -
         other.load(path)
 
 
-def test_a_row_tells_what_happened_since_the_one_before() -> None:
+def test_a_row_holds_the_change_since_the_previous_one() -> None:
     clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
     operation = instruments.operation("getEntity")
     operation.begin()

@@ -70,7 +70,7 @@ def test_all_operations_together_have_one_distribution() -> None:
     assert Instruments("0.1.0").all_durations().count == 0
 
 
-def test_every_metric_of_the_catalogue_is_an_instrument() -> None:
+def test_every_defined_metric_has_an_instrument() -> None:
     defined = {family.spec.name for family in Instruments("0.1.0").registry.families()}
 
     assert defined == {spec.name for spec in ALL_METRICS}
@@ -89,7 +89,7 @@ def test_lost_log_lines_are_shown(stream: io.StringIO) -> None:
     assert scraped(instruments)["themis_log_records_dropped_total", frozenset()] == 4
 
 
-def test_a_figure_that_cannot_be_read_is_counted_and_logged(stream: io.StringIO) -> None:
+def test_a_failing_metric_is_counted_and_logged(stream: io.StringIO) -> None:
     configure(format="json", stream=stream)
     instruments = Instruments("0.1.0")
     instruments.ready.follow(lambda: 1 // 0)

@@ -83,7 +83,7 @@ def test_what_is_below_the_level_is_not_written(stream: io.StringIO, level: Any,
     assert " ".join(line["event"] for line in lines(stream)) == written
 
 
-def test_an_exception_is_told_with_its_traceback(stream: io.StringIO) -> None:
+def test_an_exception_is_logged_with_its_traceback(stream: io.StringIO) -> None:
     configure(format="json", stream=stream)
 
     try:
@@ -117,7 +117,7 @@ def test_a_field_cannot_replace_a_part_of_the_record(stream: io.StringIO) -> Non
     assert (line["event"], line["event_"], line["level"], line["level_"]) == ("a", "b", "info", "c")
 
 
-def test_foreign_libraries_end_in_the_same_stream_without_their_secrets(stream: io.StringIO) -> None:
+def test_third_party_logs_go_to_the_same_stream_redacted(stream: io.StringIO) -> None:
     configure(format="json", level="debug", stream=stream)
 
     logging.getLogger("aiohttp.server").error("cannot reach %s", "http://a:hunter2@b/")
@@ -127,7 +127,7 @@ def test_foreign_libraries_end_in_the_same_stream_without_their_secrets(stream: 
     assert line["event"] == "cannot reach http://a:(redacted)@b/"
 
 
-def test_a_foreign_record_that_cannot_be_formatted_is_told_and_stops_nobody(stream: io.StringIO) -> None:
+def test_an_unformattable_third_party_record_is_reported_and_does_not_raise(stream: io.StringIO) -> None:
     handler = configure(format="json", stream=stream)
 
     handler.handle(logging.LogRecord("aiohttp", logging.ERROR, "", 0, "two %s %s", ("arguments missing one",), None))
@@ -181,7 +181,7 @@ def test_no_secret_reaches_a_line(format: LogFormat, secret: str, stream: io.Str
     assert secret not in stream.getvalue()
 
 
-def test_a_line_that_cannot_be_written_is_counted_and_stops_nobody(stream: io.StringIO) -> None:
+def test_an_unwritable_line_is_counted_and_does_not_raise(stream: io.StringIO) -> None:
     handler = configure(stream=Broken())
     LOG.info("a")
     closed = io.StringIO()
@@ -220,7 +220,7 @@ def test_a_noisy_event_is_written_in_bursts_and_the_rest_is_counted(stream: io.S
     assert events == [("noise", None), ("noise", None), ("other", None), ("noise", 3)]
 
 
-def test_what_a_limit_still_holds_back_is_told_at_the_end(stream: io.StringIO) -> None:
+def test_suppressed_counts_are_logged_at_shutdown(stream: io.StringIO) -> None:
     configure(format="json", stream=stream)
     log = limited(Seconds())
     for _ in range(5):
@@ -238,6 +238,6 @@ def test_what_a_limit_still_holds_back_is_told_at_the_end(stream: io.StringIO) -
 
 
 @pytest.mark.parametrize(("burst", "interval_s"), [(0, 1.0), (1, 0.0)])
-def test_a_limit_lets_something_through(burst: int, interval_s: float) -> None:
+def test_a_rate_limit_must_be_positive(burst: int, interval_s: float) -> None:
     with pytest.raises(ValueError, match="positive burst and interval"):
         LOG.limited(burst=burst, interval_s=interval_s)

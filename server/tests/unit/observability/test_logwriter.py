@@ -1,4 +1,4 @@
-"""Who logs never waits for who reads. Pipes are real here: a full one is what a reader that stalls leaves behind."""
+"""Logging never blocks on the reader. These tests use real pipes, which a stalled reader leaves full."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def stalled(pipe: Pipe, queued_max: int) -> LogWriter:
     return writer
 
 
-def test_a_reader_that_stalls_holds_up_nobody_and_learns_what_it_has_missed(pipe: Pipe) -> None:
+def test_a_stalled_reader_does_not_block_and_sees_the_dropped_count(pipe: Pipe) -> None:
     writer = stalled(pipe, queued_max=10 * len(LINE))
     for _ in range(1000):
         writer.put(LINE)
@@ -88,7 +88,7 @@ def test_a_reader_that_stalls_holds_up_nobody_and_learns_what_it_has_missed(pipe
     assert pipe.read_until("again\n") == "again\n"
 
 
-def test_the_last_words_find_room_whatever_waits(pipe: Pipe) -> None:
+def test_a_forced_line_bypasses_the_queue_limit(pipe: Pipe) -> None:
     writer = stalled(pipe, queued_max=len(LINE))
     for _ in range(3):
         writer.put(LINE)
@@ -98,7 +98,7 @@ def test_the_last_words_find_room_whatever_waits(pipe: Pipe) -> None:
     assert pipe.read_until("lost\n").splitlines()[1:] == [LINE, "the end", "2 lost"]
 
 
-def test_a_pipe_that_somebody_made_non_blocking_is_waited_for(pipe: Pipe) -> None:
+def test_a_non_blocking_pipe_is_waited_for(pipe: Pipe) -> None:
     os.set_blocking(pipe.stream.fileno(), False)
     writer = pipe.writer()
     lines = 3 * PIPE_BYTES // len(LINE)
@@ -121,7 +121,7 @@ class FullDisk(io.StringIO):
         return super().write(text)
 
 
-def test_what_could_not_be_written_is_told_when_there_is_room_again() -> None:
+def test_write_failures_are_reported_once_writing_resumes() -> None:
     disk = FullDisk()
     writer = LogWriter(disk, told)
     writer.put("a line")

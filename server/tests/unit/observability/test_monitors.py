@@ -30,7 +30,7 @@ async def test_monitors_that_never_started_stop_too(tmp_path: Path) -> None:
     assert not (tmp_path / "history").exists(), "it would take the place of one that was not read"
 
 
-async def test_a_history_that_cannot_be_read_is_begun_anew(tmp_path: Path) -> None:
+async def test_an_unreadable_history_is_discarded(tmp_path: Path) -> None:
     (tmp_path / "history").write_bytes(b"damaged")
     monitors = Monitors(Instruments("0.1.0"), SystemClock(), tmp_path / "history")
     monitors.start()

@@ -16,7 +16,7 @@ linux_only = pytest.mark.skipif(not sys.platform.startswith("linux"), reason="ne
 
 
 @linux_only
-def test_the_figures_are_those_of_this_process() -> None:
+def test_the_statistics_are_those_of_this_process() -> None:
     figures = read_process()
 
     assert figures.cpu_s > 0

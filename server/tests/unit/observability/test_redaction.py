@@ -84,7 +84,7 @@ def test_any_value_can_be_redacted(value: object) -> None:
     assert "v" in redact_fields({"v": value})
 
 
-def test_bytes_and_long_texts_are_told_by_their_size() -> None:
+def test_bytes_and_long_strings_are_summarized_by_size() -> None:
     assert redact_fields({"body": b"secret"}) == {"body": "(6 bytes)"}
     assert redact_text("x" * (TEXT_LENGTH_MAX + 5)) == "x" * TEXT_LENGTH_MAX + "...(5 more)"
 

@@ -1,4 +1,4 @@
-"""Replacing a cluster's authority as docs/operate/tls.md says: at no moment of it is anybody refused."""
+"""The CA rotation procedure of docs/operate/tls.md: no handshake fails at any point."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ from themis_server.security.tls import PeerTls
 NOW = datetime.now(UTC)
 
 
-class Has(NamedTuple):
-    """What a node or a client has at some moment: whom it trusts, and whose certificate it shows."""
+class Credentials(NamedTuple):
+    """The trusted CAs and the certificate of a node or client at one moment."""
 
     trusts: str
     shows: str
 
 
 STEPS = {
-    "1 both authorities for everybody": (Has("old", "old"), Has("both", "old")),
-    "2 new certificates for everybody": (Has("both", "old"), Has("both", "new")),
-    "3 the old authority goes": (Has("both", "new"), Has("new", "new")),
+    "1 both authorities for everybody": (Credentials("old", "old"), Credentials("both", "old")),
+    "2 new certificates for everybody": (Credentials("both", "old"), Credentials("both", "new")),
+    "3 the old authority goes": (Credentials("both", "new"), Credentials("new", "new")),
 }
-"""What they have who are not there yet, and who are, in any order."""
+"""The credentials before and after each step; holders may take a step in any order."""
 
 
 class Cluster:
@@ -48,12 +48,12 @@ class Cluster:
             self.trusted[name] = authority.file
         self.trusted["both"].write_bytes(self.trusted["old"].read_bytes() + self.trusted["new"].read_bytes())
 
-    def peers(self, caller: Has, called: Has) -> bool:
+    def peers(self, caller: Credentials, called: Credentials) -> bool:
         """Whether one node takes the other at the peer port."""
         ends = [PeerTls(*self.nodes[node.shows][:2], self.trusted[node.trusts]) for node in (caller, called)]
         return shake_hands(ends[0].client, ends[1].server)
 
-    def served(self, client: Has, node: Has) -> bool:
+    def served(self, client: Credentials, node: Credentials) -> bool:
         """Whether a client and the client port of a node take each other."""
         certificate, key, _ = map(str, self.nodes[node.shows])
         port = client_tls(Http(tls_cert=certificate, tls_key=key, tls_client_ca=str(self.trusted[node.trusts])))
@@ -87,12 +87,12 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Cluster:
 
 @pytest.mark.parametrize("meet", [Cluster.peers, Cluster.served])
 @pytest.mark.parametrize("step", STEPS)
-def test_nobody_is_refused_while_some_have_taken_a_step_and_others_have_not(
-    cluster: Cluster, step: str, meet: Callable[[Cluster, Has, Has], bool]
+def test_no_handshake_fails_in_the_middle_of_a_rotation_step(
+    cluster: Cluster, step: str, meet: Callable[[Cluster, Credentials, Credentials], bool]
 ) -> None:
     assert all(meet(cluster, one, other) for one, other in product(STEPS[step], repeat=2))
 
 
 def test_a_client_that_is_left_out_of_a_step_is_locked_out_by_the_next(cluster: Cluster) -> None:
-    assert not cluster.served(Has("old", "old"), Has("both", "new"))
-    assert not cluster.served(Has("both", "old"), Has("new", "new"))
+    assert not cluster.served(Credentials("old", "old"), Credentials("both", "new"))
+    assert not cluster.served(Credentials("both", "old"), Credentials("new", "new"))

@@ -96,7 +96,7 @@ def test_an_authority_that_cannot_be_used_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["", "a/b", "../a", "x" * 64])
-def test_names_that_are_no_names_get_no_certificate(tmp_path: Path, name: str) -> None:
+def test_invalid_names_get_no_certificate(tmp_path: Path, name: str) -> None:
     with pytest.raises(InvalidName):
         make_ca(tmp_path, name, now=NOW)
     authority = make_ca(tmp_path, "prod", now=NOW)
@@ -105,7 +105,7 @@ def test_names_that_are_no_names_get_no_certificate(tmp_path: Path, name: str) -
 
 
 @pytest.mark.parametrize("host", ["", "a b", "x" * 64 + ".org", "db1:8080", "https://db1"])
-def test_hosts_that_are_no_hosts_are_refused(tmp_path: Path, host: str) -> None:
+def test_invalid_hosts_are_rejected(tmp_path: Path, host: str) -> None:
     authority = make_ca(tmp_path, "prod", now=NOW)
 
     with pytest.raises(CertificateError, match="neither an address nor a host name"):

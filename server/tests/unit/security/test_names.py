@@ -26,7 +26,7 @@ def test_a_name_reads_as_it_is_written() -> None:
         "https://prod/node/a",
     ],
 )
-def test_what_names_nobody_is_refused(uri: str) -> None:
+def test_an_invalid_uri_is_rejected(uri: str) -> None:
     with pytest.raises(InvalidName):
         parse_uri(uri)
 

@@ -1,4 +1,4 @@
-"""TLS files that cannot be used are told with their name and the cause, by `config check` as by the start."""
+"""`config check` and startup report unusable TLS files with their name and the cause."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def refusal(config: Config) -> str:
     return str(refused.value)
 
 
-def test_good_files_are_nothing_to_speak_of(files: Files) -> None:
+def test_valid_files_give_no_warnings(files: Files) -> None:
     assert check_tls_files(Config()) == []
     config = http(files.good.certificate, files.good.key, files.good.ca)
     peer = Peer(tls_cert=str(files.good.certificate), tls_key=str(files.good.key), tls_ca=str(files.good.ca))
@@ -107,7 +107,7 @@ def test_a_certificate_that_cannot_be_used_is_named_with_the_cause(files: Files)
     )
 
 
-def test_all_ports_are_told_at_once(files: Files) -> None:
+def test_problems_of_all_ports_are_reported_together(files: Files) -> None:
     certificate, key, ca = str(files.good.certificate), str(files.other.key), str(files.good.ca)
     config = Config(
         http=Http(tls_cert=certificate, tls_key=key),
@@ -137,7 +137,7 @@ def test_the_peer_port_wants_the_certificate_of_this_node(files: Files) -> None:
         ("ending", NOW - timedelta(days=90), "127.0.0.1", "expires in 9 days"),
     ],
 )
-def test_a_node_starts_although_clients_will_refuse_it_and_says_so(
+def test_a_certificate_that_clients_will_reject_gives_a_warning(
     files: Files, name: str, now: datetime, host: str, why: str
 ) -> None:
     issued = files.issue(name, now=now, host=host)
@@ -148,7 +148,7 @@ def test_a_node_starts_although_clients_will_refuse_it_and_says_so(
     assert why in warning
 
 
-def test_an_authority_of_clients_that_has_expired_lets_nobody_in(files: Files, tmp_path: Path) -> None:
+def test_an_expired_client_ca_gives_a_warning(files: Files, tmp_path: Path) -> None:
     past = make_ca(tmp_path, "themis", now=NOW - YEAR, valid_days=10)
 
     (warning,) = check_tls_files(http(files.good.certificate, files.good.key, past.file))

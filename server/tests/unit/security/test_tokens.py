@@ -7,7 +7,7 @@ from themis_server.security.tokens import TOKEN_PREFIX, JoinToken, find_token, m
 NOW = 1_800_000_000_000
 
 
-def test_a_token_opens_until_it_ends() -> None:
+def test_a_token_is_valid_until_it_expires() -> None:
     token, kept = make_token(now_ms=NOW, lifetime_s=60)
 
     assert find_token(token, [kept], NOW) is kept
@@ -16,7 +16,7 @@ def test_a_token_opens_until_it_ends() -> None:
     assert find_token(f" {token}\n", [kept], NOW) is kept
 
 
-def test_what_is_kept_does_not_tell_the_token() -> None:
+def test_the_stored_form_does_not_reveal_the_token() -> None:
     token, kept = make_token(now_ms=NOW, lifetime_s=60)
 
     assert token.startswith(TOKEN_PREFIX)
@@ -36,13 +36,13 @@ def test_two_tokens_differ_and_each_finds_its_own() -> None:
 @pytest.mark.parametrize(
     "given", ["", "themis-join-", "themis-join-x", "x" * 200, "\ud800", "themis-join-" + "x" * 200]
 )
-def test_what_is_no_token_opens_nothing(given: str) -> None:
+def test_a_malformed_token_matches_nothing(given: str) -> None:
     _, kept = make_token(now_ms=NOW, lifetime_s=60)
     careless = JoinToken(sha256=token_hash(""), expires_ms=NOW + 1)
 
     assert find_token(given, [kept, careless], NOW) is None
 
 
-def test_a_token_lives_for_some_time() -> None:
+def test_the_lifetime_must_be_positive() -> None:
     with pytest.raises(ValueError, match="must be positive"):
         make_token(now_ms=NOW, lifetime_s=0)
