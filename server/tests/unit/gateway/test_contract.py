@@ -88,7 +88,7 @@ async def sample(node):
 
 
 async def points(node):
-    series, _ = await PointReader(node.gateway, node.shards).read(BACKGROUND, "app", "cpu", {})
+    series, _ = await PointReader(node.gateway, node.shards).read(BACKGROUND, "app", "cpu", {"host": "a"})
     return series[0].points.fields["n"].values[-1] if series else None
 
 
