@@ -23,8 +23,8 @@ from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnr
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
 from themis_server.shard import changefeed, rules
-from themis_server.shard.measuring import Measuring
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.size_backfill import SizeBackfill
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import Result, TransactionResult
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
@@ -174,10 +174,10 @@ class Agent:
 
     async def _keep_up(self) -> None:
         """Do for the shards led here what `node.maintenance` does, with a short change feed retention."""
-        measuring = Measuring(self._process.node.state.snapshot)
+        measuring = SizeBackfill(self._process.node.state.snapshot)
         while True:
-            await rules.begin(self._process.replicas.values(), self.view)
-            await measuring.look(self._process.replicas.values())
+            await rules.activate(self._process.replicas.values(), self.view)
+            await measuring.run_once(self._process.replicas.values())
             await changefeed.trim(self._process.replicas.values(), self._process.node.clock.unix_ms() - _EVENTS_MS)
             await asyncio.sleep(_REPORT_S)
 
@@ -237,7 +237,7 @@ class Agent:
         if replica is None:
             raise ThemisServerError(ErrorCode.NO_LEADER, "no replica of the metadata here")
         try:
-            await replica.prove(_CALL_TIMEOUT_S)
+            await replica.read_barrier(_CALL_TIMEOUT_S)
         except TimeoutError:
             raise ThemisServerError(ErrorCode.NO_LEADER, "no proof in time") from None
 
@@ -252,7 +252,7 @@ class Agent:
                     return await self._process.replicas[METADATA_GROUP].change(command)
                 if leader:
                     return await self._ask(leader, command)
-            except Refused as error:
+            except Rejected as error:
                 refused = error
             await asyncio.sleep(_TRY_AGAIN_S)
         raise ThemisServerError(ErrorCode.NO_LEADER, str(refused))
@@ -262,13 +262,13 @@ class Agent:
         try:
             answer = await self._process.calls.call(address, _CHANGE, command, timeout_s=_CALL_TIMEOUT_S)
         except PeerUnreachable as error:
-            raise Refused(Reason.UNREACHABLE, str(error)) from None
+            raise Rejected(Reason.UNREACHABLE, str(error)) from None
         except PeerLost:
             raise ThemisServerError(ErrorCode.OUTCOME_UNKNOWN, "the leader did not answer") from None
         except PeerRefused as error:
             if error.code == ErrorCode.OUTCOME_UNKNOWN:
                 raise ThemisServerError(ErrorCode.OUTCOME_UNKNOWN, error.detail) from None
-            raise Refused(Reason.NOT_LEADER, error.detail) from None
+            raise Rejected(Reason.NOT_LEADER, error.detail) from None
         succeeded, revision, lease = (int(part) for part in answer.split())
         return TransactionResult(bool(succeeded), revision, lease)
 

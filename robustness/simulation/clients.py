@@ -16,7 +16,7 @@ from msgspec import structs
 from robustness.simulation.plan import MAX_LAG_MS
 from robustness.simulation.serving import COLLECTION, ReadAnswer
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.shard.refusal import Refused
+from themis_server.shard.errors import Rejected
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
@@ -249,7 +249,7 @@ class Client:
         else:
             attempt.outcome = "refused"
             self._world.checks.refused(attempt, result)
-            if isinstance(result, Refused) and result.leader:
+            if isinstance(result, Rejected) and result.leader:
                 self._leaders[operation.group] = result.leader
             self._again(operation)
 

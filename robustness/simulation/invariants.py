@@ -18,7 +18,7 @@ from robustness.simulation.indexing import wrong_entries
 from robustness.simulation.model import ShardModel
 from robustness.simulation.serving import COLLECTION, ReadAnswer
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.shard.refusal import Refused
+from themis_server.shard.errors import Rejected
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Result, Status, WrongShard, decode_entry
 
@@ -319,7 +319,7 @@ class Checks:
     def refused(self, attempt: Attempt, why: object) -> None:
         """A node refused a request: it may not say of a session that what it saw never was."""
         require(
-            isinstance(why, Refused)
+            isinstance(why, Rejected)
             or not isinstance(why, ThemisServerError)
             or why.code != ErrorCode.SESSION_NOT_REACHED,
             "a session sees what it saw",

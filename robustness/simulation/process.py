@@ -27,7 +27,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.outcome import Busy, Completion, Proposal
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.work import DriverLimits, Work
-from themis_server.shard.pending import Pending
+from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import Level
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Result
@@ -151,13 +151,13 @@ class Process:
         self.loop.inside(self.transfers.start)
         world.after(self._random.randrange(TICK_MS * 1000), self._tick)
 
-    def _make_pending(self) -> Pending:
-        pending = Pending(
+    def _make_pending(self) -> PendingRequests:
+        pending = PendingRequests(
             self.loop,
             proposals_max=_PROPOSALS_MAX,
             proposal_bytes_max=_PROPOSAL_BYTES_MAX,
             timeout_s=_WRITE_TIMEOUT_S,
-            proven_every_s=self.world.plan.proven_every_s,
+            refresh_interval_s=self.world.plan.proven_every_s,
         )
         pending.connect(self)
         return pending

@@ -12,7 +12,7 @@ import orjson
 
 from robustness.simulation.plan import MAX_LAG_MS
 from themis_server.errors import ThemisServerError
-from themis_server.shard.read_guard import Level, Need, Serve
+from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
@@ -86,7 +86,7 @@ class Serving:
             raise LookupError("no replica here")
         if operation.command:
             return await replica.propose(operation.command)
-        need = Need(_LEVELS[operation.kind], operation.max_lag_ms, operation.session_version)
+        need = ReadRequirement(_LEVELS[operation.kind], operation.max_lag_ms, operation.session_version)
         (index, stored), serve = await replica.read(
             lambda: self._take(operation.group, operation.key), need, _READ_TIMEOUT_S
         )
@@ -97,7 +97,7 @@ class Serving:
         state = self._process.node.state
         return load_state(state, group).applied_index, state.get(keys.entity_prefix(group, COLLECTION) + key)
 
-    def _read_answer(self, index: int, stored: bytes | None, serve: Serve, replica: Replica) -> ReadAnswer:
+    def _read_answer(self, index: int, stored: bytes | None, serve: ReadGrant, replica: Replica) -> ReadAnswer:
         clock = self._process.node.clock
         fresh_us = None
         if serve.lag_ms is not None:
@@ -115,7 +115,7 @@ class Serving:
             world = self._process.world
             key = world.keys[group][self._process.node.random.randrange(world.plan.keys)]
             kind = "strong" if replica.view.is_leader else self._process.node.random.choice(("bounded", "eventual"))
-            need = Need(_LEVELS[kind], self._process.node.random.choice(MAX_LAG_MS))
+            need = ReadRequirement(_LEVELS[kind], self._process.node.random.choice(MAX_LAG_MS))
             try:
                 done = self._process.loop.inside(lambda: replica.read_now(lambda: self._take(group, key), need))  # noqa: B023
             except ThemisServerError:

@@ -89,7 +89,7 @@
 - name: stale lease
   about: A leader serves by its lease without looking at the clock.
   changes:
-    - function: themis_server.shard.read_guard:judge
+    - function: themis_server.shard.read_guard:check_read
       old: leased = view.lease_until_s > now_s
       new: leased = view.lease_until_s > 0
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
@@ -98,9 +98,9 @@
 - name: read without a barrier
   about: Whoever believes that it leads serves strong reads.
   changes:
-    - function: themis_server.shard.read_guard:judge
-      old: 'if not leased and not before.proven:'
-      new: 'if not leased and not before.proven and not view.is_leader:'
+    - function: themis_server.shard.read_guard:check_read
+      old: 'if not leased and not before.confirmed:'
+      new: 'if not leased and not before.confirmed and not view.is_leader:'
   caught_by: [strong reads are linearizable, reads are as fresh as they say]
   seeds: 300
 
@@ -164,7 +164,7 @@
 - name: read from a removed replica
   about: A replica goes on to serve reads when it is no member any more.
   changes:
-    - function: themis_server.shard.read_guard:judge
+    - function: themis_server.shard.read_guard:check_read
       old: before.installs & 1 or view.removed
       new: before.installs & 1
   caught_by: [removed replicas never serve]
@@ -173,7 +173,7 @@
 - name: read in the middle of an installation
   about: A replica serves reads while a snapshot takes the place of its state.
   changes:
-    - function: themis_server.shard.read_guard:judge
+    - function: themis_server.shard.read_guard:check_read
       old: if view.installs != before.installs or before.installs & 1 or view.removed
       new: if view.removed
   caught_by: [half a state is never served, reads return what was written, a session sees what it saw]
@@ -190,7 +190,7 @@
 - name: session ignored
   about: A replica serves a reader who has seen more than it has.
   changes:
-    - function: themis_server.shard.read_guard:judge
+    - function: themis_server.shard.read_guard:check_read
       old: 'if before.version < need.version:'
       new: 'if before.version < 0:'
   caught_by: [a session sees what it saw]

@@ -40,7 +40,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.ports import Transport
 from themis_server.shard import rules
 from themis_server.shard.local import LocalHost
-from themis_server.shard.pending import Pending
+from themis_server.shard.pending import PendingRequests
 from themis_server.shard.read_guard import STRONG, Consistency
 from themis_server.shard.remote import Calls
 from themis_server.shard.replica import Replica
@@ -181,7 +181,7 @@ class InProcess:
             Group(n, raft_id, self._voters, machine, log.recover(n), self._timing) for n, machine in machines.items()
         ]
         self.driver = Driver(log, self.state, groups, clock, _Nothing(), self._limits, self._transport)
-        self.pending = Pending(
+        self.pending = PendingRequests(
             self._loop, proposals_max=self._proposals_max, proposal_bytes_max=1 << 20, timeout_s=self._timeout_s
         )
         self.pending.connect(self)
@@ -250,7 +250,7 @@ class InProcess:
 
     async def go_by_newest_rules(self) -> None:
         """Have the shards that are led here go by the rules that all nodes know."""
-        await rules.begin(self.replicas.by_group.values(), self.topology)
+        await rules.activate(self.replicas.by_group.values(), self.topology)
 
     async def open(self) -> None:
         """Load the catalog and follow it."""

@@ -16,7 +16,7 @@ from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog import CollectionOptions
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
-from themis_server.shard.packing import Packing
+from themis_server.shard.point_compaction import PointCompactor
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json
 
@@ -60,4 +60,6 @@ class SeriesNode(InProcess):
 
     async def pack(self) -> None:
         """Pack all rows into blocks, and apply retention, as the node would an hour from now."""
-        await Packing(self.replicas, self.catalog, self.state.snapshot).look(self.clock.unix_ms() + 3_600_000)
+        await PointCompactor(self.replicas, self.catalog, self.state.snapshot).run_once(
+            self.clock.unix_ms() + 3_600_000
+        )

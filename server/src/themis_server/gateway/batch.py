@@ -19,9 +19,9 @@ from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.router import Router
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.write import Applied, EntityWrite, WriteOptions, WritePath
-from themis_server.shard.proof import settled
-from themis_server.shard.read_guard import Consistency, Need, Serve, is_strong
-from themis_server.shard.refusal import Refused
+from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.errors import Rejected
+from themis_server.shard.read_guard import Consistency, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.pages import values_within
@@ -31,7 +31,7 @@ SLICE: Final = 500
 
 
 _UUID_CHARACTERS: Final = 36
-_STRONG: Final = Need()
+_STRONG: Final = ReadRequirement()
 _INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
 """Errors of items that were never proposed, and so say nothing about a replay."""
 
@@ -203,10 +203,10 @@ class Batches:
         proofs = {}
         for shard_id, replica in used.items():
             if replica.view.lease_until_s <= now_s:
-                with suppress(Refused):  # deposed since the items were routed
-                    proofs[shard_id] = replica.begin_proof(_STRONG)
+                with suppress(Rejected):  # deposed since the items were routed
+                    proofs[shard_id] = replica.begin_barrier(_STRONG)
         if proofs:
-            await settled(list(proofs.values()), None)
+            await wait_for_barriers(list(proofs.values()), None)
         proven = {shard_id for shard_id, proof in proofs.items() if not proof.cancelled() and not proof.exception()}
         for start in range(0, len(local.positions), SLICE):
             if start:
@@ -223,7 +223,7 @@ class Batches:
         remote: dict[str, _RemoteReads],
         provenance: Provenance,
     ) -> None:
-        before = {shard_id: replica.before(proven=shard_id in proven) for shard_id, replica in used.items()}
+        before = {shard_id: replica.capture_start(confirmed=shard_id in proven) for shard_id, replica in used.items()}
         engine = next(iter(used.values())).engine
         values, local.bytes_left = values_within(engine, local.keys[start : start + SLICE], local.bytes_left)
         end = start + len(values)
@@ -232,8 +232,8 @@ class Batches:
         # The read guard runs after the read: a lease may have expired meanwhile.
         invalid: set[str] = set()
         for shard_id, replica in used.items():
-            verdict = replica.judge(_STRONG, before[shard_id])
-            if isinstance(verdict, Serve):
+            verdict = replica.check_read(_STRONG, before[shard_id])
+            if isinstance(verdict, ReadGrant):
                 provenance.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
             else:
                 invalid.add(shard_id)

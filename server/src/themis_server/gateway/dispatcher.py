@@ -26,10 +26,10 @@ from themis_server.gateway.hedge import Hedge
 from themis_server.gateway.leader_watch import LeaderWatch
 from themis_server.gateway.routing import Placement, Routing
 from themis_server.gateway.routing_changes import RoutingChanges
+from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
 from themis_server.shard.read_guard import Level
-from themis_server.shard.refusal import Lost, Reason, Refused
-from themis_server.shard.wire import Ask, Failure
+from themis_server.shard.wire import Failure, ShardRequest
 
 P = TypeVar("P")
 R = TypeVar("R")
@@ -100,14 +100,14 @@ class Job(Generic[P, R]):
     @property
     def is_pending(self) -> bool:
         """Whether the subrequest has no final result yet."""
-        return self.response is None and (self.error is None or isinstance(self.error, Refused))
+        return self.response is None and (self.error is None or isinstance(self.error, Rejected))
 
 
 @dataclass(frozen=True)
 class Operation(Generic[P, R]):
     """How subrequests are sent, and whether they may be repeated."""
 
-    call: Callable[[ShardHost, Ask[P]], Awaitable[list[R | Failure]]]
+    call: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[R | Failure]]]
     level: Level = Level.STRONG
     max_lag_ms: int = 0
     bytes_max: int = 8 << 20
@@ -227,7 +227,7 @@ class Dispatcher:
         """Whether this node is stopping and no other has the shard."""
         error = job.error
         return (
-            isinstance(error, Refused)
+            isinstance(error, Rejected)
             and error.reason == Reason.STOPPING
             and set(job.place.nodes) <= {self._routing.me}
         )
@@ -346,7 +346,7 @@ class Dispatcher:
         host = self._routing.host(node_id)
         if host is None:
             return False
-        request = Ask(
+        request = ShardRequest(
             min([job.epoch for job in jobs]),
             max(int(budget_s * 1000), 1),
             tuple([job.part for job in jobs]),
@@ -363,7 +363,7 @@ class Dispatcher:
                 responses = await self._call_leader(host, node_id, jobs, request, operation)
             else:
                 responses = await operation.call(host, request)
-        except Lost as lost:
+        except ResponseLost as lost:
             for job in jobs:
                 if job.is_pending:
                     self._record_lost(job, node_id, lost, operation)
@@ -384,16 +384,16 @@ class Dispatcher:
                 job.response, job.responded_s, job.node_id, job.error = response, now_s, node_id, None
             elif response.code == ErrorCode.OUTCOME_UNKNOWN and not response.reason and operation.repeatable:
                 # The node ran out of time, which is the same as no response.
-                self._record_lost(job, node_id, Lost(response.detail), operation)
+                self._record_lost(job, node_id, ResponseLost(response.detail), operation)
                 timed_out = True
             else:
                 self._record_failure(job, node_id, response.error())
         return timed_out
 
     async def _call_leader(
-        self, host: ShardHost, node_id: str, jobs: list[Job[P, R]], request: Ask[P], operation: Operation[P, R]
+        self, host: ShardHost, node_id: str, jobs: list[Job[P, R]], request: ShardRequest[P], operation: Operation[P, R]
     ) -> list[R | Failure]:
-        """Call a presumed leader. Also raises `Lost` once it is deposed and stays silent."""
+        """Call a presumed leader. Also raises `ResponseLost` once it is deposed and stays silent."""
         watched = self._leader_watch.watch(node_id, [job.place for job in jobs])
         try:
             async with watched:
@@ -401,13 +401,13 @@ class Dispatcher:
         except TimeoutError:
             if not watched.abandoned:
                 raise
-            raise Lost(f"node {node_id} lost its leadership and did not answer") from None
+            raise ResponseLost(f"node {node_id} lost its leadership and did not answer") from None
 
     def _record_failure(self, job: Job[P, R], node_id: str, error: ThemisServerError) -> None:
         reason = _STEPPING_DOWN.get(error.code)
-        if reason is not None and not isinstance(error, Refused) and len(job.place.nodes) > 1:
-            error = Refused(reason, error.detail, 0, **error.fields)
-        if isinstance(error, Refused):
+        if reason is not None and not isinstance(error, Rejected) and len(job.place.nodes) > 1:
+            error = Rejected(reason, error.detail, 0, **error.fields)
+        if isinstance(error, Rejected):
             if error.reason in (Reason.NOT_LEADER, Reason.BUSY):
                 self._routing.hint(job.place.group, error.leader)
             if error.reason not in _STALENESS:
@@ -417,21 +417,21 @@ class Dispatcher:
                 return
         job.error = error
 
-    def _record_lost(self, job: Job[P, R], node_id: str, lost: Lost, operation: Operation[P, R]) -> None:
+    def _record_lost(self, job: Job[P, R], node_id: str, lost: ResponseLost, operation: Operation[P, R]) -> None:
         job.avoid = node_id
         job.tried.add(node_id)
         job.in_doubt = not operation.read
         if operation.repeatable:
             # It may have been applied, which is harmless; the retry period starts again.
             job.waits_until_s = None
-            job.error = Refused(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
+            job.error = Rejected(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
         else:
             job.error = outcome_unknown(f"{lost}; the write may or may not take effect")
 
 
-def _is_less_informative(new: Refused, old: ThemisServerError | None) -> bool:
+def _is_less_informative(new: Rejected, old: ThemisServerError | None) -> bool:
     """Whether the earlier rejection is more useful to the caller: replica lag rather than "not the leader"."""
-    if not isinstance(old, Refused):
+    if not isinstance(old, Rejected):
         return False
     if old.reason in _STALENESS and new.reason not in _STALENESS:
         return True

@@ -25,10 +25,10 @@ from themis_server.gateway.validation import (
 )
 from themis_server.gateway.write import WritePath, is_rejection
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.read_guard import ROLES, STRONG, Consistency, Need
+from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import Status, Write, WriteOp
 
-_STRONG: Final = Need()
+_STRONG: Final = ReadRequirement()
 _READ: Final = Action.READ
 
 

@@ -8,9 +8,9 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.routing import Routing
+from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.host import ShardHost
-from themis_server.shard.refusal import Reason, Refused
-from themis_server.shard.wire import Ask, Changed, ChangePart, Failure
+from themis_server.shard.wire import ChangePart, ChangeResult, Failure, ShardRequest
 from themis_server.statemachine.command import TransactionResult
 
 _PAUSE_S: Final = 0.02
@@ -39,9 +39,9 @@ class MetadataGroup:
                 return await replica.change(command)
             except ThemisServerError as error:
                 # Nothing happened; the dispatcher finds the current or next leader.
-                if not isinstance(error, Refused) and error.code != ErrorCode.DISK_FULL:
+                if not isinstance(error, Rejected) and error.code != ErrorCode.DISK_FULL:
                     raise
-        job: Job[ChangePart, Changed] = Job(self._routing.metadata(), ChangePart(0, command))
+        job: Job[ChangePart, ChangeResult] = Job(self._routing.metadata(), ChangePart(0, command))
         await self._dispatcher.dispatch([job], Operation(_change, read=False, repeatable=False))
         if job.error is not None:
             raise _unavailable(job.error.detail) if job.error.code in _NOTHING_HAPPENED else job.error
@@ -59,13 +59,13 @@ class MetadataGroup:
         while True:
             replica = self._routing.replicas.by_group.get(0)
             if replica is None:
-                refused = Refused(Reason.NOT_HOSTED, "this node has no replica of the metadata yet")
+                refused = Rejected(Reason.NOT_HOSTED, "this node has no replica of the metadata yet")
             else:
                 try:
-                    return await replica.prove(max(deadline_s - loop.time(), _LEAST_WAIT_S))
+                    return await replica.read_barrier(max(deadline_s - loop.time(), _LEAST_WAIT_S))
                 except TimeoutError:
                     raise _unavailable(f"no read barrier completed within {self._patience_s:g} s") from None
-                except Refused as error:
+                except Rejected as error:
                     refused = error
             if loop.time() >= deadline_s or refused.reason == Reason.STOPPING:
                 raise _unavailable(refused.detail) from refused
@@ -81,7 +81,7 @@ class MetadataGroup:
 _NOTHING_HAPPENED = {ErrorCode.NO_LEADER, ErrorCode.NODE_UNREACHABLE, ErrorCode.WRONG_SHARD, ErrorCode.STALE_EPOCH}
 
 
-async def _change(host: ShardHost, ask: Ask[ChangePart]) -> list[Changed | Failure]:
+async def _change(host: ShardHost, ask: ShardRequest[ChangePart]) -> list[ChangeResult | Failure]:
     return await host.change(ask)
 
 

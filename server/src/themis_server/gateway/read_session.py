@@ -24,10 +24,18 @@ from themis_server.indexes.secondary.lookup import Pairs, lookup_documents
 from themis_server.metadata import catalog
 from themis_server.metadata.topology import shard_id as shard_name
 from themis_server.query.store import Collection
-from themis_server.shard.read_guard import STRONG, Before, Consistency, Level, Need, is_strong, need_of
-from themis_server.shard.refusal import Refused
+from themis_server.shard.errors import Rejected
+from themis_server.shard.read_guard import (
+    STRONG,
+    Consistency,
+    Level,
+    ReadRequirement,
+    ReadStart,
+    is_strong,
+    requirement_for,
+)
 from themis_server.shard.replica import Replica
-from themis_server.shard.wire import FoundPart
+from themis_server.shard.wire import LookupPart
 
 T = TypeVar("T")
 
@@ -87,7 +95,9 @@ class ReadSession:
         found: list[bytes] = []
         for uuid in uuids:
             shard_id = self._router.shard_of(uuid_from_bytes(uuid))
-            hit = self._shards.get_local(shard_id, collection.id, uuid, need_of(shard_id, self.consistency(shard_id)))
+            hit = self._shards.get_local(
+                shard_id, collection.id, uuid, requirement_for(shard_id, self.consistency(shard_id))
+            )
             if hit is None:
                 return None
             found.append(hit[0])
@@ -120,10 +130,10 @@ class ReadSession:
         replicas = self._shards.routing.local_replicas()
         if replicas is None:
             return None
-        begun: list[tuple[Replica, Need, Before]] = []
-        same = None if self.session or self._synced else need_of("", self._requested)
+        begun: list[tuple[Replica, ReadRequirement, ReadStart]] = []
+        same = None if self.session or self._synced else requirement_for("", self._requested)
         for replica in replicas:
-            need = same or need_of(replica.shard_id, self.consistency(replica.shard_id))
+            need = same or requirement_for(replica.shard_id, self.consistency(replica.shard_id))
             before = replica.begin_read(need)
             if before is None:
                 raise BarrierRequired
@@ -138,7 +148,7 @@ class ReadSession:
                 seen.append(
                     ServedBy(self.provenance.local_node_id, replica.shard_id, read.role, read.lag_ms, read.version)
                 )
-        except Refused:
+        except Rejected:
             return None
         if self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in replicas]):
             return None  # this node's catalog has not seen the drop yet
@@ -150,7 +160,7 @@ class ReadSession:
     async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
         wanted = [
-            (replica, need_of(shard_id, self.consistency(shard_id)))
+            (replica, requirement_for(shard_id, self.consistency(shard_id)))
             for shard_id, replica in self._shards.routing.replicas.by_shard.items()
             if replica.group in shards
         ]
@@ -204,7 +214,7 @@ class ReadSession:
         consistency = self.consistency(*[place.shard_id for place in places])
         seen = consistency.session
         wanted = [
-            (place, FoundPart(place.group, seen.get(place.shard_id, 0), collection, index, list(spans), count_max))
+            (place, LookupPart(place.group, seen.get(place.shard_id, 0), collection, index, list(spans), count_max))
             for place in places
         ]
         uuids = []

@@ -12,8 +12,8 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import revision_of
 from themis_server.metadata.catalog import Collection
-from themis_server.shard.conforming import FIRST_MAX
 from themis_server.shard.read_guard import STRONG
+from themis_server.shard.schema_validation import FIRST_MAX
 
 _ROLLOUT_TIMEOUT_S: Final = 10.0
 _POLL_INTERVAL_S: Final = 0.05

@@ -18,30 +18,30 @@ from themis_server.errors import ErrorCode, ThemisServerError, batch_response_li
 from themis_server.gateway.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.provenance import ServedBy
 from themis_server.gateway.routing import Placement, Routing
+from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
-from themis_server.shard.read_guard import ROLES, Consistency, Level, Need, Serve, need_of
-from themis_server.shard.refusal import Refused
+from themis_server.shard.read_guard import ROLES, Consistency, Level, ReadGrant, ReadRequirement, requirement_for
 from themis_server.shard.replica import Replica
 from themis_server.shard.wire import (
-    PLACE_BYTES,
-    Ask,
-    Counted,
+    ENTITY_KEY_BYTES,
     CountPart,
+    CountResult,
     DropPart,
-    Dropped,
+    DropResult,
     Failure,
-    Found,
-    FoundPart,
+    LookupPart,
+    LookupResult,
     MutatePart,
-    Paged,
     PagePart,
-    Pointed,
+    PageResult,
     PointsPart,
-    Read,
+    PointsResult,
     ReadPart,
-    SeenT,
-    Wrote,
-    aged,
+    ReadResult,
+    ReadResultT,
+    ShardRequest,
+    WriteResult,
+    add_lag,
 )
 from themis_server.statemachine.command import KeyReused, Mutate, MutateResult, Outcome, encode_command
 
@@ -97,7 +97,9 @@ class Shards:
 
     # Reading entities
 
-    def get_local(self, shard_id: str, collection: int, uuid: bytes, need: Need) -> tuple[bytes, ServedBy] | None:
+    def get_local(
+        self, shard_id: str, collection: int, uuid: bytes, need: ReadRequirement
+    ) -> tuple[bytes, ServedBy] | None:
         """Return an entity if it exists and this node's replica may serve it without waiting."""
         replica = self._replicas.by_shard.get(shard_id)
         if replica is None or (before := replica.begin_read(need)) is None:
@@ -105,7 +107,7 @@ class Shards:
         stored = replica.get(collection, uuid)
         try:
             served = None if stored is None else replica.end_read(need, before)
-        except Refused:
+        except Rejected:
             return None
         if stored is None or served is None:
             return None
@@ -117,7 +119,7 @@ class Shards:
         Raises:
             ThemisServerError: no replica that meets the consistency level is reachable.
         """
-        need = need_of(shard_id, consistency)
+        need = requirement_for(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
             get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
@@ -129,7 +131,7 @@ class Shards:
                     if done is None:
                         return await self.read_remote(shard_id, place, consistency)
                     stored, served = done
-            except Refused:
+            except Rejected:
                 return await self.read_remote(shard_id, place, consistency)
             dropped = stored is None and replica.is_dropped(int.from_bytes(place[:4]))
             return Entity(stored, self._served(shard_id, served), dropped)
@@ -137,8 +139,8 @@ class Shards:
 
     async def read_remote(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
         """Read one entity through the dispatcher, which may also choose this node."""
-        need = need_of(shard_id, consistency)
-        job: Job[ReadPart, Read] = self._read_job(shard_id, place, need)
+        need = requirement_for(shard_id, consistency)
+        job: Job[ReadPart, ReadResult] = self._read_job(shard_id, place, need)
         await self._dispatcher.dispatch([job], Operation(_read, need.level, need.max_lag_ms))
         read = _response(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
@@ -157,14 +159,16 @@ class Shards:
         fetched = {shard_id: ShardValues() for shard_id in wanted}
         by_need: dict[tuple[Level, int], list[str]] = {}
         for shard_id in wanted:
-            need = need_of(shard_id, consistency)
+            need = requirement_for(shard_id, consistency)
             by_need.setdefault((need.level, need.max_lag_ms), []).append(shard_id)
         bytes_left = bytes_max
         for (level, max_lag_ms), shard_ids in by_need.items():
             left = {shard_id: wanted[shard_id] for shard_id in shard_ids}
             while left:
-                jobs: list[Job[ReadPart, Read]] = [
-                    self._read_job(shard_id, places, Need(level, max_lag_ms, consistency.session.get(shard_id, 0)))
+                jobs: list[Job[ReadPart, ReadResult]] = [
+                    self._read_job(
+                        shard_id, places, ReadRequirement(level, max_lag_ms, consistency.session.get(shard_id, 0))
+                    )
                     for shard_id, places in left.items()
                 ]
                 operation = Operation(_read, level, max_lag_ms, max(min(bytes_left, _READ_BYTES_MAX), 1))
@@ -181,14 +185,14 @@ class Shards:
                     result.dropped.update(read.dropped)
                     result.served = _merge(result.served, _served(job, read))
                     bytes_left -= sum([len(value) for value in read.values if value is not None])
-                    rest = job.part.places[len(read.values) * PLACE_BYTES :]
+                    rest = job.part.entity_keys[len(read.values) * ENTITY_KEY_BYTES :]
                     if rest and bytes_left <= 0:
                         result.error = batch_response_limit(bytes_max)
                     elif rest:
                         left[shard_id] = rest
         return fetched
 
-    def _read_job(self, shard_id: str, places: bytes, need: Need) -> Job[ReadPart, Read]:
+    def _read_job(self, shard_id: str, places: bytes, need: ReadRequirement) -> Job[ReadPart, ReadResult]:
         place = self.routing.placement(shard_id)
         return Job(place, ReadPart(place.group, need.version, places))
 
@@ -205,7 +209,7 @@ class Shards:
         if replica is not None and replica.view.is_leader:
             try:
                 return await replica.mutate(command), self.routing.me
-            except Refused:
+            except Rejected:
                 pass  # nothing happened; the dispatcher finds the new leader
             except ThemisServerError as error:
                 if error.code == ErrorCode.OUTCOME_UNKNOWN and command.digest and replica.role != ROLES[0]:
@@ -224,7 +228,7 @@ class Shards:
 
         No entity may be in two commands, because their order is undefined.
         """
-        jobs: list[Job[MutatePart, Wrote]] = []
+        jobs: list[Job[MutatePart, WriteResult]] = []
         for shard_id, command in commands:
             place = self.routing.placement(shard_id)
             jobs.append(Job(place, MutatePart(place.group, encode_command(command))))
@@ -241,7 +245,7 @@ class Shards:
         Raises:
             ThemisServerError: not every shard has confirmed it; it is safe to retry.
         """
-        jobs: list[Job[DropPart, Dropped]] = [
+        jobs: list[Job[DropPart, DropResult]] = [
             Job(place, DropPart(place.group, tuple(collections))) for place in self.routing.placements()
         ]
         await self._dispatcher.dispatch(jobs, Operation(_drop, read=False))
@@ -257,14 +261,14 @@ class Shards:
         with_indexes: bool = False,
         with_schemas: bool = False,
         timeout_s: float = math.inf,
-    ) -> list[Job[CountPart, Counted]]:
+    ) -> list[Job[CountPart, CountResult]]:
         """Count entities of collections in every shard; each job has its response or its error."""
         seen, wanted = consistency.session, tuple(collections)
-        jobs: list[Job[CountPart, Counted]] = [
+        jobs: list[Job[CountPart, CountResult]] = [
             Job(place, CountPart(place.group, seen.get(place.shard_id, 0), wanted, with_indexes, with_schemas))
             for place in self.routing.placements()
         ]
-        level = need_of("", consistency)
+        level = requirement_for("", consistency)
         await self._dispatch_reads(jobs, Operation(_count, level.level, level.max_lag_ms, timeout_s=timeout_s))
         return jobs
 
@@ -274,30 +278,32 @@ class Shards:
         _require_complete(jobs)
         return [(job, _response(job)) for job in jobs]
 
-    async def pages(self, wanted: Sequence[PageRequest], consistency: Consistency) -> list[tuple[Paged, ServedBy]]:
+    async def pages(self, wanted: Sequence[PageRequest], consistency: Consistency) -> list[tuple[PageResult, ServedBy]]:
         """Read a page from each of several shards, in request order.
 
         Raises:
             ThemisServerError: some shards cannot be read; it names them.
         """
-        need = need_of("", consistency)
-        jobs: list[Job[PagePart, Paged]] = []
+        need = requirement_for("", consistency)
+        jobs: list[Job[PagePart, PageResult]] = []
         for place, collection, after, limit, bytes_max in wanted:
             version = consistency.session.get(place.shard_id, 0)
-            job: Job[PagePart, Paged] = Job(place, PagePart(place.group, version, collection, after, limit, bytes_max))
+            job: Job[PagePart, PageResult] = Job(
+                place, PagePart(place.group, version, collection, after, limit, bytes_max)
+            )
             jobs.append(job)
             replica = self._replicas.by_shard.get(place.shard_id)
             done = None if replica is None else _page_local(replica, job.part, need)
             if done is not None:
                 (pairs, more), served = done
-                job.response = Paged(served.role, served.lag_ms, served.version, pairs, more)
+                job.response = PageResult(served.role, served.lag_ms, served.version, pairs, more)
                 job.responded_s, job.node_id = self._now_s(), self.routing.me
         await self._dispatch_reads(jobs, Operation(_page, need.level, need.max_lag_ms))
         return [(page, _served(job, page)) for job, page in self.responses(jobs)]
 
     async def points(
         self, wanted: Sequence[tuple[Placement, PointsPart]], consistency: Consistency
-    ) -> list[tuple[Pointed, ServedBy]]:
+    ) -> list[tuple[PointsResult, ServedBy]]:
         """Read points from several shards, in request order.
 
         Raises:
@@ -306,8 +312,8 @@ class Shards:
         return await self._read_all(wanted, consistency, _points)
 
     async def index_lookup(
-        self, wanted: Sequence[tuple[Placement, FoundPart]], consistency: Consistency
-    ) -> list[tuple[Found, ServedBy]]:
+        self, wanted: Sequence[tuple[Placement, LookupPart]], consistency: Consistency
+    ) -> list[tuple[LookupResult, ServedBy]]:
         """Look up an index in several shards, in request order; raises as `points`."""
         return await self._read_all(wanted, consistency, _found)
 
@@ -315,14 +321,14 @@ class Shards:
         self,
         wanted: Sequence[tuple[Placement, P]],
         consistency: Consistency,
-        request: Callable[[ShardHost, Ask[P]], Awaitable[list[SeenT | Failure]]],
-    ) -> list[tuple[SeenT, ServedBy]]:
-        need = need_of("", consistency)
-        jobs: list[Job[P, SeenT]] = [Job(place, part) for place, part in wanted]
+        request: Callable[[ShardHost, ShardRequest[P]], Awaitable[list[ReadResultT | Failure]]],
+    ) -> list[tuple[ReadResultT, ServedBy]]:
+        need = requirement_for("", consistency)
+        jobs: list[Job[P, ReadResultT]] = [Job(place, part) for place, part in wanted]
         await self._dispatch_reads(jobs, Operation(request, need.level, need.max_lag_ms))
         return [(found, _served(job, found)) for job, found in self.responses(jobs)]
 
-    async def _dispatch_reads(self, jobs: Sequence[Job[P, SeenT]], operation: Operation[P, SeenT]) -> None:
+    async def _dispatch_reads(self, jobs: Sequence[Job[P, ReadResultT]], operation: Operation[P, ReadResultT]) -> None:
         """Dispatch the reads of several shards that have no response yet.
 
         Early responses age until the last arrives, and report that lag. One that exceeds the staleness bound is
@@ -341,13 +347,13 @@ class Shards:
         now_s = self._now_s()
         for job in jobs:
             if job.response is not None:
-                job.response = aged(job.response, now_s - job.responded_s)
+                job.response = add_lag(job.response, now_s - job.responded_s)
 
-    def _lag_ms(self, job: Job[P, SeenT]) -> int:
+    def _lag_ms(self, job: Job[P, ReadResultT]) -> int:
         """Return the current lag of a job's response, as far as known."""
-        return 0 if job.response is None else aged(job.response, self._now_s() - job.responded_s).lag_ms or 0
+        return 0 if job.response is None else add_lag(job.response, self._now_s() - job.responded_s).lag_ms or 0
 
-    def _served(self, shard_id: str, served: Serve) -> ServedBy:
+    def _served(self, shard_id: str, served: ReadGrant) -> ServedBy:
         return ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
 
@@ -364,44 +370,44 @@ class _ReadResponse(Protocol):
     def version(self) -> int: ...
 
 
-async def _read(host: ShardHost, request: Ask[ReadPart]) -> list[Read | Failure]:
+async def _read(host: ShardHost, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
     return await host.read(request)
 
 
-async def _page(host: ShardHost, request: Ask[PagePart]) -> list[Paged | Failure]:
+async def _page(host: ShardHost, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
     return await host.page(request)
 
 
-async def _points(host: ShardHost, request: Ask[PointsPart]) -> list[Pointed | Failure]:
+async def _points(host: ShardHost, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
     return await host.points(request)
 
 
-async def _found(host: ShardHost, request: Ask[FoundPart]) -> list[Found | Failure]:
-    return await host.found(request)
+async def _found(host: ShardHost, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
+    return await host.lookup(request)
 
 
-async def _count(host: ShardHost, request: Ask[CountPart]) -> list[Counted | Failure]:
+async def _count(host: ShardHost, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
     return await host.count(request)
 
 
-async def _mutate(host: ShardHost, request: Ask[MutatePart]) -> list[Wrote | Failure]:
+async def _mutate(host: ShardHost, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
     return await host.mutate(request)
 
 
-async def _drop(host: ShardHost, request: Ask[DropPart]) -> list[Dropped | Failure]:
+async def _drop(host: ShardHost, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
     return await host.drop(request)
 
 
 def _page_local(
-    replica: Replica, part: PagePart, need: Need
-) -> tuple[tuple[list[tuple[bytes, bytes]], bool], Serve] | None:
+    replica: Replica, part: PagePart, need: ReadRequirement
+) -> tuple[tuple[list[tuple[bytes, bytes]], bool], ReadGrant] | None:
     """Read a page from the local replica if it can serve it without waiting; else None."""
     try:
         return replica.read_now(
             lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max),
             need._replace(version=part.version),
         )
-    except Refused:
+    except Rejected:
         return None
 
 
@@ -424,7 +430,7 @@ def _response(job: Job[P, R]) -> R:
     return job.response
 
 
-def _written(job: Job[MutatePart, Wrote]) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
+def _written(job: Job[MutatePart, WriteResult]) -> tuple[MutateResult | KeyReused, str] | ThemisServerError:
     if job.error is not None:
         return job.error
     wrote = job.response

@@ -10,9 +10,9 @@ from themis_server.derived.registry import WatchableEngine
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import ServedBy
 from themis_server.observability.log import get_logger
-from themis_server.shard.proof import settled
-from themis_server.shard.read_guard import Need, Serve, is_state_intact
-from themis_server.shard.replica import PROOF_WAIT_S, Replica, wait_for_proof_s
+from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.read_guard import ReadGrant, ReadRequirement, is_state_intact
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica, barrier_timeout_s
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
@@ -59,16 +59,18 @@ class LocalState:
         self._flushed_s = -_FLUSH_EVERY_S
         self._flushing: asyncio.Task[None] | None = None
 
-    async def readable(self, wanted: Iterable[tuple[Replica, Need]], timeout_s: float) -> dict[Replica, ServedBy]:
+    async def readable(
+        self, wanted: Iterable[tuple[Replica, ReadRequirement]], timeout_s: float
+    ) -> dict[Replica, ServedBy]:
         """Return the replicas that pass the read guard, after read barriers where needed."""
         found: dict[Replica, ServedBy] = {}
-        waiting: list[tuple[Replica, Need, asyncio.Future[float]]] = []
+        waiting: list[tuple[Replica, ReadRequirement, asyncio.Future[float]]] = []
 
-        def take(replica: Replica, need: Need, proof: asyncio.Future[float] | None) -> None:
+        def take(replica: Replica, need: ReadRequirement, proof: asyncio.Future[float] | None) -> None:
             try:
                 done = replica.read_now(_nothing, need) if proof is None else replica.read_after(proof, _nothing, need)
                 if done is None:
-                    waiting.append((replica, need, replica.begin_proof(need, must_lead=False)))
+                    waiting.append((replica, need, replica.begin_barrier(need, must_lead=False)))
                 else:
                     found[replica] = self._served(replica, done[1])
             except ThemisServerError:
@@ -80,14 +82,14 @@ class LocalState:
             proven, waiting = waiting, []
             level = proven[0][1].level
             leading = [proof for replica, _, proof in proven if replica.view.is_leader]
-            await settled(leading, wait_for_proof_s(level, timeout_s))
+            await wait_for_barriers(leading, barrier_timeout_s(level, timeout_s))
             # Followers need their leaders for a barrier; if that is slow, their pages go through the dispatcher.
-            await settled([proof for *_, proof in proven], PROOF_WAIT_S)
+            await wait_for_barriers([proof for *_, proof in proven], BARRIER_WAIT_S)
             for replica, need, proof in proven:
                 take(replica, need, proof)
         return found
 
-    def _served(self, replica: Replica, served: Serve) -> ServedBy:
+    def _served(self, replica: Replica, served: ReadGrant) -> ServedBy:
         return ServedBy(self._me, replica.shard_id, served.role, served.lag_ms, served.version)
 
     def sequence_number(self) -> int:

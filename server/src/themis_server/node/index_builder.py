@@ -7,7 +7,7 @@ import time
 from typing import Final
 
 from themis_server.clock import Clock
-from themis_server.shard.indexing import Indexing
+from themis_server.shard.index_build import IndexBuilder
 
 _EVERY_S: Final = 0.2
 _SHARE: Final = 0.05
@@ -23,7 +23,7 @@ _IDLE_S: Final = 0.025
 """Skip probes for this long after two idle probes in a row; a single one may have been a wait for the disk."""
 
 
-async def build_indexes(indexing: Indexing, clock: Clock) -> None:
+async def build_indexes(indexing: IndexBuilder, clock: Clock) -> None:
     """Run index build steps until canceled."""
     was_idle, idle_until_s = False, 0.0
     while True:

@@ -76,7 +76,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.views import GroupStatus
 from themis_server.shard import rules, service
-from themis_server.shard.indexing import Indexing
+from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.local import LocalHost
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -230,7 +230,7 @@ class Node:
         self._replication = ReplicationService(
             config, self._clock, self._stores, log, self._groups, first, self._observer, self._port
         )
-        self._replication.pending.why_refused = self._write_rejection
+        self._replication.pending.write_rejection = self._write_rejection
         self._replication.start()
         self._watchdog = EventLoopWatchdog(self._replication.thread)
         self._cleanups.append(lambda: asyncio.to_thread(self._replication.thread.stop))
@@ -372,7 +372,7 @@ class Node:
         if (why := self._membership.removal_reason()) is not None:
             raise StartRefusedError(why)
         await self._reconcile(topology)
-        await rules.begin(self._replicas.by_group.values(), self._view)
+        await rules.activate(self._replicas.by_group.values(), self._view)
         self._cleanups.append(self._metadata.stop)
         await self._metadata.start()
         self._standing = ClusterHealth(
@@ -464,7 +464,7 @@ class Node:
             self._replicas, self._view, self._catalog, self._clock, self._stores.state, self.config.storage
         )
         jobs = maintenance.tasks() | {"import-sweep": services.imports.sweep}
-        indexing = Indexing(self._replicas, self._catalog, self._groups.step_sizes)
+        indexing = IndexBuilder(self._replicas, self._catalog, self._groups.step_sizes)
         jobs["indexing"] = partial(build_indexes, indexing, self._clock)
         for name, work in jobs.items():
             self._spawn(name, run_forever(name, work))

@@ -11,12 +11,12 @@ from themis_server.config import Storage
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import changefeed, rules
-from themis_server.shard.arranging import Arranging
-from themis_server.shard.conforming import Conforming
-from themis_server.shard.expiring import Expiring
-from themis_server.shard.measuring import Measuring
-from themis_server.shard.packing import Packing
+from themis_server.shard.catalog_sync import CatalogSync
+from themis_server.shard.point_compaction import PointCompactor
 from themis_server.shard.replicas import Replicas
+from themis_server.shard.schema_validation import SchemaScanner
+from themis_server.shard.size_backfill import SizeBackfill
+from themis_server.shard.ttl import TtlSweeper
 from themis_server.storage.engine import Engine
 
 _EVERY_S: Final = 2.0
@@ -46,11 +46,11 @@ class ShardMaintenance:
         self._clock = clock
         self._event_retention_ms = storage.change_feed_retention_s * 1000
         self._trim_at_s = 0.0
-        self._arranging = Arranging(replicas, catalog)
-        self._measuring = Measuring(state.snapshot)
-        self._expiring = Expiring(replicas, catalog)
-        self._packing = Packing(replicas, catalog, state.snapshot)
-        self._conforming = Conforming(replicas, catalog)
+        self._arranging = CatalogSync(replicas, catalog)
+        self._measuring = SizeBackfill(state.snapshot)
+        self._expiring = TtlSweeper(replicas, catalog)
+        self._packing = PointCompactor(replicas, catalog, state.snapshot)
+        self._conforming = SchemaScanner(replicas, catalog)
 
     def tasks(self) -> dict[str, Callable[[], Awaitable[None]]]:
         """Return the tasks, by their names."""
@@ -66,8 +66,8 @@ class ShardMaintenance:
         """Upgrade the shards' rules version, sync their collection settings, and trim the change feed."""
         while True:
             led = self._replicas.by_group.values()
-            await rules.begin(led, self._topology)
-            await self._arranging.look()
+            await rules.activate(led, self._topology)
+            await self._arranging.run_once()
             now_s = self._clock.monotonic_s()
             if now_s >= self._trim_at_s:
                 self._trim_at_s = now_s + _TRIM_EVERY_S
@@ -77,23 +77,23 @@ class ShardMaintenance:
     async def _measure(self) -> None:
         """Backfill the byte counts of collections created before an upgrade."""
         while True:
-            await self._measuring.look(self._replicas.by_group.values())
+            await self._measuring.run_once(self._replicas.by_group.values())
             await asyncio.sleep(_MEASURE_EVERY_S)
 
     async def _expire(self) -> None:
         """Delete the documents whose TTL has expired."""
         while True:
-            has_more = await self._expiring.look(self._clock.unix_ms())
+            has_more = await self._expiring.run_once(self._clock.unix_ms())
             await asyncio.sleep(_PAUSE_S if has_more else _EXPIRE_EVERY_S)
 
     async def _pack(self) -> None:
         """Compact time-series points into blocks and apply retention."""
         while True:
             await asyncio.sleep(_PACK_EVERY_S)
-            await self._packing.look(self._clock.unix_ms())
+            await self._packing.run_once(self._clock.unix_ms())
 
     async def _conform(self) -> None:
         """Activate new schemas and validate existing documents."""
         while True:
-            has_more = await self._conforming.look(self._clock.monotonic_s())
+            has_more = await self._conforming.run_once(self._clock.monotonic_s())
             await asyncio.sleep(_PAUSE_S if has_more else _CONFORM_EVERY_S)

@@ -27,7 +27,7 @@ from themis_server.replication.outcome import Completion
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.work import DriverLimits
-from themis_server.shard.pending import Pending
+from themis_server.shard.pending import PendingRequests
 from themis_server.statemachine import meta
 
 _FATAL_EXIT: Final = 70
@@ -79,7 +79,7 @@ class ReplicationService:
         self._metadata: MetadataListener | None = None
         self.address: Callable[[int], PeerAddress | None] = lambda node: None
         """Returns the address of a node by raft id; set once the topology is known."""
-        self.pending = Pending(
+        self.pending = PendingRequests(
             self._loop,
             proposals_max=limits.proposals_max,
             proposal_bytes_max=limits.proposal_bytes_max,

@@ -1,17 +1,23 @@
-"""Shards as the rest of the node sees them, on this node and on others: propose a write, read what is committed.
+"""Access to shard replicas, local or remote: propose a write, read committed data.
 
-Its one job: to be the seam between asynchronous request handling and replication. Invariants: whoever waits is answered
-exactly once, with a result, a refusal or "outcome unknown"; a read is answered only by a replica that may answer it
-(`reading`); a node that is asked by another one answers for itself or refuses, and never forwards. Must not know: URNs,
-the catalog, or HTTP.
+This package connects asynchronous request handling to replication. Invariants: every request completes exactly once,
+with a result, a rejection or "outcome unknown"; a replica serves a read only if `read_guard` allows it; a node serves
+or rejects a peer's request itself and never forwards it. Reads and writes here know nothing about URNs or HTTP.
 
-    reading              may this replica answer this read? the rule, pure
-    replica, proof       a replica of this node; read barriers, shared
-    keeping              how old replicas are is proven again and again while somebody relies on it
-    pending              who waits for which proposal, and how many may
-    wire, host           what can be asked of a node about shards, in parts
-    local, remote        this node as a host of shards; another one, over the peer port
-    service              the methods of the peer port
-    indexing, step_sizes indexes are built, in steps of a few milliseconds
-    refusal              nothing happened, or nobody knows
+    read_guard             the rule for whether a replica may serve a read; pure
+    replica, replicas      one local replica, and all of them
+    barriers, freshness    shared read barriers; periodic barriers that keep the reported lag low
+    pending                in-flight proposals and their limits
+    wire, host, errors     the shard RPC messages, interface and errors
+    local, remote          that interface for this node, and for another over the peer port
+    service, points        the RPC handlers; reads of time-series points
+
+Background jobs, run by each shard's leader:
+
+    index_build, step_sizes   builds indexes in steps of a few milliseconds
+    schema_validation         activates schemas and validates existing documents
+    ttl, changefeed           deletes expired documents and old change events
+    point_compaction          compacts and expires time-series points
+    catalog_sync              registers new collections in the shards
+    rules, size_backfill      activates rules versions; measures collections that predate size tracking
 """

@@ -1,7 +1,7 @@
-"""The events of a shard: for how long they are kept.
+"""Retention of a shard's change events.
 
-Their keys carry the version, which carries the time, so what is too old is one contiguous range. It goes from all
-replicas at the same place of the log: they stay equal, and whoever follows the events can ask any of them.
+An event's key contains its version, and so its time, which makes the expired events one contiguous range. They are
+deleted through the log, so all replicas stay identical and a consumer can read from any of them.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ from themis_server.storage.keys import METADATA_GROUP
 
 
 async def trim(replicas: Iterable[Replica], oldest_ms: int) -> None:
-    """Have the shards led here forget events that were written before `oldest_ms` (Unix time).
+    """Delete the events written before `oldest_ms` (Unix time) in the shards led here.
 
-    What does not work now is left for the next time.
+    Failures are retried on the next run.
     """
     cut = version.from_unix_ms(oldest_ms)
     await asyncio.gather(*[_trim(replica, cut) for replica in replicas if _is_due(replica, cut)])

@@ -1,66 +1,66 @@
-"""A node that has replicas, this one or another: what can be asked of it, in the same words."""
+"""The interface for shard requests to one node, implemented for this node (`local`) and for peers (`remote`)."""
 
 from __future__ import annotations
 
 from typing import Protocol
 
 from themis_server.shard.wire import (
-    Ask,
-    Changed,
     ChangePart,
-    Counted,
+    ChangeResult,
     CountPart,
+    CountResult,
     DropPart,
-    Dropped,
+    DropResult,
     Failure,
-    Found,
-    FoundPart,
+    LookupPart,
+    LookupResult,
     MutatePart,
-    Paged,
     PagePart,
-    Pointed,
+    PageResult,
     PointsPart,
-    Read,
+    PointsResult,
     ReadPart,
-    Wrote,
+    ReadResult,
+    ShardRequest,
+    WriteResult,
 )
 
 
 class ShardHost(Protocol):
-    """Answers each part of a request, in order.
+    """Returns one result for each part of a request, in order.
 
-    A part that fails is answered by a `Failure`. Every method raises `Refused` if the node cannot be asked, in which
-    case nothing happened, and `Lost` if it was asked and did not answer.
+    A failed part yields a `Failure`. Every method raises `Rejected` if the node cannot be reached, in which case
+    nothing happened, and `ResponseLost` if the request was sent but no response arrived.
     """
 
-    async def read(self, ask: Ask[ReadPart]) -> list[Read | Failure]:
+    async def read(self, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
         """Read entities."""
         ...
 
-    async def page(self, ask: Ask[PagePart]) -> list[Paged | Failure]:
-        """Read pieces of collections in key order."""
+    async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
+        """Read pages of collections in key order."""
         ...
 
-    async def count(self, ask: Ask[CountPart]) -> list[Counted | Failure]:
+    async def count(self, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
         """Count entities of collections."""
         ...
 
-    async def points(self, ask: Ask[PointsPart]) -> list[Pointed | Failure]:
+    async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
         ...
 
-    async def found(self, ask: Ask[FoundPart]) -> list[Found | Failure]:
+    async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
         ...
 
-    async def mutate(self, ask: Ask[MutatePart]) -> list[Wrote | Failure]:
+    async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
         ...
 
-    async def drop(self, ask: Ask[DropPart]) -> list[Dropped | Failure]:
+    async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""
         ...
 
-    async def change(self, ask: Ask[ChangePart]) -> list[Changed | Failure]:
+    async def change(self, request: ShardRequest[ChangePart]) -> list[ChangeResult | Failure]:
         """Change the metadata."""
         ...

@@ -1,4 +1,4 @@
-"""This node as a host of shards: carries out what is asked on its own replicas, for itself and for its peers."""
+"""Executes shard requests on this node's replicas, for its own gateway and for peers."""
 
 from __future__ import annotations
 
@@ -14,34 +14,34 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys
 from themis_server.metadata.topology import TopologyView
 from themis_server.shard import points
-from themis_server.shard.proof import settled
-from themis_server.shard.read_guard import Level, Need, Serve
-from themis_server.shard.refusal import Reason, Refused
-from themis_server.shard.replica import Replica, wait_for_proof_s
+from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
+from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.wire import (
-    PLACE_BYTES,
-    Ask,
-    Changed,
+    ENTITY_KEY_BYTES,
     ChangePart,
-    Conformity,
-    Counted,
+    ChangeResult,
     CountPart,
+    CountResult,
     DropPart,
-    Dropped,
+    DropResult,
     Failure,
-    Found,
-    FoundPart,
+    LookupPart,
+    LookupResult,
     MutatePart,
-    Paged,
     PagePart,
-    Pointed,
+    PageResult,
     PointsPart,
-    Read,
+    PointsResult,
     ReadPart,
-    SeenT,
-    Wrote,
-    aged,
+    ReadResult,
+    ReadResultT,
+    SchemaReport,
+    ShardRequest,
+    WriteResult,
+    add_lag,
 )
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -70,7 +70,9 @@ class _ReadingPart(_Part, Protocol):
     def version(self) -> int: ...
 
 
-_Counts = tuple[bool, list[CollectionStats], list[dict[int, float]] | None, list[tuple[int, Conformity | None]] | None]
+_Counts = tuple[
+    bool, list[CollectionStats], list[dict[int, float]] | None, list[tuple[int, SchemaReport | None]] | None
+]
 PartT = TypeVar("PartT", bound=_Part)
 ReadingT = TypeVar("ReadingT", bound=_ReadingPart)
 
@@ -79,9 +81,9 @@ _UUID_BYTES: Final = 16
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
 _SIGNED_64_MAX: Final = (1 << 63) - 1
 _PARTS_AT_ONCE: Final = 2
-"""After so many parts of a request others get their turn."""
-_SURELY_WRITTEN_DEPTH: Final = 200
-"""What nests deeper may be more than orjson writes."""
+"""Yield to the event loop after this many parts of a request."""
+_SAFE_DEPTH: Final = 200
+"""orjson may be unable to encode documents that nest deeper."""
 _OPS: Final = {int(op) for op in WriteOp}
 _WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH)
 
@@ -90,7 +92,7 @@ _decode_change = msgspec.msgpack.Decoder(MetadataTransaction | LeaseGrant | Leas
 
 
 class LocalHost:
-    """Carries out requests here. It never forwards: what this node cannot do it refuses, and the origin goes on."""
+    """The `ShardHost` for this node. It never forwards: it rejects what it cannot serve, and the origin retries."""
 
     def __init__(
         self,
@@ -105,10 +107,10 @@ class LocalHost:
 
         Args:
             replicas: the replicas of this node.
-            topology: as this node knows it.
-            clock: the one that gives the entries of this node's groups their time.
-            command_bytes_max: largest command taken from a peer.
-            idempotency_retention_ms: how long an idempotency key is kept.
+            topology: this node's view of the topology.
+            clock: the clock that timestamps the log entries of this node's groups.
+            command_bytes_max: the largest command accepted from a peer.
+            idempotency_retention_ms: how long an idempotency key is retained.
         """
         self._replicas = replicas
         self._topology = topology
@@ -118,173 +120,179 @@ class LocalHost:
 
     # Reads
 
-    async def read(self, ask: Ask[ReadPart]) -> list[Read | Failure]:
+    async def read(self, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
         """Read entities."""
-        room = max(ask.bytes_max // max(len(ask.parts), 1), 1)
+        room = max(request.bytes_max // max(len(request.parts), 1), 1)
 
-        def taking(replica: Replica, part: ReadPart) -> Callable[[], tuple[list[bytes | None], tuple[int, ...]]]:
-            return lambda: _within(replica, part.places, room)
+        def make_reader(replica: Replica, part: ReadPart) -> Callable[[], tuple[list[bytes | None], tuple[int, ...]]]:
+            return lambda: _read_up_to(replica, part.entity_keys, room)
 
         return await self._each_read(
-            ask, taking, lambda taken, served: Read(served.role, served.lag_ms, served.version, *taken)
+            request, make_reader, lambda data, served: ReadResult(served.role, served.lag_ms, served.version, *data)
         )
 
-    async def page(self, ask: Ask[PagePart]) -> list[Paged | Failure]:
-        """Read pieces of collections in key order."""
+    async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
+        """Read pages of collections in key order."""
 
-        def taking(replica: Replica, part: PagePart) -> Callable[[], tuple[list[tuple[bytes, bytes]], bool]]:
+        def make_reader(replica: Replica, part: PagePart) -> Callable[[], tuple[list[tuple[bytes, bytes]], bool]]:
             return lambda: replica.page(part.collection, part.after, part.limit, part.bytes_max)
 
         return await self._each_read(
-            ask, taking, lambda page, served: Paged(served.role, served.lag_ms, served.version, *page)
+            request, make_reader, lambda page, served: PageResult(served.role, served.lag_ms, served.version, *page)
         )
 
-    async def count(self, ask: Ask[CountPart]) -> list[Counted | Failure]:
+    async def count(self, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
         """Count entities of collections."""
 
-        def taking(replica: Replica, part: CountPart) -> Callable[[], _Counts]:
-            def take() -> _Counts:
-                tallies = [replica.tally(collection) for collection in part.collections]
+        def make_reader(replica: Replica, part: CountPart) -> Callable[[], _Counts]:
+            def read_storage() -> _Counts:
+                statistics = [replica.stats(collection) for collection in part.collections]
                 layouts = map(replica.indexes, part.collections if part.with_indexes else ())
-                built = [{one.index.number: one.progress for one in layout.built} for layout in layouts]
+                built = [{build.index.number: build.progress for build in layout.built} for layout in layouts]
                 schemas = None
                 if part.with_schemas:
-                    schemas = [(replica.schema(number), replica.conformity.get(number)) for number in part.collections]
-                return replica.view.rules > 0, tallies, built if part.with_indexes else None, schemas
+                    schemas = [
+                        (replica.schema(number), replica.schema_reports.get(number)) for number in part.collections
+                    ]
+                return replica.view.rules > 0, statistics, built if part.with_indexes else None, schemas
 
-            return take
+            return read_storage
 
-        def answer(taken: _Counts, served: Serve) -> Counted:
-            has_versions, tallies, built, schemas = taken
-            counts = [tally.entities for tally in tallies]
+        def to_result(data: _Counts, served: ReadGrant) -> CountResult:
+            has_versions, statistics, built, schemas = data
+            counts = [stats.entities for stats in statistics]
             if not has_versions:
-                return Counted(served.role, served.lag_ms, served.version, counts)
-            versions = [tally.version for tally in tallies]
-            sizes = [tally.size_bytes if tally.is_complete else None for tally in tallies]
-            return Counted(served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas)
+                return CountResult(served.role, served.lag_ms, served.version, counts)
+            versions = [stats.version for stats in statistics]
+            sizes = [stats.size_bytes if stats.is_complete else None for stats in statistics]
+            return CountResult(served.role, served.lag_ms, served.version, counts, versions, sizes, built, schemas)
 
-        return await self._each_read(ask, taking, answer)
+        return await self._each_read(request, make_reader, to_result)
 
-    async def points(self, ask: Ask[PointsPart]) -> list[Pointed | Failure]:
+    async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
 
-        def taking(replica: Replica, part: PointsPart) -> Callable[[], points.Found]:
+        def make_reader(replica: Replica, part: PointsPart) -> Callable[[], points.PointPage]:
             return lambda: points.read(replica.engine, part)
 
         return await self._each_read(
-            ask, taking, lambda found, served: Pointed(served.role, served.lag_ms, served.version, *found)
+            request, make_reader, lambda found, served: PointsResult(served.role, served.lag_ms, served.version, *found)
         )
 
-    async def found(self, ask: Ask[FoundPart]) -> list[Found | Failure]:
+    async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
 
-        def taking(replica: Replica, part: FoundPart) -> Callable[[], bytes | None]:
+        def make_reader(replica: Replica, part: LookupPart) -> Callable[[], bytes | None]:
             return lambda: _uuids_within(replica, part)
 
         return await self._each_read(
-            ask, taking, lambda uuids, served: Found(served.role, served.lag_ms, served.version, uuids)
+            request, make_reader, lambda uuids, served: LookupResult(served.role, served.lag_ms, served.version, uuids)
         )
 
     async def _each_read(
         self,
-        ask: Ask[ReadingT],
-        taking: Callable[[Replica, ReadingT], Callable[[], T]],
-        answer: Callable[[T, Serve], SeenT],
-    ) -> list[SeenT | Failure]:
-        """Answer each part at once if that needs no proof, and the others when all of theirs have come."""
-        level, max_lag_ms, timeout_s = Level(ask.level), ask.max_lag_ms, ask.budget_ms / 1000
-        answers: list[SeenT | Failure | None] = [None] * len(ask.parts)
-        waiting: list[tuple[int, Replica, Callable[[], T], Need, asyncio.Future[float]]] = []
-        for at, part in enumerate(ask.parts):
+        request: ShardRequest[ReadingT],
+        make_reader: Callable[[Replica, ReadingT], Callable[[], T]],
+        to_result: Callable[[T, ReadGrant], ReadResultT],
+    ) -> list[ReadResultT | Failure]:
+        """Serve each part at once if it needs no read barrier, and the others once all their barriers have ended."""
+        level, max_lag_ms, timeout_s = Level(request.level), request.max_lag_ms, request.budget_ms / 1000
+        results: list[ReadResultT | Failure | None] = [None] * len(request.parts)
+        waiting: list[tuple[int, Replica, Callable[[], T], ReadRequirement, asyncio.Future[float]]] = []
+        for at, part in enumerate(request.parts):
             try:
                 replica = self._replica(part.group)
-                self._check_table(ask.epoch)
-                take, need = taking(replica, part), Need(level, max_lag_ms, part.version)
-                done = replica.read_now(take, need)
+                self._check_table(request.epoch)
+                read_storage, need = make_reader(replica, part), ReadRequirement(level, max_lag_ms, part.version)
+                done = replica.read_now(read_storage, need)
                 if done is None:
-                    waiting.append((at, replica, take, need, replica.begin_proof(need)))
+                    waiting.append((at, replica, read_storage, need, replica.begin_barrier(need)))
                     continue
             except ThemisServerError as error:
-                answers[at] = Failure.of(error)
+                results[at] = Failure.of(error)
                 continue
-            answers[at] = answer(*done)
+            results[at] = to_result(*done)
             if at % _PARTS_AT_ONCE == _PARTS_AT_ONCE - 1:
                 await asyncio.sleep(0)
         if waiting:
             began_s = self._clock.monotonic_s()
-            await settled([proof for *_, proof in waiting], wait_for_proof_s(level, timeout_s))
+            await wait_for_barriers([barrier for *_, barrier in waiting], barrier_timeout_s(level, timeout_s))
             if level != Level.STRONG:
                 waited_s = self._clock.monotonic_s() - began_s
-                answers = [
-                    done if done is None or isinstance(done, Failure) else aged(done, waited_s) for done in answers
+                results = [
+                    done if done is None or isinstance(done, Failure) else add_lag(done, waited_s) for done in results
                 ]
-        for turn, (at, replica, take, need, proof) in enumerate(waiting, 1):
+        for position, (at, replica, read_storage, need, barrier) in enumerate(waiting, 1):
             try:
-                answers[at] = answer(*replica.read_after(proof, take, need))
+                results[at] = to_result(*replica.read_after(barrier, read_storage, need))
             except ThemisServerError as error:
-                answers[at] = Failure.of(error)
-            if turn % _PARTS_AT_ONCE == 0 and turn < len(waiting):
+                results[at] = Failure.of(error)
+            if position % _PARTS_AT_ONCE == 0 and position < len(waiting):
                 await asyncio.sleep(0)
-        return [done for done in answers if done is not None]
+        return [done for done in results if done is not None]
 
     # Writes
 
-    async def mutate(self, ask: Ask[MutatePart]) -> list[Wrote | Failure]:
+    async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
 
-        async def write(replica: Replica, part: MutatePart) -> Wrote:
+        async def write(replica: Replica, part: MutatePart) -> WriteResult:
             command, mutate = part.command, _checked_mutate(part.command, self._command_bytes_max)
             if mutate.digest:
-                # The entry's time is this node's. By the clock of who asks, its key might be forgotten at once.
+                # Use this node's clock, as the entry does. By the caller's clock the key might expire at once.
                 expires_ms = self._clock.unix_ms() + self._idempotency_retention_ms
                 command = encode_command(msgspec.structs.replace(mutate, expires_ms=expires_ms))
             result = await replica.mutate_encoded(command)
             if isinstance(result, KeyReused):
-                return Wrote([], reused=True)
+                return WriteResult([], reused=True)
             outcomes = [(int(status), version) for status, version in result.outcomes]
-            return Wrote(outcomes, result.replayed, version=result.version, value=result.value)
+            return WriteResult(outcomes, result.replayed, version=result.version, value=result.value)
 
-        return await self._each_write(ask, write)
+        return await self._each_write(request, write)
 
-    async def drop(self, ask: Ask[DropPart]) -> list[Dropped | Failure]:
+    async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""
 
-        async def drop(replica: Replica, part: DropPart) -> Dropped:
+        async def drop(replica: Replica, part: DropPart) -> DropResult:
             await _all([replica.drop_collection(collection) for collection in part.collections])
-            return Dropped()
+            return DropResult()
 
-        return await self._each_write(ask, drop)
+        return await self._each_write(request, drop)
 
-    async def change(self, ask: Ask[ChangePart]) -> list[Changed | Failure]:
+    async def change(self, request: ShardRequest[ChangePart]) -> list[ChangeResult | Failure]:
         """Change the metadata."""
 
-        async def change(replica: Replica, part: ChangePart) -> Changed:
+        async def change(replica: Replica, part: ChangePart) -> ChangeResult:
             _check_change(part.command, self._command_bytes_max)
-            return Changed(*await replica.change(part.command))
+            return ChangeResult(*await replica.change(part.command))
 
-        return await self._each_write(ask, change)
+        return await self._each_write(request, change)
 
-    async def _each_write(self, ask: Ask[PartT], write: Callable[[Replica, PartT], Awaitable[A]]) -> list[A | Failure]:
-        answers: list[A | Failure | None] = [None] * len(ask.parts)
+    async def _each_write(
+        self, request: ShardRequest[PartT], write: Callable[[Replica, PartT], Awaitable[A]]
+    ) -> list[A | Failure]:
+        results: list[A | Failure | None] = [None] * len(request.parts)
 
-        async def one(at: int, part: PartT) -> None:
+        async def write_part(at: int, part: PartT) -> None:
             try:
-                async with asyncio.timeout(ask.budget_ms / 1000):
-                    answers[at] = await write(self._replica(part.group), part)
+                async with asyncio.timeout(request.budget_ms / 1000):
+                    results[at] = await write(self._replica(part.group), part)
             except ThemisServerError as error:
-                answers[at] = Failure.of(error)
+                results[at] = Failure.of(error)
             except TimeoutError:
-                answers[at] = Failure.of(outcome_unknown("the write was not committed in time; it may take effect yet"))
+                results[at] = Failure.of(
+                    outcome_unknown("the write was not committed in time; it may still take effect")
+                )
 
-        await _all([one(at, part) for at, part in enumerate(ask.parts)])
-        return [done for done in answers if done is not None]
+        await _all([write_part(at, part) for at, part in enumerate(request.parts)])
+        return [done for done in results if done is not None]
 
-    # Whether this node may do it at all
+    # Request validation
 
     def _replica(self, group: int) -> Replica:
         replica = self._replicas.by_group.get(group)
         if replica is None:
-            raise Refused(
+            raise Rejected(
                 Reason.NOT_HOSTED,
                 f"this node has no replica of group {group}",
                 epoch=self._topology.epoch,
@@ -293,25 +301,25 @@ class LocalHost:
         return replica
 
     def _check_table(self, epoch: int) -> None:
-        """Refuse reads of keys that were placed by an older token table. Of writes the shard itself decides that."""
+        """Reject reads routed by an outdated token table. For writes the state machine checks this."""
         if epoch < self._topology.table_epoch:
-            raise Refused(
+            raise Rejected(
                 Reason.STALE_EPOCH,
-                f"the keys were placed by the topology of epoch {epoch}, and the token table has changed since",
+                f"the keys were routed by the topology of epoch {epoch}, but the token table has changed since",
                 epoch=self._topology.epoch,
             )
 
 
-def _within(replica: Replica, places: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
-    """Read entities until they have `room` bytes, at least one; return them, and the dropped of their collections."""
+def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
+    """Read entities up to `room` bytes, at least one; return them, and the dropped collections among the misses."""
     values: list[bytes | None] = []
     missed: set[bytes] = set()
-    step = STEP * PLACE_BYTES
-    for start in range(0, len(places), step):
-        for stored in replica.multi_get(places[start : start + step]):
+    step = STEP * ENTITY_KEY_BYTES
+    for start in range(0, len(entity_keys), step):
+        for stored in replica.multi_get(entity_keys[start : start + step]):
             if stored is None:
-                at = len(values) * PLACE_BYTES
-                missed.add(places[at : at + _COLLECTION_BYTES])
+                at = len(values) * ENTITY_KEY_BYTES
+                missed.add(entity_keys[at : at + _COLLECTION_BYTES])
             else:
                 room -= len(stored)
             values.append(stored)
@@ -322,55 +330,55 @@ def _within(replica: Replica, places: bytes, room: int) -> tuple[list[bytes | No
     return values, tuple([number for number in map(int.from_bytes, missed) if replica.is_dropped(number)])
 
 
-def _uuids_within(replica: Replica, part: FoundPart) -> bytes | None:
+def _uuids_within(replica: Replica, part: LookupPart) -> bytes | None:
     found = lookup_keys(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
     return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found])
 
 
 def _checked_mutate(command: bytes, bytes_max: int) -> Mutate:
-    """Decode writes. Refuse what no replica could apply: it would be committed, and stop every one of them."""
+    """Decode and validate a `Mutate`. A command that cannot be applied would be committed and stop every replica."""
     if len(command) > bytes_max:
-        raise _unfit(f"a command of {len(command)} bytes, which may have {bytes_max}")
+        raise _invalid_request(f"a command of {len(command)} bytes (limit {bytes_max})")
     try:
         mutate = _decode_mutate(command)
     except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise _unfit(str(error)) from error
+        raise _invalid_request(str(error)) from error
     if len(mutate.digest) not in (0, _UUID_BYTES) or not 0 <= mutate.expires_ms <= _SIGNED_64_MAX:
-        raise _unfit("a digest or an expiry that cannot be stored")
+        raise _invalid_request("an invalid digest or expiry")
     if mutate.swap is not None and not mutate.digest:
-        raise _unfit("a swap without a digest")
+        raise _invalid_request("a swap without a digest")
     points.check_rows(mutate.points)
     for write in mutate.writes:
         if write.op not in _OPS or len(write.uuid) != _UUID_BYTES or not 0 <= write.collection <= _COLLECTION_MAX:
-            raise _unfit("a write that is none")
+            raise _invalid_request("an invalid write")
         if len(write.name.encode()) > NAME_BYTES_MAX:
-            raise _unfit("a name that is too long")
+            raise _invalid_request("a name that is too long")
         if write.op in _WITH_DOCUMENT:
             _check_document(write.document)
     return mutate
 
 
 def _check_document(document: bytes) -> None:
-    """Refuse what cannot be merged: a patch is parsed where it is applied, and so is what it changes."""
+    """Reject a document that cannot be merged: the state machine parses both a patch and its target."""
     try:
         parsed = orjson.loads(document)
-        if document.count(b"{") + document.count(b"[") > _SURELY_WRITTEN_DEPTH:
+        if document.count(b"{") + document.count(b"[") > _SAFE_DEPTH:
             orjson.dumps(parsed)
     except (ValueError, TypeError) as error:
-        raise _unfit("a document that is not JSON, or nests too deeply") from error
+        raise _invalid_request("a document that is not JSON, or nests too deeply") from error
 
 
 def _check_change(command: bytes, bytes_max: int) -> None:
     if len(command) > bytes_max:
-        raise _unfit(f"a command of {len(command)} bytes, which may have {bytes_max}")
+        raise _invalid_request(f"a command of {len(command)} bytes (limit {bytes_max})")
     try:
         _decode_change(command)
     except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-        raise _unfit(str(error)) from error
+        raise _invalid_request(str(error)) from error
 
 
-def _unfit(what: str) -> ThemisServerError:
-    return ThemisServerError(ErrorCode.INTERNAL, f"another node has sent {what}")
+def _invalid_request(what: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INTERNAL, f"another node sent {what}")
 
 
 async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:

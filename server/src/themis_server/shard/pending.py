@@ -1,4 +1,4 @@
-"""Who waits for which proposal, and how many may."""
+"""In-flight proposals and read barriers: admission limits, timeouts, and the futures that requests wait on."""
 
 from __future__ import annotations
 
@@ -11,20 +11,20 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
-from themis_server.shard.keeping import EVERY_S, Keeper
-from themis_server.shard.proof import Together
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.barriers import BarrierScheduler
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
 from themis_server.statemachine.command import Command, LeaseEnd, LeaseGrant, MetadataTransaction, Result
 from themis_server.storage.keys import METADATA_GROUP
 
 _SWEEP_S = 0.25
 _TOO_MUCH = "too_much_in_flight"
-"""The one kind of `Busy` that is a full queue, and not a leader on its way out."""
+"""The only `Busy` reason that means a full queue rather than a leader change."""
 _command = msgspec.msgpack.Decoder(Command)
 
 
 class Replication(Protocol):
-    """What takes proposals and read barriers."""
+    """Accepts proposals and read barriers."""
 
     def propose(self, group: int, command: bytes, handle: object) -> None:
         """Queue an encoded command."""
@@ -35,12 +35,12 @@ class Replication(Protocol):
         ...
 
     def refresh(self) -> None:
-        """Have the state of every replica proven anew, for reads to come."""
+        """Run a read barrier on every replica, for upcoming reads."""
         ...
 
 
-class _Room:
-    """What is in flight of one kind."""
+class _Usage:
+    """The in-flight totals of the data shards, or of the metadata group."""
 
     __slots__ = ("count", "size_bytes", "writes")
 
@@ -51,22 +51,22 @@ class _Room:
 
 
 class _Handle:
-    __slots__ = ("deadline_s", "future", "room", "size")
+    __slots__ = ("deadline_s", "future", "size", "usage")
 
-    def __init__(self, future: asyncio.Future[Result | None], size: int, deadline_s: float, room: _Room) -> None:
+    def __init__(self, future: asyncio.Future[Result | None], size: int, deadline_s: float, usage: _Usage) -> None:
         self.future = future
-        self.room = room
+        self.usage = usage
         self.size = size
         """Bytes of the command; 0 for a read barrier."""
         self.deadline_s = deadline_s
 
 
-class Pending:
-    """The proposals in flight of this node. Belongs to the event loop.
+class PendingRequests:
+    """The in-flight proposals of this node. Event loop only.
 
-    A full queue refuses (429) before memory grows. Those of the metadata have as much room again to themselves: a node
-    with more writes than it can take must still keep its lease, or it would be replaced for being busy. Time-outs are
-    looked after by one sweep, not by a timer for each.
+    A full queue rejects requests (429) before memory grows. The metadata group has its own budget of the same size: an
+    overloaded node must still renew its lease, or it would be replaced for being busy. Timeouts are handled by one
+    periodic sweep rather than a timer per request.
     """
 
     def __init__(
@@ -76,7 +76,7 @@ class Pending:
         proposals_max: int,
         proposal_bytes_max: int,
         timeout_s: float,
-        proven_every_s: float = EVERY_S,
+        refresh_interval_s: float = REFRESH_INTERVAL_S,
     ) -> None:
         self._loop = loop
         self._proposals_max = proposals_max
@@ -85,13 +85,13 @@ class Pending:
         self._deadlines: deque[_Handle] = deque()
         self._sweeper: asyncio.TimerHandle | None = None
         self._replication: Replication | None = None
-        self._shards = _Room()
-        self._metadata = _Room()
-        self.keeper = Keeper(loop, self._refresh, proven_every_s)
-        """Has the replicas' age proven again and again while somebody relies on it."""
-        self.together = Together(loop)
-        """Has the barriers of the replicas begin together."""
-        self.why_refused: Callable[[], ThemisServerError | None] = lambda: None
+        self._shards = _Usage()
+        self._metadata = _Usage()
+        self.refresher = FreshnessRefresher(loop, self._refresh, refresh_interval_s)
+        """Runs periodic barriers while reads rely on the replicas' freshness."""
+        self.barrier_scheduler = BarrierScheduler(loop)
+        """Starts the barriers of all replicas together."""
+        self.write_rejection: Callable[[], ThemisServerError | None] = lambda: None
 
     @property
     def count(self) -> int:
@@ -109,28 +109,28 @@ class Pending:
         return self._shards.size_bytes + self._metadata.size_bytes
 
     def connect(self, replication: Replication) -> None:
-        """Name what takes the proposals; it could not be made before this was."""
+        """Set the replication backend, which can only be created after this object."""
         self._replication = replication
 
     def propose(self, group: int, command: bytes) -> asyncio.Future[Result | None]:
         """Propose an encoded command; the future ends with its result or a `ThemisServerError`."""
-        refusal = self.why_refused()
-        if refusal is not None and not (refusal.code == ErrorCode.DISK_FULL and _is_leased(group, command)):
-            raise refusal
+        rejection = self.write_rejection()
+        if rejection is not None and not (rejection.code == ErrorCode.DISK_FULL and _is_lease_command(group, command)):
+            raise rejection
         size = len(command)
-        room = self._room(group)
-        if room.count >= self._proposals_max:
+        usage = self._usage(group)
+        if usage.count >= self._proposals_max:
             raise _queue_full("limits.proposals_max", self._proposals_max)
-        if room.size_bytes + size > self._proposal_bytes_max and room.count:
+        if usage.size_bytes + size > self._proposal_bytes_max and usage.count:
             raise _queue_full("limits.proposal_bytes_max", self._proposal_bytes_max)
-        handle = self._register(room, size)
+        handle = self._register(usage, size)
         assert self._replication is not None
         self._replication.propose(group, command, handle)
         return handle.future
 
     def barrier(self, group: int) -> asyncio.Future[Result | None]:
-        """Ask for a read barrier; the future ends with None when the state has all that was acknowledged before."""
-        handle = self._register(self._room(group), 0)
+        """Request a read barrier; the future completes when all earlier acknowledged writes are applied."""
+        handle = self._register(self._usage(group), 0)
         assert self._replication is not None
         self._replication.barrier(group, handle)
         return handle.future
@@ -139,33 +139,33 @@ class Pending:
         assert self._replication is not None
         self._replication.refresh()
 
-    def _room(self, group: int) -> _Room:
+    def _usage(self, group: int) -> _Usage:
         return self._metadata if group == METADATA_GROUP else self._shards
 
-    def _register(self, room: _Room, size: int) -> _Handle:
+    def _register(self, usage: _Usage, size: int) -> _Handle:
         loop = self._loop
-        handle = _Handle(loop.create_future(), size, loop.time() + self._timeout_s, room)
-        room.count += 1
-        room.writes += 1 if size else 0
-        room.size_bytes += size
+        handle = _Handle(loop.create_future(), size, loop.time() + self._timeout_s, usage)
+        usage.count += 1
+        usage.writes += 1 if size else 0
+        usage.size_bytes += size
         self._deadlines.append(handle)
         if self._sweeper is None:
             self._sweeper = loop.call_later(_SWEEP_S, self._sweep)
         return handle
 
     def settle(self, completions: list[Completion]) -> None:
-        """Take what became of proposals and barriers, and answer who waits."""
+        """Resolve the futures of completed proposals and barriers."""
         for handle, result in completions:
             assert isinstance(handle, _Handle)
-            room = handle.room
-            room.count -= 1
-            room.size_bytes -= handle.size
-            room.writes -= 1 if handle.size else 0
+            usage = handle.usage
+            usage.count -= 1
+            usage.size_bytes -= handle.size
+            usage.writes -= 1 if handle.size else 0
             future = handle.future
             if future.done():
                 continue
             if isinstance(result, Exception):
-                future.set_exception(_translated(result) if handle.size else _unproven(result))
+                future.set_exception(_write_error(result) if handle.size else _barrier_error(result))
             else:
                 future.set_result(result)
 
@@ -176,15 +176,17 @@ class Pending:
             handle = deadlines.popleft()
             if not handle.future.done():
                 late = "the write was not committed within the time limit"
-                handle.future.set_exception(_unknown(late) if handle.size else _unproven(TimeoutError("time is up")))
+                handle.future.set_exception(
+                    _unknown(late) if handle.size else _barrier_error(TimeoutError("timed out"))
+                )
         self._sweeper = self._loop.call_later(_SWEEP_S, self._sweep) if deadlines else None
 
 
-def _is_leased(group: int, command: bytes) -> bool:
-    """Tell whether a command is of the leases of the metadata: who lives, and how nodes are.
+def _is_lease_command(group: int, command: bytes) -> bool:
+    """Whether a command concerns metadata leases: node liveness and node status.
 
-    The reserve of the disk is there for these, too. Were they refused, a leader of the metadata that is full would
-    never hear that others have room again, and never let them lead. They are small, and what they write goes by itself.
+    These may use the disk reserve. If they were rejected, a metadata leader with a full disk would never learn that
+    other nodes have space, and never hand over to them. They are small, and what they write expires.
     """
     if group != METADATA_GROUP:
         return False
@@ -197,7 +199,7 @@ def _is_leased(group: int, command: bytes) -> bool:
 def _queue_full(name: str, limit: int) -> ThemisServerError:
     return ThemisServerError(
         ErrorCode.TOO_MANY_REQUESTS,
-        f"as many writes as the node takes at once are under way ({name} = {limit})",
+        f"too many writes are in flight on this node ({name} = {limit})",
         limit=limit,
         retry_after_s=1,
     )
@@ -207,40 +209,42 @@ def _unknown(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.OUTCOME_UNKNOWN, f"{detail}; it may or may not take effect")
 
 
-def _translated(error: Exception) -> ThemisServerError:
+def _write_error(error: Exception) -> ThemisServerError:
     if isinstance(error, NotLeader):
-        return Refused(
+        return Rejected(
             Reason.NOT_LEADER,
-            "the shard has no leader here at the moment; nothing was written",
+            "the shard currently has no leader on this node; nothing was written",
             error.leader,
             retry_after_s=1,
         )
     if isinstance(error, Busy):
         if error.args[:1] != (_TOO_MUCH,):
-            return Refused(Reason.BUSY, f"the shard changes its leader ({error}); nothing was written", retry_after_s=1)
+            return Rejected(
+                Reason.BUSY, f"the shard is changing leaders ({error}); nothing was written", retry_after_s=1
+            )
         return ThemisServerError(
-            ErrorCode.TOO_MANY_REQUESTS, f"the shard takes no more writes at the moment ({error})", retry_after_s=1
+            ErrorCode.TOO_MANY_REQUESTS, f"the shard cannot accept more writes right now ({error})", retry_after_s=1
         )
     if isinstance(error, Stalled):
         return ThemisServerError(
-            ErrorCode.DISK_FULL, "the node's disk is full; nothing was written, and reads go on", retry_after_s=5
+            ErrorCode.DISK_FULL, "the node's disk is full; nothing was written, but reads still work", retry_after_s=5
         )
     if isinstance(error, Stopped):
-        return Refused(Reason.STOPPING, "the node is stopping; nothing was written", retry_after_s=1)
+        return Rejected(Reason.STOPPING, "the node is stopping; nothing was written", retry_after_s=1)
     if isinstance(error, OutcomeUnknown):
         return _unknown("the node could not finish the write")
     raise error
 
 
-def _unproven(error: Exception) -> Exception:
-    """Return what a read is told whose barrier did not end well."""
+def _barrier_error(error: Exception) -> Exception:
+    """Return the error for a read whose barrier failed."""
     if isinstance(error, Stopped):
-        return Refused(Reason.STOPPING, "the node is stopping", retry_after_s=1)
+        return Rejected(Reason.STOPPING, "the node is stopping", retry_after_s=1)
     if isinstance(error, NotLeader | Busy | Stalled | OutcomeUnknown | TimeoutError):
         leader = error.leader if isinstance(error, NotLeader) else 0
-        return Refused(
+        return Rejected(
             Reason.NOT_LEADER,
-            f"the replica cannot prove at the moment that it is current ({error})",
+            f"the replica cannot currently confirm that it is up to date ({error})",
             leader,
             retry_after_s=1,
         )

@@ -1,4 +1,4 @@
-"""Reading the points that a replica has: rows as they are stored, and no more of them than concern who asks."""
+"""Reads a replica's time-series points as stored rows, filtered to the requested series."""
 
 from __future__ import annotations
 
@@ -6,52 +6,52 @@ from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.shard.wire import POINTS_PLACE_BYTES, PointsPart
+from themis_server.shard.wire import POINTS_KEY_BYTES, PointsPart
 from themis_server.statemachine.command import PointRow
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, CorruptPoints, check, filter_row
 
-_ONE_BY_ONE: Final = 50
-"""For so many series each is looked up by itself; for more, a bucket is read as a whole."""
+_SEEK_SERIES_MAX: Final = 50
+"""Up to this many series are looked up individually; for more, whole buckets are scanned."""
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
 
 
-class Found(NamedTuple):
-    """Rows by their places, whether there may be more, and which series were deleted at which version."""
+class PointPage(NamedTuple):
+    """Rows with their key suffixes, whether there may be more, and the tombstones as (series, version)."""
 
     rows: list[tuple[bytes, bytes]]
     more: bool
     deleted: list[tuple[bytes, int]]
 
 
-def read(engine: Reader, part: PointsPart) -> Found:
+def read(engine: Reader, part: PointsPart) -> PointPage:
     """Return the next rows with points of the wanted series; at least one, if there are any."""
     wanted = frozenset([part.series[at : at + UUID_BYTES] for at in range(0, len(part.series), UUID_BYTES)])
     rows: list[tuple[bytes, bytes]] = []
     size, more = 0, False
     for key, stored in _scan(engine, part, wanted):
-        place = key[-POINTS_PLACE_BYTES:]
-        series = place[4 : 4 + UUID_BYTES]
+        suffix = key[-POINTS_KEY_BYTES:]
+        series = suffix[4 : 4 + UUID_BYTES]
         row = stored
         if wanted:
             row = filter_row(stored, wanted) if series == MULTI_SERIES else stored if series in wanted else b""
         if row:
-            rows.append((place, row))
+            rows.append((suffix, row))
             size += len(row)
             if size >= part.bytes_max:
                 more = True
                 break
-    # Read last: who sees a point that came after its series was deleted has to see that, too.
-    return Found(rows, more, list(_deleted(engine, part, wanted)))
+    # Read the tombstones last: a reader that sees a point written after a deletion must also see that deletion.
+    return PointPage(rows, more, list(_deleted(engine, part, wanted)))
 
 
 def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterator[tuple[bytes, bytes]]:
     group, collection = part.group, part.collection
     prefix = keys.points_range(group, collection)[0]
     begin = prefix + part.after + b"\0" if part.after else b""
-    if not wanted or len(wanted) > _ONE_BY_ONE:
+    if not wanted or len(wanted) > _SEEK_SERIES_MAX:
         start = keys.points(group, collection, part.first, MULTI_SERIES, 0)
         yield from engine.scan(max(start, begin), keys.points(group, collection, part.last + 1, MULTI_SERIES, 0))
         return
@@ -64,7 +64,7 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
 
 
 def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
-    """Yield the buckets that there are."""
+    """Yield the buckets that have points."""
     bucket, end = part.first, keys.points(part.group, part.collection, part.last + 1, MULTI_SERIES, 0)
     if part.after:
         bucket = max(bucket, int.from_bytes(part.after[:4]))
@@ -73,7 +73,7 @@ def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
         found = next(iter(engine.scan(start, end, 1)), None) if start < end else None
         if found is None:
             return
-        bucket = int.from_bytes(found[0][-POINTS_PLACE_BYTES:][:4])
+        bucket = int.from_bytes(found[0][-POINTS_KEY_BYTES:][:4])
         yield bucket
         bucket += 1
 
@@ -81,19 +81,17 @@ def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
 def _deleted(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterator[tuple[bytes, int]]:
     start = keys.points(part.group, part.collection, DELETED, MULTI_SERIES, 0)
     for key, version in engine.scan(start, keys.points(part.group, part.collection, DELETED + 1, MULTI_SERIES, 0)):
-        series = key[-POINTS_PLACE_BYTES:][4 : 4 + UUID_BYTES]
+        series = key[-POINTS_KEY_BYTES:][4 : 4 + UUID_BYTES]
         if not wanted or series in wanted:
             yield series, int.from_bytes(version)
 
 
 def check_rows(rows: Sequence[PointRow]) -> None:
-    """Refuse points of another node that could not be read when they are there."""
+    """Reject points from another node that would be unreadable once stored."""
     for row in rows:
         if not 0 <= row.collection <= _COLLECTION_MAX or not DELETED < row.bucket <= _COLLECTION_MAX:
-            raise ThemisServerError(ErrorCode.INTERNAL, "another node has sent points of no collection")
+            raise ThemisServerError(ErrorCode.INTERNAL, "another node sent points with an invalid collection or bucket")
         try:
             check(row.row)
         except (CorruptPoints, ValueError) as error:
-            raise ThemisServerError(
-                ErrorCode.INTERNAL, f"another node has sent points that are none: {error}"
-            ) from error
+            raise ThemisServerError(ErrorCode.INTERNAL, f"another node sent invalid points: {error}") from error

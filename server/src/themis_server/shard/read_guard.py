@@ -1,16 +1,16 @@
-"""May this replica answer this read? The rule, and nothing but the rule: no clock, no waiting, no storage.
+"""The read guard: the one rule for whether a replica may serve a read. Pure: no clock, no waiting, no storage.
 
-    strong     what it answers includes every write that was acknowledged before the read began
-    bounded    what it answers includes every write that was acknowledged `max_lag_ms` before it was read, or earlier
-    eventual   what it answers was the state once
-    session    whatever the level: what it answers includes the version that the caller has seen
+    strong     the result includes every write that was acknowledged before the read began
+    bounded    the result includes every write that was acknowledged at least `max_lag_ms` before it was read
+    eventual   the result is some past state
+    session    at any level: the result includes the version that the caller has seen
 
-The order of looking decides whether the rule holds, because another thread applies writes meanwhile:
+Another thread applies writes concurrently, so the order of the steps matters:
 
-    1  `Before`   version and freshness: the state that is read next is at least as new
-    2  storage
-    3  `judge`    lease and time: while the lease holds at this moment, nobody else can have acknowledged a write; and
-                  `version_ahead`: what the read may have seen of writes that became visible meanwhile
+    1  `ReadStart`    capture version and freshness: the state that is read next is at least as new
+    2  read storage
+    3  `check_read`   check the lease: if it still holds now, no other leader can have acknowledged a write; and
+                      take `version_ahead`, which covers writes that became visible during the read
 
 Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4, for reads by ReadIndex and by lease.
 """
@@ -29,7 +29,7 @@ from themis_server.replication.membership import Members
 Role = Literal["leader", "follower", "learner"]
 
 ROLES: Final[tuple[Role, ...]] = ("leader", "follower", "learner")
-"""From the one that knows most to the one that is asked least."""
+"""In order of preference for reads."""
 
 _MS_PER_S: Final = 1000
 
@@ -43,11 +43,11 @@ class Level(IntEnum):
 
 
 class Consistency(NamedTuple):
-    """What a caller asks of a read, of however many shards."""
+    """The consistency that a caller requests for a read of any number of shards."""
 
     level: Level = Level.STRONG
     max_lag_ms: int = 0
-    """With `Level.BOUNDED`: how old the answer may be."""
+    """With `Level.BOUNDED`: the maximum staleness."""
     session: Mapping[str, int] = {}
     """From shard id to the version that the caller has seen there."""
 
@@ -55,8 +55,8 @@ class Consistency(NamedTuple):
 STRONG: Final = Consistency()
 
 
-class Need(NamedTuple):
-    """What a read needs of one shard; `version` is what the caller has seen of it, 0 for nothing."""
+class ReadRequirement(NamedTuple):
+    """The consistency required of one shard; `version` is the session's version there, 0 for none."""
 
     level: Level = Level.STRONG
     max_lag_ms: int = 0
@@ -64,23 +64,23 @@ class Need(NamedTuple):
 
 
 def is_strong(consistency: Consistency) -> bool:
-    """Whether a read is a strong one: not to be behind at all is what that means."""
+    """Whether a read is strong; a bounded read with a lag of 0 is too."""
     level, max_lag_ms, _ = consistency
     return level == Level.STRONG or (level == Level.BOUNDED and max_lag_ms == 0)
 
 
-def need_of(shard_id: str, consistency: Consistency) -> Need:
-    """Return what a read needs of one shard."""
+def requirement_for(shard_id: str, consistency: Consistency) -> ReadRequirement:
+    """Return the consistency required of one shard."""
     level = Level.STRONG if is_strong(consistency) else consistency.level
-    return Need(level, consistency.max_lag_ms, consistency.session.get(shard_id, 0))
+    return ReadRequirement(level, consistency.max_lag_ms, consistency.session.get(shard_id, 0))
 
 
 class View(Protocol):
-    """What a replica knows of itself (see replication.views.GroupView, which has more)."""
+    """The part of `replication.views.GroupView` that the guard uses."""
 
     @property
     def members(self) -> Members:
-        """Who belongs to the group."""
+        """The members of the group."""
         ...
 
     @property
@@ -110,7 +110,7 @@ class View(Protocol):
 
     @property
     def rules(self) -> int:
-        """By which rules the state machine applies entries."""
+        """The active rules version of the state machine."""
         ...
 
     @property
@@ -125,31 +125,31 @@ class View(Protocol):
 
     @property
     def installs(self) -> int:
-        """Counts up when a snapshot begins to replace the state and when it has: odd means that half of it is there."""
+        """Incremented when a snapshot installation starts and when it ends; odd means that the state is partial."""
         ...
 
     @property
     def removed(self) -> bool:
-        """Whether the group goes on without this replica."""
+        """Whether this replica was removed from the group."""
         ...
 
 
-class Before(msgspec.Struct, frozen=True, gc=False):
-    """What was known before storage was read.
+class ReadStart(msgspec.Struct, frozen=True, gc=False):
+    """The replica's state as captured before storage was read.
 
-    `proven`: a read barrier that began after the request arrived has ended.
+    `confirmed`: a read barrier that began after the request arrived has completed.
     """
 
     version: int
     fresh_at_s: float
     installs: int
-    proven: bool = False
+    confirmed: bool = False
     table_epoch: int = 0
     """Of this node's token table."""
 
 
-class Serve(msgspec.Struct, frozen=True, gc=False):
-    """The replica may answer: as what, how far behind at most (None: not known), and having seen which version."""
+class ReadGrant(msgspec.Struct, frozen=True, gc=False):
+    """The read may be served: the replica's role, its maximum lag (None if unknown), and the version seen."""
 
     role: Role
     lag_ms: int | None
@@ -157,28 +157,28 @@ class Serve(msgspec.Struct, frozen=True, gc=False):
 
 
 class Verdict(Enum):
-    """The replica may not answer what it has read."""
+    """Why the data just read may not be served."""
 
-    PROVE = "prove"
-    """Not before a read barrier has shown how fresh it is, and storage was read again."""
+    NEEDS_BARRIER = "needs_barrier"
+    """A read barrier must confirm the replica's freshness, and storage must be read again."""
     TOO_OLD = "too_old"
-    """It cannot show that it is fresh enough."""
+    """The replica cannot confirm that it is fresh enough."""
     UNSEEN = "unseen"
-    """It has not applied what the caller has seen."""
+    """The replica has not applied the session's version."""
     MOVED = "moved"
     """The shard's key ranges changed after this node's token table, so the key may be elsewhere."""
     NO_STATE = "no_state"
-    """It has none yet, a snapshot is just replacing it, or it is not kept up any more."""
+    """The replica has no state yet, is installing a snapshot, or was removed."""
 
 
-def judge(raft_id: int, view: View, need: Need, before: Before, now_s: float) -> Serve | Verdict:
-    """Say whether what was just read from storage may be answered.
+def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStart, now_s: float) -> ReadGrant | Verdict:
+    """Decide whether the data just read from storage may be served.
 
     Args:
         raft_id: the Raft id of the replica's node.
-        view: the replica's view of itself, read now, which is after storage was read.
-        need: what the read needs.
-        before: what was known before storage was read.
+        view: the replica's live view, read after storage was read.
+        need: the required consistency.
+        before: the state captured before storage was read.
         now_s: the monotonic clock, read after storage was read, in seconds.
     """
     # A replica that knows no voters is new, and waits for its first snapshot.
@@ -188,19 +188,19 @@ def judge(raft_id: int, view: View, need: Need, before: Before, now_s: float) ->
         return Verdict.MOVED
     leased = view.lease_until_s > now_s
     if need.level == Level.STRONG:
-        if not leased and not before.proven:
-            return Verdict.PROVE
-        # Who was deposed while its proof was on the way has a follower's: current when the read began, older now.
+        if not leased and not before.confirmed:
+            return Verdict.NEEDS_BARRIER
+        # A leader deposed during its barrier has a follower's guarantee: current as of the start of the read.
         current = leased or view.is_leader
-        return Serve(
+        return ReadGrant(
             role_of(raft_id, view), 0 if current else lag_between(before.fresh_at_s, now_s), view.version_ahead
         )
     if before.version < need.version:
-        return Verdict.UNSEEN if before.proven else Verdict.PROVE
+        return Verdict.UNSEEN if before.confirmed else Verdict.NEEDS_BARRIER
     lag_ms = 0 if leased else lag_between(before.fresh_at_s, now_s)
     if need.level == Level.BOUNDED and (lag_ms is None or lag_ms > need.max_lag_ms):
-        return Verdict.TOO_OLD if before.proven else Verdict.PROVE
-    return Serve(role_of(raft_id, view), lag_ms, view.version_ahead)
+        return Verdict.TOO_OLD if before.confirmed else Verdict.NEEDS_BARRIER
+    return ReadGrant(role_of(raft_id, view), lag_ms, view.version_ahead)
 
 
 def is_state_intact(view: View, installs: int) -> bool:
@@ -209,7 +209,7 @@ def is_state_intact(view: View, installs: int) -> bool:
 
 
 def role_of(raft_id: int, view: View) -> Role:
-    """Return the role of a replica in the words of the API, which knows no candidates."""
+    """Return a replica's role as the API reports it; candidates count as followers."""
     if view.is_leader:
         return "leader"
     return "learner" if raft_id in view.members.learners else "follower"

@@ -1,4 +1,4 @@
-"""Another node as a host of shards: the same requests, over the peer port."""
+"""The client side of shard RPC: sends shard requests to another node over the peer port."""
 
 from __future__ import annotations
 
@@ -10,27 +10,27 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
-from themis_server.shard.refusal import Lost, unreachable
+from themis_server.shard.errors import ResponseLost, unreachable
 from themis_server.shard.wire import (
-    Answers,
-    Ask,
-    Changed,
     ChangePart,
-    Counted,
+    ChangeResult,
     CountPart,
+    CountResult,
     DropPart,
-    Dropped,
+    DropResult,
     Failure,
-    Found,
-    FoundPart,
+    LookupPart,
+    LookupResult,
     MutatePart,
-    Paged,
     PagePart,
-    Pointed,
+    PageResult,
     PointsPart,
-    Read,
+    PointsResult,
     ReadPart,
-    Wrote,
+    ReadResult,
+    ShardRequest,
+    ShardResponse,
+    WriteResult,
     encode,
 )
 
@@ -40,26 +40,26 @@ READ: Final = "shard.read"
 PAGE: Final = "shard.page"
 COUNT: Final = "shard.count"
 POINTS: Final = "shard.points"
-FOUND: Final = "shard.found"
+LOOKUP: Final = "shard.found"
 MUTATE: Final = "shard.mutate"
 DROP: Final = "shard.drop"
 CHANGE: Final = "meta.change"
 
-_SPARE_S: Final = 0.05
-"""So much longer than its caller's patience does a call last: the other node's own answer to it is the better one."""
+_GRACE_S: Final = 0.05
+"""Added to the call's timeout, so that the other node's more precise timeout error arrives first."""
 
-_decode_read = msgspec.msgpack.Decoder(Answers[Read | Failure]).decode
-_decode_paged = msgspec.msgpack.Decoder(Answers[Paged | Failure]).decode
-_decode_counted = msgspec.msgpack.Decoder(Answers[Counted | Failure]).decode
-_decode_pointed = msgspec.msgpack.Decoder(Answers[Pointed | Failure]).decode
-_decode_found = msgspec.msgpack.Decoder(Answers[Found | Failure]).decode
-_decode_wrote = msgspec.msgpack.Decoder(Answers[Wrote | Failure]).decode
-_decode_dropped = msgspec.msgpack.Decoder(Answers[Dropped | Failure]).decode
-_decode_changed = msgspec.msgpack.Decoder(Answers[Changed | Failure]).decode
+_decode_read = msgspec.msgpack.Decoder(ShardResponse[ReadResult | Failure]).decode
+_decode_page = msgspec.msgpack.Decoder(ShardResponse[PageResult | Failure]).decode
+_decode_count = msgspec.msgpack.Decoder(ShardResponse[CountResult | Failure]).decode
+_decode_points = msgspec.msgpack.Decoder(ShardResponse[PointsResult | Failure]).decode
+_decode_lookup = msgspec.msgpack.Decoder(ShardResponse[LookupResult | Failure]).decode
+_decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
+_decode_drop = msgspec.msgpack.Decoder(ShardResponse[DropResult | Failure]).decode
+_decode_change = msgspec.msgpack.Decoder(ShardResponse[ChangeResult | Failure]).decode
 
 
 class Calls(Protocol):
-    """What carries requests to other nodes (see peer.calls.PeerCalls)."""
+    """The RPC client (see `peer.calls.PeerCalls`)."""
 
     async def call(self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float) -> bytes:
         """Call a method; raises PeerUnreachable, PeerLost, PeerRefused."""
@@ -67,68 +67,72 @@ class Calls(Protocol):
 
 
 class RemoteHost:
-    """A node that is asked over the peer port."""
+    """The `ShardHost` for another node."""
 
     def __init__(self, address: PeerAddress, calls: Calls) -> None:
         self.address = address
         self._calls = calls
 
-    async def read(self, ask: Ask[ReadPart]) -> list[Read | Failure]:
+    async def read(self, request: ShardRequest[ReadPart]) -> list[ReadResult | Failure]:
         """Read entities."""
-        return await self._ask(READ, ask, _decode_read)
+        return await self._call(READ, request, _decode_read)
 
-    async def page(self, ask: Ask[PagePart]) -> list[Paged | Failure]:
-        """Read pieces of collections in key order."""
-        return await self._ask(PAGE, ask, _decode_paged)
+    async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
+        """Read pages of collections in key order."""
+        return await self._call(PAGE, request, _decode_page)
 
-    async def count(self, ask: Ask[CountPart]) -> list[Counted | Failure]:
+    async def count(self, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:
         """Count entities of collections."""
-        return await self._ask(COUNT, ask, _decode_counted)
+        return await self._call(COUNT, request, _decode_count)
 
-    async def points(self, ask: Ask[PointsPart]) -> list[Pointed | Failure]:
+    async def points(self, request: ShardRequest[PointsPart]) -> list[PointsResult | Failure]:
         """Read points of series."""
-        return await self._ask(POINTS, ask, _decode_pointed)
+        return await self._call(POINTS, request, _decode_points)
 
-    async def found(self, ask: Ask[FoundPart]) -> list[Found | Failure]:
+    async def lookup(self, request: ShardRequest[LookupPart]) -> list[LookupResult | Failure]:
         """Look up entities by an index."""
-        return await self._ask(FOUND, ask, _decode_found)
+        return await self._call(LOOKUP, request, _decode_lookup)
 
-    async def mutate(self, ask: Ask[MutatePart]) -> list[Wrote | Failure]:
+    async def mutate(self, request: ShardRequest[MutatePart]) -> list[WriteResult | Failure]:
         """Write entities."""
-        return await self._ask(MUTATE, ask, _decode_wrote)
+        return await self._call(MUTATE, request, _decode_write)
 
-    async def drop(self, ask: Ask[DropPart]) -> list[Dropped | Failure]:
+    async def drop(self, request: ShardRequest[DropPart]) -> list[DropResult | Failure]:
         """Remove collections from shards."""
-        return await self._ask(DROP, ask, _decode_dropped)
+        return await self._call(DROP, request, _decode_drop)
 
-    async def change(self, ask: Ask[ChangePart]) -> list[Changed | Failure]:
+    async def change(self, request: ShardRequest[ChangePart]) -> list[ChangeResult | Failure]:
         """Change the metadata."""
-        return await self._ask(CHANGE, ask, _decode_changed)
+        return await self._call(CHANGE, request, _decode_change)
 
-    async def _ask(self, method: str, ask: Ask[Any], decode: Callable[[bytes], Answers[T]]) -> list[T]:
+    async def _call(
+        self, method: str, request: ShardRequest[Any], decode: Callable[[bytes], ShardResponse[T]]
+    ) -> list[T]:
         node_id = self.address.node_id
         try:
-            raw = await self._calls.call(self.address, method, encode(ask), timeout_s=ask.budget_ms / 1000 + _SPARE_S)
+            raw = await self._calls.call(
+                self.address, method, encode(request), timeout_s=request.budget_ms / 1000 + _GRACE_S
+            )
         except PeerUnreachable as error:
             raise unreachable(node_id, error) from error
         except PeerLost as error:
-            raise Lost(f"node {node_id} did not answer: {error}") from error
+            raise ResponseLost(f"node {node_id} did not respond: {error}") from error
         except PeerRefused as error:
-            _refused(node_id, error)
+            _raise_handler_error(node_id, error)
         try:
-            answers = decode(raw).parts
+            results = decode(raw).parts
         except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-            raise Lost(f"the answer of node {node_id} does not decode: {error}") from error
-        if len(answers) != len(ask.parts):
-            raise Lost(f"node {node_id} answered {len(answers)} of {len(ask.parts)} parts")
-        return answers
+            raise ResponseLost(f"cannot decode the response of node {node_id}: {error}") from error
+        if len(results) != len(request.parts):
+            raise ResponseLost(f"node {node_id} responded to {len(results)} of {len(request.parts)} parts")
+        return results
 
 
-def _refused(node_id: str, error: PeerRefused) -> NoReturn:
-    """Translate what the handler as a whole refused: parts fail one by one, so this is the request that was unfit."""
+def _raise_handler_error(node_id: str, error: PeerRefused) -> NoReturn:
+    """Translate a handler's error. Parts fail individually, so this concerns the request as a whole."""
     known = error.as_error()
     if known is None or known.code == ErrorCode.INTERNAL:
-        raise Lost(f"node {node_id} failed: {error}")
+        raise ResponseLost(f"node {node_id} failed: {error}")
     if known.code in (ErrorCode.SHUTTING_DOWN, ErrorCode.NOT_READY):
         raise unreachable(node_id, known.detail)
     raise ThemisServerError(known.code, known.detail, **known.fields)

@@ -10,11 +10,21 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
-from themis_server.shard.pending import Pending
-from themis_server.shard.proof import Proofs, settled
-from themis_server.shard.read_guard import Before, Level, Need, Serve, Verdict, View, judge, lag_between, role_of
-from themis_server.shard.refusal import Reason, Refused
-from themis_server.shard.wire import PLACE_BYTES, Conformity
+from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.pending import PendingRequests
+from themis_server.shard.read_guard import (
+    Level,
+    ReadGrant,
+    ReadRequirement,
+    ReadStart,
+    Verdict,
+    View,
+    check_read,
+    lag_between,
+    role_of,
+)
+from themis_server.shard.wire import ENTITY_KEY_BYTES, SchemaReport
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -36,20 +46,20 @@ T = TypeVar("T")
 _COLLECTION_BYTES: Final = 4
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
 
-PROOF_WAIT_S: Final = 0.25
-"""How long a read that another replica may serve as well waits for a proof here."""
+BARRIER_WAIT_S: Final = 0.25
+"""How long a read that another replica could also serve waits for a read barrier here."""
 
 
-def wait_for_proof_s(level: Level, timeout_s: float | None) -> float | None:
-    """Return how long a read waits for its proof, seconds; None leaves it to the node's time limit."""
-    return timeout_s if level == Level.STRONG else min(timeout_s or PROOF_WAIT_S, PROOF_WAIT_S)
+def barrier_timeout_s(level: Level, timeout_s: float | None) -> float | None:
+    """Return how long a read waits for its barrier, in seconds; None uses the node's time limit."""
+    return timeout_s if level == Level.STRONG else min(timeout_s or BARRIER_WAIT_S, BARRIER_WAIT_S)
 
 
 class Replica:
-    """The local replica of one shard (or of the metadata). Belongs to the event loop.
+    """The local replica of one shard (or of the metadata). Event loop only.
 
-    A replica that is its group's only voter, or holds a lease, answers strong reads at once: what it has applied is all
-    that was ever acknowledged.
+    A replica that is its group's only voter, or holds a lease, serves strong reads at once: it has applied every
+    acknowledged write.
     """
 
     def __init__(
@@ -57,7 +67,7 @@ class Replica:
         shard_id: str,
         group: int,
         engine: BatchReader,
-        pending: Pending,
+        pending: PendingRequests,
         view: View,
         clock: Clock,
         raft_id: int,
@@ -71,10 +81,10 @@ class Replica:
         self._now_s = clock.monotonic_s
         self._raft_id = raft_id
         self._table_epoch = table_epoch
-        self._proofs = Proofs(group, pending, clock)
+        self._barriers = BarrierBatcher(group, pending, clock)
         self._prefixes: dict[int, bytes] = {}
-        self.conformity: dict[int, Conformity] = {}
-        """What this node has found when it looked at all documents of collections with schemas (shard.conforming)."""
+        self.schema_reports: dict[int, SchemaReport] = {}
+        """The results of this node's schema validation scans, by collection (see `shard.schema_validation`)."""
         self._before_collection = keys.entity_prefix(group, 0)[:-_COLLECTION_BYTES]
 
     # Writing
@@ -87,21 +97,21 @@ class Replica:
         """Propose an encoded `Mutate` and return its outcomes.
 
         Raises:
-            ThemisServerError: stale_epoch, if a key is another shard's; schema_changed, if documents have to be checked
-                again: nothing was written.
+            ThemisServerError: stale_epoch, if a key belongs to another shard; schema_changed, if the documents must be
+                validated again. In both cases nothing was written.
         """
         result = await self._pending.propose(self.group, command)
         if isinstance(result, WrongShard):
             raise ThemisServerError(
                 ErrorCode.STALE_EPOCH,
-                f"a key is not in {self.shard_id} since epoch {result.epoch}; nothing was written",
+                f"a key has not belonged to {self.shard_id} since epoch {result.epoch}; nothing was written",
                 epoch=result.epoch,
                 retry_after_s=1,
             )
         if isinstance(result, StaleSchema):
             raise ThemisServerError(
                 ErrorCode.SCHEMA_CHANGED,
-                f"the schema in {self.shard_id}, or the document, is another one than was checked; nothing was written",
+                f"the schema in {self.shard_id} or the document changed after validation; nothing was written",
                 revision=result.revision,
                 retry_after_s=0,
             )
@@ -109,7 +119,7 @@ class Replica:
         return result
 
     async def drop_collection(self, collection: int) -> None:
-        """Remove a collection's entities from this shard, for good."""
+        """Permanently remove a collection's entities from this shard."""
         await self._pending.propose(self.group, encode_command(DropCollection(collection)))
 
     async def propose(self, command: bytes) -> Result:
@@ -124,125 +134,138 @@ class Replica:
         assert isinstance(result, TransactionResult)
         return result
 
-    # Reading under a promise
+    # Reads with a consistency guarantee
 
-    async def read(self, take: Callable[[], T], need: Need, timeout_s: float | None = None) -> tuple[T, Serve]:
-        """Read storage by `take`, so that what it returns is as fresh as `need` says.
+    async def read(
+        self, read_storage: Callable[[], T], need: ReadRequirement, timeout_s: float | None = None
+    ) -> tuple[T, ReadGrant]:
+        """Call `read_storage` so that its result satisfies `need`.
 
         Args:
-            take: reads storage; called again after a proof, and what it returned before is forgotten.
-            need: what the read needs.
-            timeout_s: how long a strong read may wait for its proof; None leaves it to the node's time limit.
+            read_storage: reads storage; called again after a read barrier, which discards its first result.
+            need: the required consistency.
+            timeout_s: how long a strong read may wait for its barrier; None uses the node's time limit.
 
         Raises:
-            ThemisServerError: `Refused` where another replica, or this one later, may serve the read.
+            ThemisServerError: `Rejected` if another replica, or this one later, may serve the read.
         """
-        done = self.read_now(take, need)
-        return done if done is not None else await self._read_proven(take, need, timeout_s)
+        done = self.read_now(read_storage, need)
+        return done if done is not None else await self._read_with_barrier(read_storage, need, timeout_s)
 
-    def read_now(self, take: Callable[[], T], need: Need) -> tuple[T, Serve] | None:
-        """Read as `read` does if that needs no proof; None if it does."""
+    def read_now(self, read_storage: Callable[[], T], need: ReadRequirement) -> tuple[T, ReadGrant] | None:
+        """Like `read`, without waiting; None if the read needs a barrier."""
         before = self.begin_read(need)
         if before is None:
             return None
-        value = take()
+        value = read_storage()
         served = self.end_read(need, before)
         return None if served is None else (value, served)
 
-    def begin_read(self, need: Need) -> Before | None:
-        """Return what `end_read` has to know once storage was read; None if that needs a proof first."""
+    def begin_read(self, need: ReadRequirement) -> ReadStart | None:
+        """Capture the state that `end_read` needs after storage is read; None if a barrier is needed first."""
         if need.level == Level.STRONG and not self.view.lease_until_s:
-            return None  # it never had a lease in this term, so it needs a proof, and may as well read only after it
-        return self.before()
+            return None  # no lease in this term: a barrier is certain, so read only after it
+        return self.capture_start()
 
-    def end_read(self, need: Need, before: Before) -> Serve | None:
-        """Return as what this replica answers what was read; None if that needs a proof. Raises `Refused`."""
-        verdict = self.judge(need, before)
+    def end_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | None:
+        """Validate a read after storage was read; None if it needs a barrier. Raises `Rejected`."""
+        verdict = self.check_read(need, before)
         if need.level != Level.STRONG and self.view.lease_until_s <= self._now_s():
-            self._pending.keeper.was_read()
-        if isinstance(verdict, Serve):
+            self._pending.refresher.on_read()
+        if isinstance(verdict, ReadGrant):
             return verdict
-        if verdict is Verdict.PROVE:
+        if verdict is Verdict.NEEDS_BARRIER:
             return None
-        raise self._refusal(verdict, need, before)
+        raise self._rejection(verdict, need, before)
 
-    async def _read_proven(self, take: Callable[[], T], need: Need, timeout_s: float | None) -> tuple[T, Serve]:
-        proof = self.begin_proof(need)
+    async def _read_with_barrier(
+        self, read_storage: Callable[[], T], need: ReadRequirement, timeout_s: float | None
+    ) -> tuple[T, ReadGrant]:
+        barrier = self.begin_barrier(need)
         if need.level == Level.STRONG and timeout_s is None:
-            await proof
+            await barrier
         else:
-            await settled([proof], wait_for_proof_s(need.level, timeout_s))
-        return self.read_after(proof, take, need)
+            await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
+        return self.read_after(barrier, read_storage, need)
 
-    def begin_proof(self, need: Need, *, must_lead: bool = True) -> asyncio.Future[float]:
-        """Begin what a read needs for which `read_now` has returned None; `read_after` goes on when it has ended.
+    def begin_barrier(self, need: ReadRequirement, *, must_lead: bool = True) -> asyncio.Future[float]:
+        """Start the barrier for a read for which `read_now` returned None; continue with `read_after`.
 
         Args:
-            need: what the read needs.
-            must_lead: whether strong reads are left to the leader; others can prove as much, but have to ask it.
+            need: the required consistency.
+            must_lead: whether only the leader serves strong reads. A follower can too, but must ask the leader.
 
         Raises:
-            Refused: another replica leads, and the read is a strong one.
+            Rejected: the read is strong and another replica leads.
         """
         if must_lead and need.level == Level.STRONG and not self.view.is_leader:
-            raise Refused(
-                Reason.NOT_LEADER, f"this replica of {self.shard_id} does not lead", self.view.leader, retry_after_s=1
+            raise Rejected(
+                Reason.NOT_LEADER,
+                f"this replica of {self.shard_id} is not the leader",
+                self.view.leader,
+                retry_after_s=1,
             )
-        return self._proofs.join()
+        return self._barriers.join()
 
-    def read_after(self, proof: asyncio.Future[float], take: Callable[[], T], need: Need) -> tuple[T, Serve]:
-        """Read after a proof has ended or was cancelled because it took too long; raises as `read` does."""
-        if proof.cancelled():
+    def read_after(
+        self, barrier: asyncio.Future[float], read_storage: Callable[[], T], need: ReadRequirement
+    ) -> tuple[T, ReadGrant]:
+        """Read after a barrier has completed or was cancelled by a timeout; raises as `read` does."""
+        if barrier.cancelled():
             if need.level == Level.STRONG:
-                raise outcome_unknown(f"the leader of {self.shard_id} could not prove in time that it is current")
-            raise self._unproven(need)
-        error = proof.exception()
+                raise outcome_unknown(f"the leader of {self.shard_id} could not confirm its leadership in time")
+            raise self._barrier_failure(need)
+        error = barrier.exception()
         if error is not None:
-            raise self._unproven(need) if isinstance(error, Refused) and need.level != Level.STRONG else error
-        before = self.before(proven=True)
-        value = take()
-        verdict = self.judge(need, before)
-        if isinstance(verdict, Serve):
+            raise self._barrier_failure(need) if isinstance(error, Rejected) and need.level != Level.STRONG else error
+        before = self.capture_start(confirmed=True)
+        value = read_storage()
+        verdict = self.check_read(need, before)
+        if isinstance(verdict, ReadGrant):
             return value, verdict
-        raise self._refusal(verdict, need, before)
+        raise self._rejection(verdict, need, before)
 
-    async def prove(self, timeout_s: float | None = None) -> None:
-        """Wait until the state includes everything that was acknowledged before this call.
+    async def read_barrier(self, timeout_s: float | None = None) -> None:
+        """Wait until the state includes every write that was acknowledged before this call.
 
         Raises:
-            ThemisServerError: the replica cannot prove it.
-            TimeoutError: not within `timeout_s`.
+            ThemisServerError: the read barrier failed.
+            TimeoutError: it did not complete within `timeout_s`.
         """
         if self.view.lease_until_s <= self._now_s():
-            await self._proofs.prove(timeout_s)
+            await self._barriers.wait(timeout_s)
 
-    def before(self, *, proven: bool = False) -> Before:
-        """Return what is known now, before storage is read."""
+    def capture_start(self, *, confirmed: bool = False) -> ReadStart:
+        """Capture the replica's state before storage is read."""
         view = self.view
-        return Before(
-            view.version, max(view.fresh_at_s, self._proofs.proven_s), view.installs, proven, self._table_epoch()
+        return ReadStart(
+            view.version,
+            max(view.fresh_at_s, self._barriers.confirmed_s),
+            view.installs,
+            confirmed,
+            self._table_epoch(),
         )
 
-    def judge(self, need: Need, before: Before) -> Serve | Verdict:
-        """Say, after storage was read, whether that may be answered."""
-        return judge(self._raft_id, self.view, need, before, self._now_s())
+    def check_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | Verdict:
+        """Decide, after storage was read, whether the result may be served."""
+        return check_read(self._raft_id, self.view, need, before, self._now_s())
 
-    def _unproven(self, need: Need) -> ThemisServerError:
-        before = self.before()
-        return self._refusal(Verdict.UNSEEN if before.version < need.version else Verdict.TOO_OLD, need, before)
+    def _barrier_failure(self, need: ReadRequirement) -> ThemisServerError:
+        before = self.capture_start()
+        return self._rejection(Verdict.UNSEEN if before.version < need.version else Verdict.TOO_OLD, need, before)
 
-    def _refusal(self, verdict: Verdict, need: Need, before: Before) -> ThemisServerError:
+    def _rejection(self, verdict: Verdict, need: ReadRequirement, before: ReadStart) -> ThemisServerError:
         leader = self.view.leader
-        if verdict is Verdict.UNSEEN and self.view.is_leader and before.proven:
-            # Whatever anybody has seen was committed, and the leader has just proven that it has all of that.
+        if verdict is Verdict.UNSEEN and self.view.is_leader and before.confirmed:
+            # Any version that a client has seen was committed, and the barrier shows that this leader has them all.
             return ThemisServerError(
                 ErrorCode.SESSION_NOT_REACHED,
-                f"{self.shard_id} has never had version {need.version}, which the session says was seen; begin anew",
+                f"{self.shard_id} has never had version {need.version} of the session token; start a new session",
             )
         if verdict is Verdict.UNSEEN:
-            return Refused(
+            return Rejected(
                 Reason.UNSEEN,
-                f"no replica of {self.shard_id} that could be asked has reached version {need.version} of the session",
+                f"no reachable replica of {self.shard_id} has reached version {need.version} of the session",
                 leader,
                 retry_after_s=1,
             )
@@ -253,37 +276,37 @@ class Replica:
         if verdict is Verdict.TOO_OLD:
             lag_ms = lag_between(before.fresh_at_s, self._now_s())
             known: dict[str, object] = {} if lag_ms is None else {"lag_ms": lag_ms}
-            return Refused(
+            return Rejected(
                 Reason.TOO_OLD,
-                f"no replica of {self.shard_id} that could be asked can prove a lag of at most {need.max_lag_ms} ms",
+                f"no reachable replica of {self.shard_id} can confirm a lag of at most {need.max_lag_ms} ms",
                 leader,
                 retry_after_s=1,
                 **known,
             )
-        return Refused(Reason.NOT_HOSTED, f"this replica of {self.shard_id} has no state at the moment", leader)
+        return Rejected(Reason.NOT_HOSTED, f"this replica of {self.shard_id} currently has no state", leader)
 
     @property
     def role(self) -> str:
         """The role of the replica: leader, follower or learner."""
         return role_of(self._raft_id, self.view)
 
-    # Reading what is there, without a promise
+    # Raw reads, without a consistency guarantee
 
     def get(self, collection: int, uuid: bytes) -> bytes | None:
         """Return the stored form of an entity (see storage.values), or None."""
         return self.engine.get(self.key_prefix(collection) + uuid)
 
-    def multi_get(self, places: bytes) -> list[bytes | None]:
+    def multi_get(self, entity_keys: bytes) -> list[bytes | None]:
         """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid."""
         before = self._before_collection
         return self.engine.multi_get(
-            [before + places[at : at + PLACE_BYTES] for at in range(0, len(places), PLACE_BYTES)]
+            [before + entity_keys[at : at + ENTITY_KEY_BYTES] for at in range(0, len(entity_keys), ENTITY_KEY_BYTES)]
         )
 
     def key_prefix(self, collection: int) -> bytes:
-        """Return what the keys of a collection's entities begin with here.
+        """Return the key prefix of a collection's entities in this shard.
 
-        Ids are never used twice, so it never changes.
+        Collection ids are never reused, so it never changes.
         """
         prefix = self._prefixes.get(collection)
         if prefix is None:
@@ -294,8 +317,8 @@ class Replica:
         """Whether the collection was dropped from this shard."""
         return self.engine.get(keys.dropped(self.group, collection)) is not None
 
-    def tally(self, collection: int) -> CollectionStats:
-        """Return what this shard has of a collection: entities, bytes, and the version of the last write."""
+    def stats(self, collection: int) -> CollectionStats:
+        """Return a collection's statistics in this shard: entity count, size, and version of the last write."""
         return collection_stats.decode(self.engine.get(keys.count(self.group, collection)))
 
     def indexes(self, collection: int) -> IndexLayout:
@@ -303,15 +326,15 @@ class Replica:
         return layouts.decode(self.engine.get(keys.indexes(self.group, collection)))
 
     def schema(self, collection: int) -> int:
-        """Return by which revision of its schema documents of a collection have to be checked; 0: it never had one."""
+        """Return the schema revision that a collection's documents must be validated against; 0 if it has none."""
         return int.from_bytes(self.engine.get(keys.schema(self.group, collection)) or b"")
 
     def has_ownership(self) -> bool:
-        """Whether the shard was told which hashes it has."""
+        """Whether the shard has been assigned its hash ranges."""
         return self.engine.get(keys.ownership(self.group)) is not None
 
-    def last_arranged(self) -> int:
-        """Return the greatest number of a collection that the shard was told of; 0 if it was told of none."""
+    def last_registered_collection(self) -> int:
+        """Return the highest collection number registered in the shard; 0 if there is none."""
         _, end = keys.collections_range(self.group)
         last, limit = 0, _COLLECTION_MAX
         while last < limit:

@@ -1,4 +1,4 @@
-"""The replicas of this node, by shard and by Raft group. They come and go with the topology."""
+"""The registry of this node's replicas, by shard and by Raft group. It changes with the topology."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ class Replicas:
 
     def __init__(self, replicas: Iterable[Replica] = ()) -> None:
         self.by_shard: dict[str, Replica] = {}
-        """Those of shards: what is not among them is on other nodes."""
+        """The replicas of data shards; any other shard is hosted only on other nodes."""
         self.by_group: dict[int, Replica] = {}
-        """Those of shards, and that of the metadata (group 0) if there is one."""
+        """The replicas of data shards, and of the metadata (group 0) if it is hosted here."""
         for replica in replicas:
             self.add(replica)
 
@@ -25,7 +25,7 @@ class Replicas:
             self.by_shard[replica.shard_id] = replica
 
     def remove(self, group: int) -> None:
-        """Serve the replica of a group no more; no error if there is none."""
+        """Stop serving the replica of a group, if there is one."""
         replica = self.by_group.pop(group, None)
         if replica is not None:
             self.by_shard.pop(replica.shard_id, None)

@@ -1,4 +1,4 @@
-"""Newer rules begin in the shards that this node leads, as soon as all nodes of the cluster know them."""
+"""Activates a newer rules version in the shards that this node leads, once all nodes support it."""
 
 from __future__ import annotations
 
@@ -17,27 +17,28 @@ from themis_server.storage.keys import METADATA_GROUP
 _log = get_logger(__name__)
 
 
-async def begin(replicas: Iterable[Replica], topology: TopologyView) -> None:
-    """Have shards go by the newest rules that all nodes of a topology know, and tell those that are new to them which
-    hashes they have.
+async def activate(replicas: Iterable[Replica], topology: TopologyView) -> None:
+    """Activate the newest rules version that all nodes support, and assign hash ranges to shards that have none.
 
-    What does not work now, because the disk is full or somebody else leads, is left for the next time.
+    Failures, such as a full disk or a leader change, are retried on the next run.
     """
     rules = releases.rules_version(topology.current.release)
     led = [replica for replica in replicas if replica.view.is_leader and replica.group != METADATA_GROUP]
     if rules:
-        await asyncio.gather(*[_begin(replica, rules, topology) for replica in led if _lacks(replica, rules)])
+        await asyncio.gather(
+            *[_activate(replica, rules, topology) for replica in led if _needs_upgrade(replica, rules)]
+        )
 
 
-def _lacks(replica: Replica, rules: int) -> bool:
+def _needs_upgrade(replica: Replica, rules: int) -> bool:
     return replica.view.rules < rules or not replica.has_ownership()
 
 
-async def _begin(replica: Replica, rules: int, topology: TopologyView) -> None:
+async def _activate(replica: Replica, rules: int, topology: TopologyView) -> None:
     ranges = tuple(topology.table.ranges(replica.shard_id))
     with suppress(ThemisServerError):
         if replica.view.rules < rules:
             await replica.propose(encode_command(ActivateRules(rules)))
             _log.info("shard.rules.begun", shard=replica.shard_id, rules=rules)
-        # The first revision: it changes nothing where somebody was faster.
+        # Revision 1 has no effect if ranges have been assigned in the meantime.
         await replica.propose(encode_command(SetOwnership(Ownership(1, topology.table_epoch, ranges))))

@@ -1,4 +1,4 @@
-"""What other nodes may ask of this one about shards: the methods of the peer port, by name."""
+"""The server side of shard RPC: the handlers that other nodes call on the peer port."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
 from themis_server.shard.host import ShardHost
-from themis_server.shard.remote import CHANGE, COUNT, DROP, FOUND, MUTATE, PAGE, POINTS, READ
+from themis_server.shard.remote import CHANGE, COUNT, DROP, LOOKUP, MUTATE, PAGE, POINTS, READ
 from themis_server.shard.wire import (
-    Answers,
-    Ask,
     ChangePart,
     CountPart,
     DropPart,
-    FoundPart,
+    LookupPart,
     MutatePart,
     PagePart,
     PointsPart,
     ReadPart,
+    ShardRequest,
+    ShardResponse,
     encode,
 )
 
@@ -31,28 +31,26 @@ Handler = Callable[[Identity, bytes], Awaitable[bytes]]
 
 
 def handlers(host: ShardHost) -> Mapping[str, Handler]:
-    """Return method -> handler; each decodes and checks a request, has `host` carry it out, and encodes the answers."""
+    """Return the handlers by method; each validates a request, runs it on `host`, and encodes the results."""
     return {
-        READ: _serving(msgspec.msgpack.Decoder(Ask[ReadPart]).decode, host.read),
-        PAGE: _serving(msgspec.msgpack.Decoder(Ask[PagePart]).decode, host.page),
-        COUNT: _serving(msgspec.msgpack.Decoder(Ask[CountPart]).decode, host.count),
-        POINTS: _serving(msgspec.msgpack.Decoder(Ask[PointsPart]).decode, host.points),
-        FOUND: _serving(msgspec.msgpack.Decoder(Ask[FoundPart]).decode, host.found),
-        MUTATE: _serving(msgspec.msgpack.Decoder(Ask[MutatePart]).decode, host.mutate),
-        DROP: _serving(msgspec.msgpack.Decoder(Ask[DropPart]).decode, host.drop),
-        CHANGE: _serving(msgspec.msgpack.Decoder(Ask[ChangePart]).decode, host.change),
+        READ: _handler(msgspec.msgpack.Decoder(ShardRequest[ReadPart]).decode, host.read),
+        PAGE: _handler(msgspec.msgpack.Decoder(ShardRequest[PagePart]).decode, host.page),
+        COUNT: _handler(msgspec.msgpack.Decoder(ShardRequest[CountPart]).decode, host.count),
+        POINTS: _handler(msgspec.msgpack.Decoder(ShardRequest[PointsPart]).decode, host.points),
+        LOOKUP: _handler(msgspec.msgpack.Decoder(ShardRequest[LookupPart]).decode, host.lookup),
+        MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
+        DROP: _handler(msgspec.msgpack.Decoder(ShardRequest[DropPart]).decode, host.drop),
+        CHANGE: _handler(msgspec.msgpack.Decoder(ShardRequest[ChangePart]).decode, host.change),
     }
 
 
-def _serving(decode: Callable[[bytes], T], carry_out: Callable[[T], Awaitable[list[Any]]]) -> Handler:
+def _handler(decode: Callable[[bytes], T], execute: Callable[[T], Awaitable[list[Any]]]) -> Handler:
     async def serve(peer: Identity, payload: bytes) -> bytes:
         try:
-            ask = decode(payload)
+            request = decode(payload)
         except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-            # Nothing was done. The code is one that a sender does not take for "ask again".
-            raise ThemisServerError(
-                ErrorCode.INVALID_BODY, f"the request of {peer.node_id} is unfit: {error}"
-            ) from error
-        return encode(Answers(await carry_out(ask)))
+            # Nothing was executed. The sender does not retry this error code.
+            raise ThemisServerError(ErrorCode.INVALID_BODY, f"invalid request from {peer.node_id}: {error}") from error
+        return encode(ShardResponse(await execute(request)))
 
     return serve

@@ -1,8 +1,8 @@
-"""What nodes say to each other about shards: requests in parts, one for each shard, and an answer to each part.
+"""The wire format of shard RPC: a request has one part per shard, and its response one result per part.
 
-MessagePack of structs that are arrays; a field is only ever appended, with a default. What comes from a peer is checked
-here against limits and types before anything acts on it. A peer is a node of the cluster, but it may be of another
-release, or broken, and what is proposed to a group is applied on every replica of it.
+MessagePack, with structs as arrays; fields are only ever appended, with a default. A peer's input is checked against
+these types and limits before it is used: the peer may run another release or be faulty, and a proposal is applied on
+every replica of its group.
 """
 
 from __future__ import annotations
@@ -14,12 +14,12 @@ from msgspec import Meta
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.errors import Reason, Rejected
 
-PLACE_BYTES: Final = 20
-"""4 bytes of collection and 16 of uuid: how an entity is named between nodes, and the end of its key."""
-POINTS_PLACE_BYTES: Final = 28
-"""4 bytes of bucket, 16 of series and 8 of version: the end of the key of points."""
+ENTITY_KEY_BYTES: Final = 20
+"""An entity key between nodes, and the suffix of its storage key: 4 bytes of collection and 16 of uuid."""
+POINTS_KEY_BYTES: Final = 28
+"""The key suffix of a row of points: 4 bytes of bucket, 16 of series and 8 of version."""
 PARTS_MAX: Final = 65_536
 KEYS_MAX: Final = 100_000
 PAGE_MAX: Final = 100_000
@@ -36,11 +36,11 @@ P = TypeVar("P")
 R = TypeVar("R")
 
 
-class Ask(msgspec.Struct, Generic[P], array_like=True, frozen=True):
-    """A request to a node.
+class ShardRequest(msgspec.Struct, Generic[P], array_like=True, frozen=True):
+    """A request to one node.
 
-    `epoch` is that of the topology by which the parts were placed; `budget_ms` is how long the caller waits from now;
-    `level` and `max_lag_ms` say how fresh reads must be (see shard.reading).
+    `epoch` is that of the topology that routed the parts; `budget_ms` is the caller's remaining timeout; `level` and
+    `max_lag_ms` give the consistency of reads (see `shard.read_guard`).
     """
 
     epoch: _Count
@@ -49,27 +49,27 @@ class Ask(msgspec.Struct, Generic[P], array_like=True, frozen=True):
     level: Annotated[int, Meta(ge=0, le=2)] = 0
     max_lag_ms: _Count = 0
     bytes_max: _Bytes = 8 << 20
-    """A read leaves out what would make its answer larger, and says so; it has at least one entity."""
+    """The response size limit of a read. A truncated result still has at least one entity."""
 
 
 class ReadPart(msgspec.Struct, array_like=True, frozen=True):
     """Entities of one shard: 20 bytes each, 4 of collection and 16 of uuid.
 
-    `version` is what the caller has seen of the shard.
+    `version` is the session's version of the shard.
     """
 
     group: _Group
     version: _Count
-    places: Annotated[bytes, Meta(min_length=PLACE_BYTES, max_length=PLACE_BYTES * KEYS_MAX)]
+    entity_keys: Annotated[bytes, Meta(min_length=ENTITY_KEY_BYTES, max_length=ENTITY_KEY_BYTES * KEYS_MAX)]
 
     def __post_init__(self) -> None:
-        """Refuse half an entity (msgspec makes a ValidationError of it)."""
-        if len(self.places) % PLACE_BYTES:
-            raise ValueError(f"places have {PLACE_BYTES} bytes each, these are {len(self.places)}")
+        """Reject a partial key (msgspec turns the error into a ValidationError)."""
+        if len(self.entity_keys) % ENTITY_KEY_BYTES:
+            raise ValueError(f"entity keys have {ENTITY_KEY_BYTES} bytes each, but got {len(self.entity_keys)} bytes")
 
 
 class PagePart(msgspec.Struct, array_like=True, frozen=True):
-    """A piece of a collection in one shard, in uuid order: what follows `after`, `limit` entities at most."""
+    """A page of a collection in one shard, in uuid order: at most `limit` entities following `after`."""
 
     group: _Group
     version: _Count
@@ -86,27 +86,27 @@ class CountPart(msgspec.Struct, array_like=True, frozen=True):
     version: _Count
     collections: Annotated[tuple[_Collection, ...], Meta(max_length=COLLECTIONS_MAX)]
     with_indexes: bool = False
-    """Whether it is asked as well how far their indexes are built."""
+    """Whether to also return the build progress of their indexes."""
     with_schemas: bool = False
-    """Whether it is asked as well by which schemas they are checked."""
+    """Whether to also return their schema revisions and validation results."""
 
 
 class PointsPart(msgspec.Struct, array_like=True, frozen=True):
-    """Points of series of a collection in one shard: of buckets `first` to `last`, both included, after a place."""
+    """The points of a collection's series in one shard, in buckets `first` to `last` inclusive, following `after`."""
 
     group: _Group
     version: _Count
     collection: _Collection
     series: Annotated[bytes, Meta(max_length=16 * KEYS_MAX)]
-    """16 bytes each; none: all."""
+    """16 bytes each; empty for all series."""
     first: _Bucket
     last: _Bucket
-    after: Annotated[bytes, Meta(max_length=POINTS_PLACE_BYTES)]
+    after: Annotated[bytes, Meta(max_length=POINTS_KEY_BYTES)]
     """Bucket, series and version of the last row that was read; empty at the beginning."""
     bytes_max: _Bytes
 
 
-class FoundPart(msgspec.Struct, array_like=True, frozen=True):
+class LookupPart(msgspec.Struct, array_like=True, frozen=True):
     """Entities of a collection in one shard that have entries in some spans of an index."""
 
     group: _Group
@@ -125,7 +125,7 @@ class MutatePart(msgspec.Struct, array_like=True, frozen=True):
 
 
 class DropPart(msgspec.Struct, array_like=True, frozen=True):
-    """Collections to be removed from one shard. Doing it twice is as good as once."""
+    """Collections to remove from one shard. Idempotent."""
 
     group: _Group
     collections: Annotated[tuple[_Collection, ...], Meta(max_length=COLLECTIONS_MAX)]
@@ -139,7 +139,7 @@ class ChangePart(msgspec.Struct, array_like=True, frozen=True):
 
 
 class Failure(msgspec.Struct, array_like=True, frozen=True, tag="f"):
-    """Why a part has no answer: an error, or (with a `reason`) a refusal, which another replica may do better."""
+    """A failed part: an error, or (with a `reason`) a rejection that may be retried on another replica."""
 
     code: str
     detail: str
@@ -149,19 +149,19 @@ class Failure(msgspec.Struct, array_like=True, frozen=True, tag="f"):
 
     @classmethod
     def of(cls, error: ThemisServerError) -> Failure:
-        """Make one of an error."""
-        if isinstance(error, Refused):
+        """Convert an error."""
+        if isinstance(error, Rejected):
             return cls(error.code, error.detail, error.fields, error.reason, error.leader)
         return cls(error.code, error.detail, error.fields)
 
     def error(self) -> ThemisServerError:
-        """Return the error again. One of a later release that this one does not know is an internal one."""
+        """Rebuild the error. An unknown code from a later release becomes an internal error."""
         if self.reason:
             try:
                 reason = Reason(self.reason)
             except ValueError:
                 reason = Reason.BUSY
-            return Refused(reason, self.detail, self.leader, **self.fields)
+            return Rejected(reason, self.detail, self.leader, **self.fields)
         try:
             code = ErrorCode(self.code)
         except ValueError:
@@ -169,10 +169,10 @@ class Failure(msgspec.Struct, array_like=True, frozen=True, tag="f"):
         return ThemisServerError(code, self.detail, **self.fields)
 
 
-class Read(msgspec.Struct, array_like=True, frozen=True, tag="r"):
-    """Stored forms in the order asked, None where there is nothing.
+class ReadResult(msgspec.Struct, array_like=True, frozen=True, tag="r"):
+    """The stored forms in request order, None for a missing entity.
 
-    Shorter than what was asked if the rest would have made the answer too large.
+    Shorter than the request if the rest would exceed the size limit.
     """
 
     role: str
@@ -180,10 +180,10 @@ class Read(msgspec.Struct, array_like=True, frozen=True, tag="r"):
     version: int
     values: list[bytes | None]
     dropped: tuple[int, ...] = ()
-    """Of the collections of entities that are not there, those that were dropped: the asker's catalog may be old."""
+    """The dropped collections among those of missing entities: the caller's catalog may be stale."""
 
 
-class Paged(msgspec.Struct, array_like=True, frozen=True, tag="p"):
+class PageResult(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     """Pairs of (uuid, stored form), and whether there may be more."""
 
     role: str
@@ -193,7 +193,7 @@ class Paged(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     more: bool
 
 
-class Conformity(msgspec.Struct, array_like=True, frozen=True):
+class SchemaReport(msgspec.Struct, array_like=True, frozen=True):
     """How many documents of a collection in a shard violate a revision of its schema, and the uuids of the first."""
 
     revision: int
@@ -201,26 +201,27 @@ class Conformity(msgspec.Struct, array_like=True, frozen=True):
     first: list[bytes]
 
 
-class Counted(msgspec.Struct, array_like=True, frozen=True, tag="c"):
-    """A count for each collection asked."""
+class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
+    """A count for each requested collection."""
 
     role: str
     lag_ms: int | None
     version: int
     counts: list[int]
     versions: list[int] | None = None
-    """Of the last write to each in the shard: what was computed from them holds as long as these stay the same.
-    None: not known, as the shard goes by the rules of a release before."""
+    """The version of the last write to each collection; derived results stay valid while these are unchanged. None if
+    unknown, under rules version 0.
+    """
     sizes: list[int | None] | None = None
-    """Bytes of the entities of each; None where not all of them are counted yet."""
+    """The size of each collection in bytes; None where it has not been measured yet."""
     built: list[dict[int, float]] | None = None
-    """Of each the part of the entities that each of its indexes has, by the index's number, if that was asked."""
-    schemas: list[tuple[int, Conformity | None]] | None = None
-    """Of each by which revision of its schema it is checked, and what was found in all that is there, if asked."""
+    """If requested: for each collection, the build progress (0 to 1) by index number."""
+    schemas: list[tuple[int, SchemaReport | None]] | None = None
+    """If requested: for each collection, its schema revision and the result of its validation scan."""
 
 
-class Pointed(msgspec.Struct, array_like=True, frozen=True, tag="w"):
-    """Rows of points by their places, in order, whether there may be more, and which series went at which version."""
+class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):
+    """Rows of points with their key suffixes, in order; whether there may be more; tombstones as (series, version)."""
 
     role: str
     lag_ms: int | None
@@ -230,8 +231,8 @@ class Pointed(msgspec.Struct, array_like=True, frozen=True, tag="w"):
     deleted: list[tuple[bytes, int]]
 
 
-class Found(msgspec.Struct, array_like=True, frozen=True, tag="i"):
-    """The uuids of entities, 16 bytes each. None: the index is not complete, or they are more than they may be."""
+class LookupResult(msgspec.Struct, array_like=True, frozen=True, tag="i"):
+    """The uuids of the matches, 16 bytes each. None if the index is incomplete or there are too many."""
 
     role: str
     lag_ms: int | None
@@ -239,21 +240,21 @@ class Found(msgspec.Struct, array_like=True, frozen=True, tag="i"):
     uuids: bytes | None
 
 
-SeenT = TypeVar("SeenT", Read, Paged, Counted, Pointed, Found)
+ReadResultT = TypeVar("ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult)
 
 
-def aged(answer: SeenT, waited_s: float) -> SeenT:
-    """Return an answer to a read as it is `waited_s` later: behind by so much more."""
+def add_lag(result: ReadResultT, waited_s: float) -> ReadResultT:
+    """Return a read result with its lag increased by `waited_s`."""
     waited_ms = int(waited_s * 1000)
-    if not waited_ms or answer.lag_ms is None:
-        return answer
-    return msgspec.structs.replace(answer, lag_ms=answer.lag_ms + waited_ms)
+    if not waited_ms or result.lag_ms is None:
+        return result
+    return msgspec.structs.replace(result, lag_ms=result.lag_ms + waited_ms)
 
 
-class Wrote(msgspec.Struct, array_like=True, frozen=True, tag="m"):
-    """Outcomes of writes as (status, version); `reused`: another request has used the idempotency key.
+class WriteResult(msgspec.Struct, array_like=True, frozen=True, tag="m"):
+    """The outcomes of writes as (status, version); `reused`: a different request has used the idempotency key.
 
-    `version` is the shard's after them; 0 from a release that does not say it.
+    `version` is the shard's version after them; 0 from a release that does not report it.
     """
 
     outcomes: list[tuple[int, int]]
@@ -261,23 +262,23 @@ class Wrote(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     reused: bool = False
     version: int = 0
     value: bytes = b""
-    """Of a record that was not swapped."""
+    """The record's current value after a failed compare-and-swap."""
 
 
-class Dropped(msgspec.Struct, array_like=True, frozen=True, tag="d"):
-    """The collections are gone from the shard."""
+class DropResult(msgspec.Struct, array_like=True, frozen=True, tag="d"):
+    """The collections were removed from the shard."""
 
 
-class Changed(msgspec.Struct, array_like=True, frozen=True, tag="t"):
-    """The answer to a metadata command (see statemachine.command.TransactionResult)."""
+class ChangeResult(msgspec.Struct, array_like=True, frozen=True, tag="t"):
+    """The result of a metadata command (see `statemachine.command.TransactionResult`)."""
 
     succeeded: bool
     revision: int
     lease: int = 0
 
 
-class Answers(msgspec.Struct, Generic[R], array_like=True, frozen=True):
-    """An answer to each part of a request, in order."""
+class ShardResponse(msgspec.Struct, Generic[R], array_like=True, frozen=True):
+    """One result for each part of a request, in order."""
 
     parts: list[R]
 
@@ -285,6 +286,6 @@ class Answers(msgspec.Struct, Generic[R], array_like=True, frozen=True):
 _encode = msgspec.msgpack.Encoder().encode
 
 
-def encode(message: Ask[Any] | Answers[Any]) -> bytes:
-    """Return a request or an answer as it is sent."""
+def encode(message: ShardRequest[Any] | ShardResponse[Any]) -> bytes:
+    """Encode a request or a response."""
     return _encode(message)

@@ -20,7 +20,7 @@ from themis_server.gateway import session
 from themis_server.gateway.context import BACKGROUND
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
-from themis_server.shard.indexing import Indexing
+from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp
@@ -194,7 +194,7 @@ async def indexed(node: _Node) -> _Node:
     catalog = node.server.catalog
     wanted = IndexRecord(number=0, name="team", type="persistent", fields=("team",), sparse=False, created_ms=0)
     await indexes.create(catalog, catalog.collection("app", "players"), wanted, lambda _: NO_EXTRAS)
-    indexing = Indexing(node.server.replicas, catalog, StepSizes())
+    indexing = IndexBuilder(node.server.replicas, catalog, StepSizes())
     while [steps async for steps in indexing.steps()]:
         pass
     return node

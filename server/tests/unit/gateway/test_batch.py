@@ -51,7 +51,7 @@ async def test_items_of_every_shard_are_answered_in_the_order_asked(node: InProc
     assert [result.urn for result in results] == [urn(number) for number in NUMBERS]
     assert set(codes(results)) == {None}
     assert not replayed
-    assert sum(1 for replica in node.replicas.by_shard.values() if replica.tally(1).entities) > 1
+    assert sum(1 for replica in node.replicas.by_shard.values() if replica.stats(1).entities) > 1
 
 
 async def test_a_batch_reads_what_a_batch_wrote(node: InProcess) -> None:

@@ -198,5 +198,5 @@ async def test_a_drop_reaches_every_shard_wherever_it_is_led(cluster: InProcessC
 
     assert await nodes[1].catalog.unfinished_drops() == []
     for replica in [cluster.leader(group).replicas.by_group[group] for group in range(1, 5)]:
-        assert replica.tally(collection.id).entities == 0
+        assert replica.stats(collection.id).entities == 0
         assert replica.page(collection.id, None, 10, 1000) == ([], False)

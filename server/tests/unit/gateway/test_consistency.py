@@ -70,7 +70,7 @@ async def test_an_eventual_read_is_answered_without_a_majority(cluster: InProces
 async def test_a_bounded_read_is_proven_once_and_then_answered_at_once(
     cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("themis_server.shard.replica.PROOF_WAIT_S", 10.0)  # else another replica may answer
+    monkeypatch.setattr("themis_server.shard.replica.BARRIER_WAIT_S", 10.0)  # else another replica may answer
     await put(cluster.nodes["node-1"], 1, b'{"n":1}')
     follower = cluster.others(cluster.leader(cluster.group_of(1)))[0]
 

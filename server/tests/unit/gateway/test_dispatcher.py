@@ -110,7 +110,7 @@ async def test_a_write_is_not_failed_by_a_leader_that_gives_up_but_waits_for_the
         leaving = cluster.leader(group)
         origin, other = cluster.others(leaving)
         await origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
-        leaving.pending.why_refused = lambda: why
+        leaving.pending.write_rejection = lambda: why
         writing = asyncio.create_task(
             origin.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b'{"a":1}', None, None)
         )

@@ -47,7 +47,7 @@ async def test_a_write_to_the_old_owner_goes_to_the_new_one_once_the_table_says_
 
         written = await write
         assert written.served.shard_id == heir.shard_id
-        assert heir.tally(1).version == written.version
+        assert heir.stats(1).version == written.version
 
 
 async def test_a_key_that_nobody_takes_for_long_is_an_error_that_may_be_retried(

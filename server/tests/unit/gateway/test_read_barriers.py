@@ -10,8 +10,8 @@ from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from themis_server._generated.urn import split_urn
 from themis_server.gateway.context import BACKGROUND
-from themis_server.shard.read_guard import Need
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.read_guard import ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 
@@ -20,14 +20,14 @@ async def led_here(cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch) -
     """Return the node that leads the shard of entity 1, and the shards that it begins proofs for from now on."""
     await put(cluster.nodes["node-1"], 1, b'{"n":1}')
     leader = cluster.leader(cluster.group_of(1))
-    prove = Replica.begin_proof
+    prove = Replica.begin_barrier
     proven: list[str] = []
 
-    def begin_proof(replica: Replica, need: Need) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
         proven.append(replica.shard_id)
         return prove(replica, need)
 
-    monkeypatch.setattr(Replica, "begin_proof", begin_proof)
+    monkeypatch.setattr(Replica, "begin_barrier", begin_barrier)
     return leader, proven
 
 
@@ -74,17 +74,17 @@ async def test_a_batch_asks_again_for_the_shard_whose_proof_failed_and_for_no_ot
     cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     origin = await leads_all(cluster)
-    prove = Replica.begin_proof
+    prove = Replica.begin_barrier
     begun: list[str] = []
 
-    def begin_proof(replica: Replica, need: Need) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
         begun.append(replica.shard_id)
         proof = prove(replica, need)
         if len(begun) == 1:
-            proof.set_exception(Refused(Reason.NOT_LEADER, "no majority at the moment", 0, retry_after_s=1))
+            proof.set_exception(Rejected(Reason.NOT_LEADER, "no majority at the moment", 0, retry_after_s=1))
         return proof
 
-    monkeypatch.setattr(Replica, "begin_proof", begin_proof)
+    monkeypatch.setattr(Replica, "begin_barrier", begin_barrier)
     read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
     assert all(error is None for _, _, error in read)

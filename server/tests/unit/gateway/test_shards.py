@@ -12,8 +12,8 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.shard.read_guard import STRONG, Consistency, Level, Need
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.read_guard import STRONG, Consistency, Level, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -205,16 +205,16 @@ async def test_a_batch_asks_others_for_what_was_led_here_when_it_began(
     cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     origin = await leads_all(cluster)
-    prove = Replica.begin_proof
+    prove = Replica.begin_barrier
     deposed: list[str] = []
 
-    def begin_proof(replica: Replica, need: Need) -> asyncio.Future[float]:
+    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[float]:
         if not deposed:
             deposed.append(replica.shard_id)
-            raise Refused(Reason.NOT_LEADER, "another one leads since a moment ago", 0, retry_after_s=1)
+            raise Rejected(Reason.NOT_LEADER, "another one leads since a moment ago", 0, retry_after_s=1)
         return prove(replica, need)
 
-    monkeypatch.setattr(Replica, "begin_proof", begin_proof)
+    monkeypatch.setattr(Replica, "begin_barrier", begin_barrier)
     read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
     assert deposed

@@ -16,8 +16,8 @@ from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.provenance import Provenance
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.replica import PROOF_WAIT_S
-from themis_server.shard.wire import Answers, Ask, Counted, CountPart, Failure, encode
+from themis_server.shard.replica import BARRIER_WAIT_S
+from themis_server.shard.wire import CountPart, CountResult, Failure, ShardRequest, ShardResponse, encode
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.version import VERSION_MAX
 
@@ -103,10 +103,12 @@ async def test_what_a_node_has_read_gets_older_while_it_waits_for_a_proof_of_ano
         parts = (CountPart(1, 0, ()), CountPart(2, VERSION_MAX, ()))
         peer = Identity("themis", "node-3", 3, "0" * 32, 1, "test")
 
-        answer = await follower.handlers["shard.count"](peer, encode(Ask(5, 1000, parts, Level.BOUNDED, 60_000)))
+        answer = await follower.handlers["shard.count"](
+            peer, encode(ShardRequest(5, 1000, parts, Level.BOUNDED, 60_000))
+        )
 
-        old, unseen = msgspec.msgpack.decode(answer, type=Answers[Counted | Failure]).parts
+        old, unseen = msgspec.msgpack.decode(answer, type=ShardResponse[CountResult | Failure]).parts
         assert isinstance(unseen, Failure)
-        assert isinstance(old, Counted)
+        assert isinstance(old, CountResult)
         assert old.lag_ms is not None
-        assert old.lag_ms >= PROOF_WAIT_S * 1000
+        assert old.lag_ms >= BARRIER_WAIT_S * 1000

@@ -11,7 +11,7 @@ from server.tests.unit.inprocess import SHARDS, InProcess, prefix
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
 from themis_server.gateway.shards import Shards
 from themis_server.metadata import topology as topologies
-from themis_server.shard.arranging import Arranging
+from themis_server.shard.catalog_sync import CatalogSync
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import CollectionDescriptor, encode_descriptor
 from themis_server.storage import keys
@@ -32,12 +32,12 @@ def told(node: InProcess) -> Iterator[dict[int, bytes]]:
 
 async def test_every_shard_learns_of_new_collections() -> None:
     async with InProcess() as node:
-        arranging = Arranging(node.replicas, node.catalog)
+        arranging = CatalogSync(node.replicas, node.catalog)
         users = await node.catalog.ensure(prefix("users"), 5)
-        await arranging.look()
+        await arranging.run_once()
         orders = await node.catalog.ensure(prefix("orders"), 5)
 
-        await arranging.look()
+        await arranging.run_once()
 
         known = {
             users.id: encode_descriptor(CollectionDescriptor(users.id, "app", "users")),
@@ -49,27 +49,27 @@ async def test_every_shard_learns_of_new_collections() -> None:
 async def test_a_shard_that_knows_all_is_told_nothing() -> None:
     async with InProcess() as node:
         await node.catalog.ensure(prefix(), 5)
-        await Arranging(node.replicas, node.catalog).look()
+        await CatalogSync(node.replicas, node.catalog).run_once()
         applied = [node.driver.views[group].applied for group in range(1, SHARDS + 1)]
 
-        await Arranging(node.replicas, node.catalog).look()  # as after a restart, or on another leader
+        await CatalogSync(node.replicas, node.catalog).run_once()  # as after a restart, or on another leader
 
         assert [node.driver.views[group].applied for group in range(1, SHARDS + 1)] == applied
 
 
 async def test_a_shard_that_missed_some_is_told_of_those_and_in_order() -> None:
     async with InProcess() as node:
-        arranging = Arranging(node.replicas, node.catalog)
+        arranging = CatalogSync(node.replicas, node.catalog)
         made = [await node.catalog.ensure(prefix(f"c{number}"), 5) for number in range(4)]
         node.lost = lambda group: group == 2
-        lost = asyncio.create_task(arranging.look())
+        lost = asyncio.create_task(arranging.run_once())
         await cancelled(lost)
         node.lost = lambda group: False
 
-        await Arranging(node.replicas, node.catalog).look()
+        await CatalogSync(node.replicas, node.catalog).run_once()
 
         assert [list(known) for known in told(node)] == [[collection.id for collection in made]] * SHARDS
-        assert [node.replicas.by_group[group].last_arranged() for group in (1, 2)] == [made[-1].id] * 2
+        assert [node.replicas.by_group[group].last_registered_collection() for group in (1, 2)] == [made[-1].id] * 2
 
 
 async def test_leaders_tell_their_own_shards_and_no_others() -> None:
@@ -79,7 +79,7 @@ async def test_leaders_tell_their_own_shards_and_no_others() -> None:
         collection = await nodes[0].catalog.ensure(prefix(), 5)
         await cluster.until(lambda: prefix().text in nodes[1].catalog.by_prefix)
 
-        await Arranging(nodes[1].replicas, nodes[1].catalog).look()
+        await CatalogSync(nodes[1].replicas, nodes[1].catalog).run_once()
 
         led = cluster.led_by(nodes[1])
         assert 1 in led

@@ -14,8 +14,8 @@ from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
-from themis_server.shard import expiring
-from themis_server.shard.indexing import Indexing
+from themis_server.shard import ttl
+from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.storage import keys, values
 
@@ -52,13 +52,13 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
         await asyncio.gather(*[put(node, n, orjson.dumps({"n": n, "at": at})) for n, at in enumerate(moments)])
         wanted = IndexRecord(number=0, name="at", type="ttl", fields=("at",), sparse=True, created_ms=0)
         await indexes.create(node.catalog, collection, wanted, lambda _: NO_EXTRAS)
-        indexing = Indexing(node.replicas, node.catalog, StepSizes(lambda: 0.0))
+        indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        sweeper, left, steps = expiring.Expiring(node.replicas, node.catalog), [], 0
+        sweeper, left, steps = ttl.TtlSweeper(node.replicas, node.catalog), [], 0
         for hour in hours:
             steps = 1
-            while await sweeper.look(int(_NOW.timestamp() + 3600 * hour) * 1000):
+            while await sweeper.run_once(int(_NOW.timestamp() + 3600 * hour) * 1000):
                 steps += 1
                 assert steps < len(moments)
             documents = [
@@ -72,7 +72,7 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
 
 @pytest.fixture(autouse=True)
 def short_steps(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(expiring, "_STEP_ENTRIES", 4)
+    monkeypatch.setattr(ttl, "_STEP_ENTRIES", 4)
 
 
 @pytest.mark.parametrize("kind", _STAYING)

@@ -11,7 +11,7 @@ from server.tests.unit.inprocess import SHARDS, InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, IndexRecord
-from themis_server.shard.indexing import Indexing
+from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.indexes import BackfillProgress
@@ -40,7 +40,7 @@ class _Builder:
 
     async def fill(self) -> None:
         self.collection = await self.node.catalog.ensure(prefix(), 5)
-        self._indexing = Indexing(self.node.replicas, self.node.catalog, self.sizes)
+        self._indexing = IndexBuilder(self.node.replicas, self.node.catalog, self.sizes)
         for first in range(0, _DOCUMENTS, 100):
             await asyncio.gather(*[put(self.node, number, _DOCUMENT) for number in range(first, first + 100)])
 

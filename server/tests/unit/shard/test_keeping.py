@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 import pytest
 
-from themis_server.shard.keeping import Keeper
+from themis_server.shard.freshness import FreshnessRefresher
 
 
 class Timers:
@@ -37,10 +37,10 @@ def timers() -> Timers:
     return Timers()
 
 
-def keeper(timers: Timers) -> tuple[Keeper, list[float]]:
+def keeper(timers: Timers) -> tuple[FreshnessRefresher, list[float]]:
     refreshed: list[float] = []
     loop: asyncio.AbstractEventLoop = timers  # type: ignore[assignment]
-    return Keeper(loop, lambda: refreshed.append(timers.now_s)), refreshed
+    return FreshnessRefresher(loop, lambda: refreshed.append(timers.now_s)), refreshed
 
 
 def test_while_reads_come_in_no_proof_is_older_than_50_ms(timers: Timers) -> None:
@@ -48,7 +48,7 @@ def test_while_reads_come_in_no_proof_is_older_than_50_ms(timers: Timers) -> Non
 
     for _ in range(20):
         for _ in range(50):
-            kept.was_read()
+            kept.on_read()
         timers.until(timers.now_s + 0.2)
 
     gaps = [later - earlier for earlier, later in itertools.pairwise(refreshed)]
@@ -59,7 +59,7 @@ def test_while_reads_come_in_no_proof_is_older_than_50_ms(timers: Timers) -> Non
 
 def test_when_nobody_reads_any_more_it_ends_and_begins_again_with_the_next_read(timers: Timers) -> None:
     kept, refreshed = keeper(timers)
-    kept.was_read()
+    kept.on_read()
     timers.until(110)
     count = len(refreshed)
     assert refreshed[-1] <= 101.0
@@ -67,5 +67,5 @@ def test_when_nobody_reads_any_more_it_ends_and_begins_again_with_the_next_read(
 
     timers.until(120)
     assert len(refreshed) == count
-    kept.was_read()
+    kept.on_read()
     assert refreshed[-1] == 120.0

@@ -9,8 +9,8 @@ import pytest
 from server.tests.unit.inprocess import SHARDS, InProcess, urn
 from themis_server.gateway.batch import WriteItem
 from themis_server.gateway.context import BACKGROUND
-from themis_server.shard import measuring, rules
-from themis_server.shard.measuring import Measuring
+from themis_server.shard import rules, size_backfill
+from themis_server.shard.size_backfill import SizeBackfill
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys
 
@@ -24,7 +24,7 @@ class Old(InProcess):
         """Wait."""
 
     async def upgrade(self) -> None:
-        await rules.begin(self.replicas.by_group.values(), self.topology)
+        await rules.activate(self.replicas.by_group.values(), self.topology)
 
     async def write(self, document: bytes) -> None:
         results, _, _ = await self.batches.write(
@@ -34,7 +34,7 @@ class Old(InProcess):
 
     def sizes(self) -> list[int | None]:
         """Return what the shards say that the collection takes."""
-        found = [self.replicas.by_group[group].tally(1) for group in range(1, SHARDS + 1)]
+        found = [self.replicas.by_group[group].stats(1) for group in range(1, SHARDS + 1)]
         return [tally.size_bytes if tally.is_complete else None for tally in found]
 
     def real_sizes(self) -> list[int]:
@@ -51,19 +51,19 @@ async def test_what_was_there_before_is_added_to_what_changed_since() -> None:
         await node.write(b'{"longer":true}')
         assert node.sizes() == [None] * SHARDS
 
-        await Measuring(node.state.snapshot).look(node.replicas.by_group.values())
+        await SizeBackfill(node.state.snapshot).run_once(node.replicas.by_group.values())
 
         assert node.sizes() == node.real_sizes()
 
 
 async def test_writes_while_it_is_measured_are_counted_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(measuring, "_SLICE", 1)
-    monkeypatch.setattr(measuring, "_PAUSE_S", 0)
+    monkeypatch.setattr(size_backfill, "_SLICE", 1)
+    monkeypatch.setattr(size_backfill, "_PAUSE_S", 0)
     async with Old() as node:
         await node.write(b"{}")
         await node.upgrade()
 
-        measured = asyncio.create_task(Measuring(node.state.snapshot).look(node.replicas.by_group.values()))
+        measured = asyncio.create_task(SizeBackfill(node.state.snapshot).run_once(node.replicas.by_group.values()))
         while not measured.done():
             await node.write(b'{"longer":true}')
             await node.write(b"{}")
@@ -76,9 +76,9 @@ async def test_a_collection_is_measured_once_whoever_does_it() -> None:
     async with Old() as node:
         await node.write(b"{}")
         await node.upgrade()
-        one, other = (Measuring(node.state.snapshot) for _ in range(2))
+        one, other = (SizeBackfill(node.state.snapshot) for _ in range(2))
         replicas = node.replicas.by_group.values()
 
-        await asyncio.gather(one.look(replicas), other.look(replicas))
+        await asyncio.gather(one.run_once(replicas), other.run_once(replicas))
 
         assert node.sizes() == node.real_sizes()

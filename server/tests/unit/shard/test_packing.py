@@ -11,8 +11,8 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import SeriesInput
 from themis_server.metadata.catalog import CollectionOptions
-from themis_server.shard import packing
-from themis_server.shard.packing import Packing
+from themis_server.shard import point_compaction
+from themis_server.shard.point_compaction import PointCompactor
 from themis_server.storage import keys
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.rows import MULTI_SERIES
@@ -51,7 +51,7 @@ class Measured(SeriesNode):
 
 
 async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(packing, "_ROWS", 2)
+    monkeypatch.setattr(point_compaction, "_ROWS", 2)
     async with Measured() as node:
         await node.append(3, part_bytes_max=2000)  # in several commands
         await node.append(2)
@@ -59,7 +59,7 @@ async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> No
         assert sorted(before) == sorted(HOSTS)
         assert all(len(times) == 150 for times, _ in before.values())
 
-        await Packing(node.replicas, node.catalog, node.state.snapshot).look(10 * DAY_MS)
+        await PointCompactor(node.replicas, node.catalog, node.state.snapshot).run_once(10 * DAY_MS)
 
         assert node.loose() < SHARDS
         assert await node.read() == before
@@ -72,7 +72,7 @@ async def test_old_points_go_when_that_is_asked_for() -> None:
         options = msgspec.structs.replace(CollectionOptions(), points_retention_days=2)
         await node.catalog.alter_collection("app", "cpu", options, node.clock.unix_ms())
 
-        await Packing(node.replicas, node.catalog, node.state.snapshot).look(4 * DAY_MS)
+        await PointCompactor(node.replicas, node.catalog, node.state.snapshot).run_once(4 * DAY_MS)
 
         assert collection.record.options.points_retention_days == 0
         assert {min(times) // 10**6 for times, _ in (await node.read()).values()} == {2 * DAY_MS}

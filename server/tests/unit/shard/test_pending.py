@@ -7,7 +7,7 @@ import pytest
 from themis_server.errors import ErrorCode, ThemisServerError, disk_full, shutting_down
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
 from themis_server.shard import pending as pending_module
-from themis_server.shard.pending import Pending
+from themis_server.shard.pending import PendingRequests
 from themis_server.statemachine.command import (
     Command,
     LeaseEnd,
@@ -38,9 +38,11 @@ class Queue:
         self.handles.append(handle)
 
 
-def made(*, proposals_max: int = 3, proposal_bytes_max: int = 100, timeout_s: float = 60) -> tuple[Pending, Queue]:
+def made(
+    *, proposals_max: int = 3, proposal_bytes_max: int = 100, timeout_s: float = 60
+) -> tuple[PendingRequests, Queue]:
     pending, queue = (
-        Pending(
+        PendingRequests(
             asyncio.get_running_loop(),
             proposals_max=proposals_max,
             proposal_bytes_max=proposal_bytes_max,
@@ -126,7 +128,7 @@ async def test_bytes_in_flight_are_bounded_and_one_proposal_always_goes() -> Non
 
 async def test_a_node_that_refuses_writes_says_why() -> None:
     pending, queue = made()
-    pending.why_refused = shutting_down
+    pending.write_rejection = shutting_down
 
     with pytest.raises(ThemisServerError) as raised:
         pending.propose(1, b"c")
@@ -145,12 +147,12 @@ def written(key: str, lease: int) -> Command:
 async def test_nodes_may_say_how_they_are_while_the_disk_has_only_its_reserve(command: Command) -> None:
     """Else a leader of the metadata whose disk is full never hears that another node has room again."""
     pending, queue = made()
-    pending.why_refused = lambda: disk_full(1, 2)
+    pending.write_rejection = lambda: disk_full(1, 2)
 
     pending.propose(METADATA_GROUP, encode_command(command))
 
     assert len(queue.handles) == 1
-    pending.why_refused = shutting_down
+    pending.write_rejection = shutting_down
     with pytest.raises(ThemisServerError):
         pending.propose(METADATA_GROUP, encode_command(command))
 
@@ -158,7 +160,7 @@ async def test_nodes_may_say_how_they_are_while_the_disk_has_only_its_reserve(co
 @pytest.mark.parametrize("group", [1, METADATA_GROUP])
 async def test_nothing_that_stays_is_written_into_the_reserve(group: int) -> None:
     pending, queue = made()
-    pending.why_refused = lambda: disk_full(1, 2)
+    pending.write_rejection = lambda: disk_full(1, 2)
 
     with pytest.raises(ThemisServerError) as raised:
         pending.propose(group, encode_command(written("/catalog/namespaces/new", lease=0)))

@@ -7,10 +7,10 @@ import pytest
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode
 from themis_server.replication.group import Completion, NotLeader
-from themis_server.shard import proof
-from themis_server.shard.pending import Pending
-from themis_server.shard.proof import Proofs, settled
-from themis_server.shard.refusal import Refused
+from themis_server.shard import barriers
+from themis_server.shard.barriers import BarrierBatcher, wait_for_barriers
+from themis_server.shard.errors import Rejected
+from themis_server.shard.pending import PendingRequests
 from themis_server.statemachine.command import Result
 
 
@@ -32,9 +32,9 @@ class World:
     def __init__(self) -> None:
         self.clock = ManualClock(monotonic_s=10.0)
         self.barriers = Barriers()
-        self.pending = Pending(asyncio.get_running_loop(), proposals_max=1, proposal_bytes_max=1, timeout_s=60)
+        self.pending = PendingRequests(asyncio.get_running_loop(), proposals_max=1, proposal_bytes_max=1, timeout_s=60)
         self.pending.connect(self.barriers)
-        self.proofs = Proofs(1, self.pending, self.clock)
+        self.proofs = BarrierBatcher(1, self.pending, self.clock)
 
     def end(self, result: Result | Exception | None = None) -> None:
         self.pending.settle([Completion(self.barriers.handles.pop(0), result)])
@@ -54,7 +54,7 @@ async def begun(world: World, barriers: int) -> None:
 
 async def test_reads_that_come_together_share_a_barrier() -> None:
     world = World()
-    reads = [asyncio.create_task(world.proofs.prove()) for _ in range(20)]
+    reads = [asyncio.create_task(world.proofs.wait()) for _ in range(20)]
     await turn()
 
     assert len(world.barriers.handles) == 1
@@ -65,9 +65,9 @@ async def test_reads_that_come_together_share_a_barrier() -> None:
 
 async def test_a_read_is_not_proven_by_a_barrier_that_began_before_it() -> None:
     world = World()
-    early = asyncio.create_task(world.proofs.prove())
+    early = asyncio.create_task(world.proofs.wait())
     await turn()
-    late = asyncio.create_task(world.proofs.prove())
+    late = asyncio.create_task(world.proofs.wait())
     await turn()
 
     world.end()
@@ -79,33 +79,33 @@ async def test_a_read_is_not_proven_by_a_barrier_that_began_before_it() -> None:
 
 async def test_what_is_proven_is_the_state_of_when_the_barrier_began() -> None:
     world = World()
-    reading = asyncio.create_task(world.proofs.prove())
+    reading = asyncio.create_task(world.proofs.wait())
     await turn()
     world.clock.advance(5)
 
     world.end()
 
-    assert await reading == world.proofs.proven_s == 10.0
+    assert await reading == world.proofs.confirmed_s == 10.0
 
 
 async def test_a_barrier_that_fails_proves_nothing_and_says_who_leads() -> None:
     world = World()
-    reads = [asyncio.create_task(world.proofs.prove()) for _ in range(2)]
+    reads = [asyncio.create_task(world.proofs.wait()) for _ in range(2)]
     await turn()
 
     world.end(NotLeader(7))
 
     for read in reads:
-        with pytest.raises(Refused) as raised:
+        with pytest.raises(Rejected) as raised:
             await read
         assert (raised.value.code, raised.value.leader) == (ErrorCode.NO_LEADER, 7)
-    assert world.proofs.proven_s < 0
+    assert world.proofs.confirmed_s < 0
 
 
 async def test_a_read_that_gives_up_leaves_the_others_their_proof() -> None:
     world = World()
-    hasty = asyncio.create_task(world.proofs.prove(0.001))
-    patient = asyncio.create_task(world.proofs.prove())
+    hasty = asyncio.create_task(world.proofs.wait(0.001))
+    patient = asyncio.create_task(world.proofs.wait())
     with pytest.raises(TimeoutError):
         await hasty
 
@@ -119,14 +119,14 @@ class Shards(World):
 
     def __init__(self) -> None:
         super().__init__()
-        self.shards = [Proofs(group, self.pending, self.clock) for group in range(1, 4)]
+        self.shards = [BarrierBatcher(group, self.pending, self.clock) for group in range(1, 4)]
 
     def read(self, shard: int) -> asyncio.Task[float]:
-        return asyncio.create_task(self.shards[shard].prove())
+        return asyncio.create_task(self.shards[shard].wait())
 
 
 async def test_barriers_of_all_groups_begin_together(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof, "_GATHER_S", 60.0)
+    monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
     world = Shards()
     first = world.read(0)
     await turn()
@@ -144,7 +144,7 @@ async def test_barriers_of_all_groups_begin_together(monkeypatch: pytest.MonkeyP
 
 
 async def test_many_reads_wait_for_those_who_were_just_answered_to_ask_again(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof, "_GATHER_S", 60.0)
+    monkeypatch.setattr(barriers, "_GATHER_S", 60.0)
     world = Shards()
     first = [world.read(number % 3) for number in range(9)]
     await turn()
@@ -165,7 +165,7 @@ async def test_many_reads_wait_for_those_who_were_just_answered_to_ask_again(mon
 
 
 async def test_who_does_not_ask_again_is_waited_for_a_moment_and_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(proof, "_GATHER_S", 0.5)
+    monkeypatch.setattr(barriers, "_GATHER_S", 0.5)
     world = Shards()
     first = [world.read(0) for _ in range(9)]
     await turn()
@@ -219,7 +219,7 @@ async def test_a_group_whose_barrier_does_not_end_holds_up_no_other() -> None:
 async def test_proofs_of_several_replicas_are_waited_for_whatever_becomes_of_each() -> None:
     world = Shards()
     proofs = [shard.join() for shard in world.shards]
-    waiting = asyncio.create_task(settled(proofs, None))
+    waiting = asyncio.create_task(wait_for_barriers(proofs, None))
     await turn()
 
     world.end(NotLeader(7))
@@ -229,10 +229,10 @@ async def test_proofs_of_several_replicas_are_waited_for_whatever_becomes_of_eac
     world.end()
     await waiting
 
-    assert isinstance(proofs[0].exception(), Refused)
+    assert isinstance(proofs[0].exception(), Rejected)
     assert [proof.result() for proof in proofs[1:]] == [10.0, 10.0]
 
 
 async def test_who_waits_for_no_proof_goes_on() -> None:
-    await settled([], 1.0)
-    await settled([], None)
+    await wait_for_barriers([], 1.0)
+    await wait_for_barriers([], None)

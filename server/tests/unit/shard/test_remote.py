@@ -9,11 +9,11 @@ import pytest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerBusy, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
-from themis_server.shard.refusal import Lost, Reason, Refused
+from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.remote import RemoteHost
-from themis_server.shard.wire import Answers, Ask, DropPart, Dropped, encode
+from themis_server.shard.wire import DropPart, DropResult, ShardRequest, ShardResponse, encode
 
-ASK = Ask(1, 500, (DropPart(1, (2,)), DropPart(2, (2,))))
+ASK = ShardRequest(1, 500, (DropPart(1, (2,)), DropPart(2, (2,))))
 
 
 class Line:
@@ -39,9 +39,9 @@ def failing(error: Exception) -> RemoteHost:
 
 
 async def test_the_patience_of_the_caller_crosses_the_wire() -> None:
-    line = Line(lambda: encode(Answers([Dropped(), Dropped()])))
+    line = Line(lambda: encode(ShardResponse([DropResult(), DropResult()])))
 
-    assert await RemoteHost(PeerAddress("node-2", 2, "127.0.0.1", 1), line).drop(ASK) == [Dropped(), Dropped()]
+    assert await RemoteHost(PeerAddress("node-2", 2, "127.0.0.1", 1), line).drop(ASK) == [DropResult(), DropResult()]
     assert 0.5 < line.timeout_s < 0.7
 
 
@@ -55,7 +55,7 @@ async def test_the_patience_of_the_caller_crosses_the_wire() -> None:
     ],
 )
 async def test_where_nothing_happened_somebody_else_may_be_asked(error: Exception) -> None:
-    with pytest.raises(Refused) as raised:
+    with pytest.raises(Rejected) as raised:
         await failing(error).drop(ASK)
 
     assert (raised.value.reason, raised.value.code) == (Reason.UNREACHABLE, ErrorCode.NODE_UNREACHABLE)
@@ -66,15 +66,15 @@ async def test_where_nothing_happened_somebody_else_may_be_asked(error: Exceptio
     [PeerLost("silence"), PeerRefused("internal", "a bug", {}), PeerRefused("from_the_future", "what", {})],
 )
 async def test_where_it_may_have_happened_nobody_knows(error: Exception) -> None:
-    with pytest.raises(Lost):
+    with pytest.raises(ResponseLost):
         await failing(error).drop(ASK)
 
 
 @pytest.mark.parametrize(
-    "answer", [b"", b"\xc1", b"noise", encode(Answers([Dropped()])), encode(Answers([Dropped()] * 3))]
+    "answer", [b"", b"\xc1", b"noise", encode(ShardResponse([DropResult()])), encode(ShardResponse([DropResult()] * 3))]
 )
 async def test_an_answer_that_is_none_leaves_the_outcome_unknown(answer: bytes) -> None:
-    with pytest.raises(Lost):
+    with pytest.raises(ResponseLost):
         await host(lambda: answer).drop(ASK)
 
 
@@ -82,5 +82,5 @@ async def test_a_request_that_was_unfit_is_an_error_and_not_repeated() -> None:
     with pytest.raises(ThemisServerError) as raised:
         await failing(PeerRefused("invalid_body", "unfit", {"limit": 3})).drop(ASK)
 
-    assert not isinstance(raised.value, Refused)
+    assert not isinstance(raised.value, Rejected)
     assert (raised.value.code, raised.value.fields) == (ErrorCode.INVALID_BODY, {"limit": 3})

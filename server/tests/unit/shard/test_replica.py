@@ -33,8 +33,8 @@ async def test_a_count_is_that_of_the_shard() -> None:
         await replica(node).mutate(put(1, 2, 3))
 
         assert [
-            replica(node).tally(COLLECTION).entities,
-            node.replicas.by_shard["shard_002"].tally(COLLECTION).entities,
+            replica(node).stats(COLLECTION).entities,
+            node.replicas.by_shard["shard_002"].stats(COLLECTION).entities,
         ] == [3, 0]
 
 
@@ -70,5 +70,5 @@ async def test_a_dropped_collection_is_empty_and_takes_no_more() -> None:
 
         assert isinstance(late, MutateResult)
         assert late.outcomes[0].status == Status.COLLECTION_DROPPED
-        assert replica(node).tally(COLLECTION) == CollectionStats(0, late.version)
+        assert replica(node).stats(COLLECTION) == CollectionStats(0, late.version)
         assert replica(node).page(COLLECTION, None, 10, 1000) == ([], False)

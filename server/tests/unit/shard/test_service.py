@@ -15,20 +15,20 @@ from themis_server._generated.urn import split_urn, uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.peer.identity import Identity
-from themis_server.shard.refusal import Reason, Refused
+from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.wire import (
-    Answers,
-    Ask,
     ChangePart,
     CountPart,
     DropPart,
-    Dropped,
+    DropResult,
     Failure,
     MutatePart,
     PagePart,
-    Read,
     ReadPart,
-    Wrote,
+    ReadResult,
+    ShardRequest,
+    ShardResponse,
+    WriteResult,
     encode,
 )
 from themis_server.statemachine.command import (
@@ -57,8 +57,8 @@ async def node() -> AsyncIterator[InProcess]:
 
 
 async def ask(node: InProcess, method: str, *parts: Any, epoch: int = 1, level: int = 0, **of: Any) -> list[Any]:
-    answer = await node.handlers[method](PEER, encode(Ask(epoch, 1000, parts, level, **of)))
-    return msgspec.msgpack.decode(answer, type=Answers[Read | Wrote | Dropped | Failure]).parts
+    answer = await node.handlers[method](PEER, encode(ShardRequest(epoch, 1000, parts, level, **of)))
+    return msgspec.msgpack.decode(answer, type=ShardResponse[ReadResult | WriteResult | DropResult | Failure]).parts
 
 
 def put(document: bytes = b'{"a":1}', *, op: int = WriteOp.PUT, collection: int = 1, uuid: bytes = UUID) -> bytes:
@@ -79,7 +79,7 @@ async def test_each_part_fails_by_itself(node: InProcess) -> None:
     first, second = await ask(node, "shard.mutate", MutatePart(99, put()), MutatePart(1, put()))
 
     error = first.error()
-    assert isinstance(error, Refused)
+    assert isinstance(error, Rejected)
     assert (error.reason, error.code) == (Reason.NOT_HOSTED, ErrorCode.WRONG_SHARD)
     assert second.outcomes
 
@@ -115,9 +115,9 @@ async def test_reads_of_keys_that_an_older_token_table_has_placed_are_refused(no
     (after,) = await ask(node, "shard.read", wanted, epoch=8)
     (now,) = await ask(node, "shard.read", wanted, epoch=9)
 
-    assert isinstance(before, Read), "replicas moved, but no key"
+    assert isinstance(before, ReadResult), "replicas moved, but no key"
     assert after.reason == Reason.STALE_EPOCH
-    assert isinstance(now, Read)
+    assert isinstance(now, ReadResult)
 
 
 async def test_a_shard_takes_no_key_of_another_one_from_whoever_does_not_say_how_it_was_placed(node: InProcess) -> None:
@@ -126,7 +126,7 @@ async def test_a_shard_takes_no_key_of_another_one_from_whoever_does_not_say_how
 
     answers = await ask(node, "shard.mutate", *[MutatePart(group, command) for group in range(1, SHARDS + 1)])
 
-    assert [isinstance(answer, Wrote) for answer in answers] == [group == owner for group in range(1, SHARDS + 1)]
+    assert [isinstance(answer, WriteResult) for answer in answers] == [group == owner for group in range(1, SHARDS + 1)]
     assert {answer.code for answer in answers if isinstance(answer, Failure)} == {ErrorCode.STALE_EPOCH}
 
 
@@ -172,7 +172,7 @@ async def test_a_key_is_kept_for_its_time_however_wrong_the_clock_of_the_node_th
             (Write(WriteOp.PUT, 1, UUID, b"{}"),), 1000, b"d" * 16, b"f", expires_ms, table_epoch=TABLE_EPOCH
         )
         (wrote,) = await ask(node, "shard.mutate", MutatePart(1, encode_command(command)))
-        assert isinstance(wrote, Wrote)
+        assert isinstance(wrote, WriteResult)
         return wrote.replayed
 
     first = await send()
@@ -191,7 +191,7 @@ async def test_the_metadata_takes_no_writes_of_entities_and_a_shard_no_metadata(
         ("meta.change", ChangePart(1, encode_command(MetadataTransaction((), ())))),
     ):
         with pytest.raises(ThemisServerError) as raised:
-            await node.handlers[method](PEER, encode(Ask(1, 1000, (part,))))
+            await node.handlers[method](PEER, encode(ShardRequest(1, 1000, (part,))))
         assert raised.value.code == ErrorCode.INVALID_BODY
 
 
@@ -210,13 +210,13 @@ async def test_the_metadata_takes_no_writes_of_entities_and_a_shard_no_metadata(
 )
 async def test_what_is_out_of_bounds_is_refused(node: InProcess, method: str, part: Any) -> None:
     with pytest.raises(ThemisServerError) as raised:
-        await node.handlers[method](PEER, encode(Ask(1, 1000, (part,))))
+        await node.handlers[method](PEER, encode(ShardRequest(1, 1000, (part,))))
 
     assert raised.value.code == ErrorCode.INVALID_BODY
 
 
 async def test_half_an_entity_is_refused(node: InProcess) -> None:
-    whole = encode(Ask(1, 1000, (ReadPart(1, 0, b"x" * 20),)))
+    whole = encode(ShardRequest(1, 1000, (ReadPart(1, 0, b"x" * 20),)))
     half = whole.replace(b"\xc4\x14" + b"x" * 20, b"\xc4\x13" + b"x" * 19)
     assert half != whole
 
@@ -242,7 +242,7 @@ def test_noise_is_refused_and_harms_nobody(method: str, noise: bytes) -> None:
 
 
 def test_a_failure_is_the_same_error_at_the_other_end() -> None:
-    refusal = Refused(Reason.TOO_OLD, "too old", 7, lag_ms=40)
+    refusal = Rejected(Reason.TOO_OLD, "too old", 7, lag_ms=40)
     error = ThemisServerError(ErrorCode.DISK_FULL, "full", limit=5)
 
     again = [
@@ -250,7 +250,7 @@ def test_a_failure_is_the_same_error_at_the_other_end() -> None:
         for one in (refusal, error)
     ]
 
-    assert isinstance(again[0], Refused)
+    assert isinstance(again[0], Rejected)
     assert (again[0].reason, again[0].leader, again[0].fields, again[0].code) == (
         Reason.TOO_OLD,
         7,
@@ -263,4 +263,4 @@ def test_a_failure_is_the_same_error_at_the_other_end() -> None:
 
 def test_an_error_of_a_later_release_is_an_error_all_the_same() -> None:
     assert Failure("from_the_future", "what").error().code == ErrorCode.INTERNAL
-    assert isinstance(Failure("x", "what", {}, "from_the_future").error(), Refused)
+    assert isinstance(Failure("x", "what", {}, "from_the_future").error(), Rejected)

@@ -10,7 +10,7 @@ import msgspec
 import numpy as np
 import pytest
 
-from themis_server.shard.wire import Pointed
+from themis_server.shard.wire import PointsResult
 from themis_server.timeseries.blocks import decode_block
 from themis_server.timeseries.compaction import compaction_steps
 from themis_server.timeseries.json_input import parse_points, parse_samples
@@ -225,7 +225,7 @@ def test_points_of_several_days_are_a_row_each() -> None:
     assert len(rows) == 3
     stored = [(bucket.to_bytes(4) + place(MULTI_SERIES, 1), row) for bucket, row in sorted(rows)]
 
-    found = assemble_series([Pointed("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
+    found = assemble_series([PointsResult("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
     assert as_rows(found[A]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
     assert as_rows(found[B]) == {DAY_NS: {"f": 9.0, "t": "e"}}
 

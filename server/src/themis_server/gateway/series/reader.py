@@ -21,7 +21,7 @@ from themis_server.gateway.series.writer import MODEL
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import Consistency
-from themis_server.shard.wire import Pointed, PointsPart
+from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.storage import values
 from themis_server.timeseries.lookback import RangeExtension
 from themis_server.timeseries.points import Points, Series
@@ -145,7 +145,7 @@ class PointReader:
             for place in self._shards.routing.placements()
             if series is None or place.shard_id in by_shard
         ]
-        by_group: dict[int, Pointed] = {}
+        by_group: dict[int, PointsResult] = {}
         size = 0
         while left:
             more = []

@@ -1,9 +1,8 @@
-"""Read barriers, shared: reads that arrive together are proven fresh by one barrier of their group, and the barriers of
-all groups begin together, so that one round of leadership proves them.
+"""Shared read barriers: concurrent reads of a group share one barrier, and all groups share one ReadIndex round.
 
-A barrier proves a read only if it began after the read did. So reads gather until the event loop comes round, and
-those that come while a barrier is under way wait for the next one, which begins when that has ended: the Raft thread
-would let them wait as well, and be woken for each.
+A barrier covers a read only if it began after the read did. Reads are therefore batched until the next event loop
+iteration, and those that arrive during a barrier wait for the next one, which starts when it ends. The Raft thread
+would make them wait just as long, but be woken for each.
 """
 
 from __future__ import annotations
@@ -20,38 +19,40 @@ from themis_server.errors import ThemisServerError
 from themis_server.statemachine.command import Result
 
 if TYPE_CHECKING:
-    from themis_server.shard.pending import Pending
+    from themis_server.shard.pending import PendingRequests
 
 _GATHER_FROM: Final = 8
-"""When so many reads wait or were just answered, the next barriers begin when as many wait again, or a little later.
+"""With this many reads waiting or just completed, the next barriers wait briefly for as many reads again.
 
-A round costs this node and another a turn or two whatever the number of reads, and who was just answered soon asks
-again. With fewer reads barriers begin as soon as one waits.
+A round costs two nodes an iteration or two regardless of the number of reads, and a client that just got a response
+usually sends another request. With fewer reads, barriers start as soon as one waits.
 """
 _GATHER_S: Final = 0.005
-"""How long is waited for them at most."""
+"""The longest that wait lasts."""
 _NEVER: Final = sys.maxsize
 
 
-class Together:
-    """Has the barriers of this node's replicas begin at the same time. Belongs to the event loop."""
+class BarrierScheduler:
+    """Starts the read barriers of this node's replicas together. Event loop only."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
         self._loop = loop
-        self._due: list[Proofs] = []
+        self._due: list[BarrierBatcher] = []
         self._waiting = 0
         self._wanted = 1
-        """Barriers begin when so many reads wait."""
-        self._answered = 0
+        """Barriers start when this many reads are waiting."""
+        self._completed = 0
         self._beginning = False
         self._ending = False
         self._timer: asyncio.TimerHandle | None = None
 
-    def add(self, proofs: Proofs) -> None:
-        """Have a barrier begin for `proofs`, which has none under way; `joined` says when."""
-        self._due.append(proofs)
+    def add(self, batcher: BarrierBatcher) -> None:
+        """Schedule a barrier for a replica that has none in flight; `joined` decides when it starts."""
+        self._due.append(batcher)
         if self._wanted == _NEVER and not self._ending and self._timer is None:
-            self._timer = self._loop.call_later(_GATHER_S, self._late)  # a group may have no quorum: wait for none long
+            self._timer = self._loop.call_later(
+                _GATHER_S, self._on_timeout
+            )  # a group may lack a quorum: bound the wait
 
     def joined(self) -> None:
         """Count a read that waits for a barrier."""
@@ -62,10 +63,10 @@ class Together:
 
     def ended(self, reads: int) -> None:
         """Count the reads whose barrier has ended."""
-        self._answered += reads
+        self._completed += reads
         if not self._ending:
             self._ending = True
-            self._loop.call_soon(self._after)  # when those that ended with it are counted, too
+            self._loop.call_soon(self._after)  # after the other barriers of this round are counted
 
     def _begin(self) -> None:
         self._beginning = False
@@ -74,21 +75,21 @@ class Together:
             return
         self._stop_timer()
         self._wanted = _NEVER
-        for proofs in due:
-            self._waiting -= proofs.begin()
+        for batcher in due:
+            self._waiting -= batcher.begin()
 
     def _after(self) -> None:
         self._ending = False
-        answered, self._answered = self._answered, 0
+        completed, self._completed = self._completed, 0
         self._stop_timer()
-        self._wanted = answered + self._waiting
+        self._wanted = completed + self._waiting
         if self._wanted >= _GATHER_FROM:
-            self._timer = self._loop.call_later(_GATHER_S, self._late)
+            self._timer = self._loop.call_later(_GATHER_S, self._on_timeout)
         else:
             self._wanted = 1
             self._begin()
 
-    def _late(self) -> None:
+    def _on_timeout(self) -> None:
         self._timer = None
         self._wanted = 1
         self._begin()
@@ -99,25 +100,25 @@ class Together:
             self._timer = None
 
 
-class Proofs:
-    """What is proven of one replica's state. Belongs to the event loop."""
+class BarrierBatcher:
+    """Batches the reads of one replica into shared read barriers. Event loop only."""
 
-    def __init__(self, group: int, pending: Pending, clock: Clock) -> None:
+    def __init__(self, group: int, pending: PendingRequests, clock: Clock) -> None:
         self._group = group
         self._pending = pending
-        self._together = pending.together
+        self._scheduler = pending.barrier_scheduler
         self._clock = clock
         self._gathering: list[asyncio.Future[float]] | None = None
         self._in_flight = False
-        self.proven_s = -math.inf
+        self.confirmed_s = -math.inf
         """The state includes everything that was acknowledged before this reading of the monotonic clock."""
 
-    async def prove(self, timeout_s: float | None = None) -> float:
+    async def wait(self, timeout_s: float | None = None) -> float:
         """Wait for a barrier that begins now or later; return when it began (monotonic clock, seconds).
 
         Raises:
-            ThemisServerError: what the replica says, `Refused` where another one may be asked.
-            TimeoutError: nothing was proven within `timeout_s`; None leaves it to the time limit of the node.
+            ThemisServerError: the barrier failed; `Rejected` if another replica may be tried.
+            TimeoutError: not confirmed within `timeout_s`; None uses the node's time limit.
         """
         waiting = self.join()
         if timeout_s is None:
@@ -126,26 +127,26 @@ class Proofs:
             return await waiting
 
     def join(self) -> asyncio.Future[float]:
-        """Take part in the next barrier: what `prove` waits for, to be handed to `settled`."""
+        """Join the next barrier and return its future, which can be passed to `wait_for_barriers`."""
         waiting: asyncio.Future[float] = asyncio.get_running_loop().create_future()
         if self._gathering is None:
             self._gathering = [waiting]
             if not self._in_flight:
-                self._together.add(self)
+                self._scheduler.add(self)
         else:
             self._gathering.append(waiting)
-        self._together.joined()
+        self._scheduler.joined()
         return waiting
 
     def begin(self) -> int:
-        """Begin a barrier for the reads that have gathered; return how many they are. For `Together`."""
+        """Start a barrier for the waiting reads, and return their number. Called by `BarrierScheduler`."""
         gathered, self._gathering = self._gathering or [], None
         began_s = self._clock.monotonic_s()
         try:
             barrier = self._pending.barrier(self._group)
         except ThemisServerError as error:
             _fail(gathered, error)
-            self._together.ended(len(gathered))
+            self._scheduler.ended(len(gathered))
         else:
             self._in_flight = True
             barrier.add_done_callback(lambda ended: self._end(ended, gathered, began_s))
@@ -153,32 +154,32 @@ class Proofs:
 
     def _end(self, ended: asyncio.Future[Result | None], gathered: list[asyncio.Future[float]], began_s: float) -> None:
         self._in_flight = False
-        self._together.ended(len(gathered))
+        self._scheduler.ended(len(gathered))
         if self._gathering is not None:
-            self._together.add(self)
+            self._scheduler.add(self)
         error = ended.exception()
         if error is not None:
             _fail(gathered, error)
             return
-        self.proven_s = max(self.proven_s, began_s)
+        self.confirmed_s = max(self.confirmed_s, began_s)
         for waiting in gathered:
             if not waiting.done():
                 waiting.set_result(began_s)
 
 
-async def settled(proofs: Sequence[asyncio.Future[float]], timeout_s: float | None) -> None:
-    """Wait for proofs of many replicas without a task for each; what has not come within `timeout_s` is cancelled."""
+async def wait_for_barriers(barriers: Sequence[asyncio.Future[float]], timeout_s: float | None) -> None:
+    """Wait for many barriers without a task for each; cancel those that have not ended within `timeout_s`."""
     try:
         if timeout_s is None:
-            for proof in proofs:  # mostly they end together, and only the first is waited for
+            for barrier in barriers:  # they usually end together, so only the first await suspends
                 with suppress(Exception):
-                    await proof
-        elif proofs:
-            await asyncio.wait(proofs, timeout=timeout_s)
+                    await barrier
+        elif barriers:
+            await asyncio.wait(barriers, timeout=timeout_s)
     finally:
-        for proof in proofs:
-            if not proof.cancel() and not proof.cancelled():
-                proof.exception()  # it is known now, whoever looks at it
+        for barrier in barriers:
+            if not barrier.cancel() and not barrier.cancelled():
+                barrier.exception()  # mark it as retrieved
 
 
 def _fail(gathered: list[asyncio.Future[float]], error: BaseException) -> None:

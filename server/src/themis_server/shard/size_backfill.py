@@ -1,8 +1,8 @@
-"""The bytes of collections that are older than their tallies: counted once, beside everything else.
+"""A one-time background measurement of collections created before sizes were tracked (rules version 0).
 
-A tally that is not complete has the difference since newer rules began. So at any moment the bytes of all entities,
-less that, are what there was before: the leader adds up one view of the state, and tells the shard. It takes a small
-part of a core, and may be broken off.
+Incomplete statistics hold the change in size since rules version 1. In any snapshot, the total size minus that change
+is the initial size: the leader computes it and proposes `SetInitialSize`. The scan uses a small share of a core and may
+be interrupted.
 """
 
 from __future__ import annotations
@@ -24,23 +24,23 @@ _SLICE: Final = 256
 _PAUSE_S: Final = 0.005
 
 
-class Measuring:
-    """Measures what the shards led here lack. Belongs to the event loop."""
+class SizeBackfill:
+    """Measures the collections with incomplete statistics in the shards led here. Event loop only."""
 
     def __init__(self, snapshot: Callable[[], ReadView]) -> None:
         self._snapshot = snapshot
-        self._whole: set[int] = set()
-        """Groups all of whose tallies are complete: none becomes incomplete again."""
+        self._complete: set[int] = set()
+        """Groups whose statistics are all complete; they never become incomplete again."""
 
-    async def look(self, replicas: Iterable[Replica]) -> None:
-        """Measure what can be measured. What does not work now is left for the next time."""
+    async def run_once(self, replicas: Iterable[Replica]) -> None:
+        """Measure the remaining collections. Failures are retried on the next run."""
         for replica in list(replicas):
             view = replica.view
-            if view.is_leader and view.rules and replica.group not in self._whole | {METADATA_GROUP}:
-                lacking = _incomplete(replica)
-                if not lacking:
-                    self._whole.add(replica.group)
-                for collection in lacking:
+            if view.is_leader and view.rules and replica.group not in self._complete | {METADATA_GROUP}:
+                incomplete = _incomplete(replica)
+                if not incomplete:
+                    self._complete.add(replica.group)
+                for collection in incomplete:
                     with suppress(ThemisServerError, ViewLost):
                         await replica.propose(encode_command(await self._measure(replica.group, collection)))
 

@@ -1,11 +1,11 @@
-"""Documents whose time is up are deleted, by the node that leads their shard.
+"""TTL expiry: the leader of each shard deletes expired documents.
 
-A TTL index is one over a moment: a number of seconds since 1970, or a date as text. What lies before now, less the time
-that the index gives, is due. Only the very version that was found due is deleted, so a document that is renewed at the
-same moment stays.
+A TTL index covers a timestamp: seconds since 1970, or a date string. A document is due once its timestamp is older than
+the index's expiry time. The delete is conditional on the version that was found due, so a concurrently renewed document
+survives.
 
-Text order is not time order: dates have offsets and unpadded fields, and other texts lie between them. So the index is
-swept in bounded steps with a cursor that moves past whatever is not due.
+String order is not time order: dates have offsets and unpadded fields, and other strings sort between them. The index
+is therefore swept in bounded steps, with a cursor that skips whatever is not due.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _PAUSE_PER_SKIPPED_MS: Final = 0.5
 """A sweep that skipped many entries is repeated less often, which bounds its share of the CPU."""
 _UUID_BYTES: Final = 16
 _YEAR: Final = re.compile(r"\s*\+?\d{4}", re.ASCII)
-"""Date functions read "30" and "12-05-30" as dates in antiquity. That is no reason to delete a document."""
+"""Date functions parse "30" and "12-05-30" as dates in antiquity; such strings must not expire a document."""
 _PADDED_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
 
 
@@ -51,8 +51,8 @@ class _Sweep:
     pause_ms: float = 0
 
 
-class Expiring:
-    """Belongs to the event loop."""
+class TtlSweeper:
+    """The background job that deletes expired documents. Event loop only."""
 
     def __init__(self, replicas: Replicas, catalog: Catalog) -> None:
         self._replicas = replicas
@@ -60,20 +60,20 @@ class Expiring:
         self._sweeps: dict[tuple[int, int, int, int], _Sweep] = {}
         """By shard, collection, index and range."""
 
-    async def look(self, now_ms: int) -> bool:
-        """Delete some of what is due in the shards led here; return whether there may be more."""
+    async def run_once(self, now_ms: int) -> bool:
+        """Delete a batch of expired documents in the shards led here; return whether there may be more."""
         known, self._sweeps = self._sweeps, {}
         for replica, collection, record in self._led():
             before_ms = now_ms - record.expire_after_s * 1000
             for number, span in enumerate(_ranges(before_ms)):
-                place = replica.group, collection.id, record.number, number
-                sweep = self._sweeps[place] = known.get(place) or _Sweep()
+                sweep_key = replica.group, collection.id, record.number, number
+                sweep = self._sweeps[sweep_key] = known.get(sweep_key) or _Sweep()
                 if not 0 <= now_ms - sweep.ended_ms < sweep.pause_ms:
                     found = _advance(sweep, replica, collection.id, record.number, span, before_ms)
                     await _delete_due(replica, collection, record, found, before_ms)
                     if not sweep.cursor:
                         pause_ms = max(_PAUSE_MS, sweep.skipped * _PAUSE_PER_SKIPPED_MS)
-                        self._sweeps[place] = _Sweep(ended_ms=now_ms, pause_ms=pause_ms)
+                        self._sweeps[sweep_key] = _Sweep(ended_ms=now_ms, pause_ms=pause_ms)
         return any(sweep.cursor for sweep in self._sweeps.values())
 
     def _led(self) -> list[tuple[Replica, Collection, IndexRecord]]:
@@ -85,12 +85,12 @@ class Expiring:
             if record.type == TTL and number in self._catalog.by_id
             for replica in self._replicas.by_group.values()
             if replica.view.is_leader and replica.group != METADATA_GROUP
-            if any(one.index.number == record.number and one.is_complete for one in replica.indexes(number).built)
+            if any(build.index.number == record.number and build.is_complete for build in replica.indexes(number).built)
         ]
 
 
 def _ranges(before_ms: int) -> tuple[Span, ...]:
-    """Return where due entries are: numbers, texts up to the deadline, and the texts behind it in the same year.
+    """Return the index ranges with due entries: numbers, strings up to the deadline, and later strings of that year.
 
     Each has its own sweep, so that the many entries to skip in the last do not delay the others.
     """
@@ -138,9 +138,9 @@ def _advance(sweep: _Sweep, replica: Replica, collection: int, index: int, span:
 async def _delete_due(
     replica: Replica, collection: Collection, record: IndexRecord, uuids: list[bytes], before_ms: int
 ) -> None:
-    shown = collection.record.options.change_feed
+    emit_event = collection.record.options.change_feed
     due = [
-        Write(WriteOp.DELETE, collection.id, uuid, b"", (values.version_of(stored),), shown)
+        Write(WriteOp.DELETE, collection.id, uuid, b"", (values.version_of(stored),), emit_event)
         for uuid in uuids
         if (stored := replica.get(collection.id, uuid)) is not None
         and _is_due(value_of(orjson.loads(values.document_of(stored)), record.fields[0]), before_ms)
@@ -150,8 +150,8 @@ async def _delete_due(
             await replica.mutate(Mutate(tuple(due), 0))
 
 
-def _is_due(moment: Any, before_ms: int) -> bool:
-    if moment.__class__ is str:
-        found = calendar.parse_date_string(moment) if _YEAR.match(moment) else None
+def _is_due(timestamp: Any, before_ms: int) -> bool:
+    if timestamp.__class__ is str:
+        found = calendar.parse_date_string(timestamp) if _YEAR.match(timestamp) else None
         return found is not None and found <= before_ms
-    return moment.__class__ in (int, float) and moment * 1000 <= before_ms
+    return timestamp.__class__ in (int, float) and timestamp * 1000 <= before_ms

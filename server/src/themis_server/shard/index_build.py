@@ -1,7 +1,6 @@
-"""Every shard is told which indexes its collections have, and builds them, by the node that leads it.
+"""Online index builds: the leader of each shard applies index definitions and backfills new indexes.
 
-All that has to be known is in the state of the shard: which indexes it has, and up to where each is built. So whoever
-leads just goes on.
+The definitions and the build cursors are in the shard's replicated state, so a new leader simply continues.
 """
 
 from __future__ import annotations
@@ -18,20 +17,20 @@ from themis_server.statemachine.rules import INDEXES
 from themis_server.storage.keys import METADATA_GROUP
 
 
-class Indexing:
-    """Belongs to the event loop."""
+class IndexBuilder:
+    """The background job that builds indexes. Event loop only."""
 
     def __init__(self, replicas: Replicas, catalog: Catalog, sizes: StepSizes) -> None:
         self._replicas = replicas
         self._catalog = catalog
         self._sizes = sizes
         self._done: dict[tuple[int, int], tuple[int, int]] = {}
-        """Shards and collections led here whose indexes are complete, as of which revision and rules."""
+        """The (revision, rules version) at which the indexes of each (shard, collection) led here were complete."""
 
     async def steps(self) -> AsyncIterator[float]:
-        """Do one step in each shard that lacks something; after each, yield about how many this node applies meanwhile.
+        """Run one step in each unfinished shard; after each, yield about how many steps this node applies meanwhile.
 
-        That counts the shards that others lead, which go on likewise. What does not work now is left for the next time.
+        That includes the shards that other nodes lead, which progress likewise. Failures are retried on the next run.
         """
         led = [
             replica
@@ -44,10 +43,10 @@ class Indexing:
             if number in self._catalog.by_id
             for replica in led
         }
-        self._done = {place: state for place, state in self._done.items() if place in wanted}
-        for place, (replica, collection, revision) in wanted.items():
-            state = revision, replica.view.rules  # new rules may empty an index
-            if self._done.get(place) == state:
+        self._done = {build_key: state for build_key, state in self._done.items() if build_key in wanted}
+        for build_key, (replica, collection, revision) in wanted.items():
+            state = revision, replica.view.rules  # a new rules version may clear an index
+            if self._done.get(build_key) == state:
                 continue
             try:
                 has_worked = await _step(replica, collection, revision, self._sizes)
@@ -56,20 +55,23 @@ class Indexing:
             if has_worked:
                 yield len(self._replicas.by_shard) / len(led)
             else:
-                self._done[place] = state
-        if all(self._done.get(place) == (revision, one.view.rules) for place, (one, _, revision) in wanted.items()):
+                self._done[build_key] = state
+        if all(
+            self._done.get(build_key) == (revision, led_replica.view.rules)
+            for build_key, (led_replica, _, revision) in wanted.items()
+        ):
             self._sizes.forget()
 
 
 async def _step(replica: Replica, collection: Collection, revision: int, sizes: StepSizes) -> bool:
-    """Bring the indexes of a collection in one shard a step further; return whether there was anything to do."""
+    """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""
     layout = replica.indexes(collection.id)
     if layout.revision < revision:
         command = SetIndexes(collection.id, revision, collection.namespace, collection.indexes)
         await replica.propose(encode_command(command))
         return True
-    lacking = next((built for built in layout.built if not built.is_complete), None)
-    if lacking is None:
+    incomplete = next((built for built in layout.built if not built.is_complete), None)
+    if incomplete is None:
         return False
-    await replica.propose(encode_command(sizes.next_step(collection.id, lacking.index.number)))
+    await replica.propose(encode_command(sizes.next_step(collection.id, incomplete.index.number)))
     return True
