@@ -164,18 +164,18 @@
 - name: read from a removed replica
   about: A replica goes on to serve reads when it is no member any more.
   changes:
-    - function: themis_server.shard.read_guard:check_read
-      old: before.installs & 1 or view.removed
-      new: before.installs & 1
+    - function: themis_server.shard.read_guard:is_state_intact
+      old: not installs & 1 and not view.removed
+      new: not installs & 1
   caught_by: [removed replicas never serve]
   seeds: 300
 
 - name: read in the middle of an installation
   about: A replica serves reads while a snapshot takes the place of its state.
   changes:
-    - function: themis_server.shard.read_guard:check_read
-      old: if view.installs != before.installs or before.installs & 1 or view.removed
-      new: if view.removed
+    - function: themis_server.shard.read_guard:is_state_intact
+      old: return view.installs == installs and not installs & 1 and not view.removed
+      new: return not view.removed
   caught_by: [half a state is never served, reads return what was written, a session sees what it saw]
   seeds: 400
 

@@ -272,7 +272,7 @@ class Replica:
         if verdict is Verdict.MOVED:
             epoch = self.view.ownership_epoch
             detail = f"the key ranges of {self.shard_id} changed in epoch {epoch}, which this node has not seen; retry"
-            return Refused(Reason.STALE_EPOCH, detail, leader, epoch=epoch, retry_after_s=1)
+            return Rejected(Reason.STALE_EPOCH, detail, leader, epoch=epoch, retry_after_s=1)
         if verdict is Verdict.TOO_OLD:
             lag_ms = lag_between(before.fresh_at_s, self._now_s())
             known: dict[str, object] = {} if lag_ms is None else {"lag_ms": lag_ms}

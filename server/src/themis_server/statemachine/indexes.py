@@ -34,19 +34,24 @@ _WritePlain = Callable[[bytes, bytes | None, bytes | None, dict[bytes, bytes | N
 class _ActiveIndex:
     """One index, with what is needed to compute its entries."""
 
-    __slots__ = ("built", "entries", "excerpt", "prefix", "raw_values")
+    __slots__ = ("built", "covering_value", "entries", "prefix", "raw_values")
 
     def __init__(self, prefix: bytes, built: IndexState, reader: EntryReader, names: Sequence[str]) -> None:
         self.prefix = prefix
         self.built = built
         self.entries = reader.entries
-        self.excerpt = reader.covering_value if built.index.stored else None
+        self.covering_value = reader.covering_value if built.index.stored else None
         self.raw_values = itemgetter(*map(names.index, built.index.attributes))
         """Selects this index's attributes from a row of the attributes in `names`."""
 
     def rows_of(self, entities: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
         """Return the index keys and values for entities, given their keys and stored forms."""
-        names, prefix, entries, excerpt = self.built.index.attributes, self.prefix, self.entries, self.excerpt
+        names, prefix, entries, covering_value = (
+            self.built.index.attributes,
+            self.prefix,
+            self.entries,
+            self.covering_value,
+        )
         texts = attributes.text_reader(names).scan().columns([stored for _, stored in entities])
         documents: list[dict[str, Any]] = [{} for _ in entities]
         for name, column in zip(names, texts, strict=True):
@@ -55,7 +60,7 @@ class _ActiveIndex:
         return [
             (prefix + entry + key[-_UUID_BYTES:], value)
             for (key, stored), document in zip(entities, documents, strict=True)
-            for value in [excerpt(stored) if excerpt else b""]
+            for value in [covering_value(stored) if covering_value else b""]
             for entry in entries(document)
         ]
 
@@ -228,7 +233,7 @@ class IndexMaintainer:
                 if active.raw_values(old_raw) != active.raw_values(new_raw)
                 # The raw values do not distinguish null from a missing attribute.
                 or (
-                    active.excerpt
+                    active.covering_value
                     and before
                     and after
                     and active.covering_value(before) != active.covering_value(after)
@@ -245,10 +250,10 @@ class IndexMaintainer:
             for entry in old_entries:
                 if entry not in new_entries:
                     pending[index.prefix + entry + uuid] = None
-            excerpt = index.covering_value(after) if index.excerpt and after else b""
+            covering_value = index.covering_value(after) if index.covering_value and after else b""
             for entry in new_entries:
-                if entry not in old_entries or index.excerpt:
-                    pending[index.prefix + entry + uuid] = excerpt
+                if entry not in old_entries or index.covering_value:
+                    pending[index.prefix + entry + uuid] = covering_value
 
     def flush(self, overlay: Overlay) -> None:
         """Do nothing: the entries are already in the batch."""

@@ -172,7 +172,7 @@ async def test_a_connection_that_breaks_loses_what_was_sent(certs: Certificates)
         b.handlers.update({"t.slow": forever, "t.echo": echo})
         await a.calls.call(b.address, "t.echo", b"")
         under_way = asyncio.create_task(a.calls.call(b.address, "t.slow", b""))
-        await until(lambda: any(served.tasks for served in b.service._served.values()))
+        await until(lambda: any(served.tasks for served in b.service._connections.values()))
         await b.stop()
         with pytest.raises(PeerLost, match="before it responded"):
             await under_way
@@ -343,7 +343,7 @@ async def test_a_stopping_node_ends_what_it_began_and_takes_nothing_new(certs: C
 
         b.handlers.update({"t.wait": wait, "t.echo": echo})
         begun = asyncio.create_task(a.calls.call(b.address, "t.wait", b"begun"))
-        await until(lambda: any(served.tasks for served in b.service._served.values()))
+        await until(lambda: any(served.tasks for served in b.service._connections.values()))
         stopping = asyncio.create_task(b.service.stop(10))
         await asyncio.sleep(0)
         with pytest.raises(PeerBusy, match="stopping"):
@@ -367,7 +367,7 @@ async def test_after_the_stop_nothing_is_sent(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a")) as a, PeerNode("b", certs.tls("b")) as b:
         b.handlers["t.slow"] = forever
         under_way = asyncio.create_task(a.calls.call(b.address, "t.slow", b""))
-        await until(lambda: any(served.tasks for served in b.service._served.values()))
+        await until(lambda: any(served.tasks for served in b.service._connections.values()))
         a.calls.stop()
         with pytest.raises(PeerLost):
             await under_way

@@ -373,7 +373,7 @@ async def test_who_calls_on_and_reads_no_answers_is_hung_up_on(certs: Certificat
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
         stranger = await greeted(node, certs, KIND_CALLS)
-        (served,) = node.service._served.values()
+        (served,) = node.service._connections.values()
         stranger.reader._transport.pause_reading()  # type: ignore[attr-defined]
         most = number = 0
         while node.call_counters.connections:
@@ -393,7 +393,8 @@ async def _answered(node: PeerNode, calls: int) -> None:
     """Wait until so many calls were answered, if only into the queue."""
     await until(
         lambda: (
-            node.call_counters.frames_in == calls and not any(served.tasks for served in node.service._served.values())
+            node.call_counters.frames_in == calls
+            and not any(served.tasks for served in node.service._connections.values())
         )
     )
 

@@ -288,7 +288,7 @@ async def test_silence_ends_a_stream_and_pings_are_no_silence(certs: Certificate
         assert a.counters.silent == b.counters.silent == 0
         assert a.events == [("connected", "b")]
 
-        b.streams._watch.stop()  # b goes dumb: its kernel still acknowledges, and it sends nothing
+        b.streams._keepalive.stop()  # b goes dumb: its kernel still acknowledges, and it sends nothing
         await until(lambda: a.counters.silent >= 1 and ("disconnected", "b") in a.events)
 
 

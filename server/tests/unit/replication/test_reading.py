@@ -51,16 +51,16 @@ def test_a_follower_reads_what_was_acknowledged_before(network: Network) -> None
 def test_barriers_that_wait_share_a_round_and_those_that_come_meanwhile_the_next(network: Network, leads: bool) -> None:
     reader = network.leader(1) if leads else followers(network)[0]
     first = [reader.barrier(1)]
-    begun = reader.driver._rounds.begun
+    begun = reader.driver._read_index.begun
     later = [reader.barrier(1) for _ in range(50)]
 
     network.step(turns=12)
 
     assert all(reader.answers[read] is None for read in first + later)
-    assert reader.driver._rounds.begun == begun + 1
+    assert reader.driver._read_index.begun == begun + 1
 
 
-@pytest.mark.parametrize("lost", ["asks", "polls", "votes", "proofs"])
+@pytest.mark.parametrize("lost", ["read_requests", "leader_checks", "leader_acks", "read_responses"])
 def test_what_got_lost_of_a_round_is_repeated(network: Network, lost: str) -> None:
     (reader, _) = followers(network)
     losses: list[int] = []

@@ -218,7 +218,7 @@ def test_followers_are_told_what_is_committed_without_waiting_for_a_tick(
             told.set()
         return turn(driver, work)
 
-    monkeypatch.setattr(Driver, "turn", watched)
+    monkeypatch.setattr(Driver, "run_once", watched)
     monkeypatch.setattr(Driver, "has_commits_to_tell", property(lambda _driver: not told.is_set()))
     running = start(tick_ms=60_000)
 
@@ -241,7 +241,7 @@ def test_a_chore_goes_on_when_nothing_else_happens_and_leaves_time_in_between(
         return turn(driver, work)
 
     monkeypatch.setattr(thread_module, "_TASK_STEP_S", 0.01)
-    monkeypatch.setattr(Driver, "turn", watched)
+    monkeypatch.setattr(Driver, "run_once", watched)
     monkeypatch.setattr(Driver, "has_chores", property(lambda _driver: not enough.is_set()))
     running = start(tick_ms=60_000)
 
