@@ -1,4 +1,4 @@
-"""Words of texts, as searches compare them: by examples, and against Snowball's stemmers for all languages."""
+"""Full-text analyzers, by examples and against the Snowball stemmers of all languages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may touch a box is found in the ranges over it."""
+"""Every shape that may intersect a box has an entry in the ranges that cover the box."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def _is_found(entries: set[bytes], ranges: list[tuple[bytes, bytes]]) -> bool:
 
 @settings(max_examples=1000, deadline=None)
 @given(_PLACES, _PLACES, st.sampled_from([1, 100, 50_000, 2_000_000, 9_000_000, 30_000_000]))
-def test_all_places_within_a_distance_are_found(
+def test_all_points_within_a_distance_are_found(
     place: tuple[float, float], other: tuple[float, float], metres: float
 ) -> None:
     ranges = covering_ranges(boxes_around(place, metres))

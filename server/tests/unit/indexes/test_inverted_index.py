@@ -1,4 +1,4 @@
-"""The words of texts in files: written, opened, and put together."""
+"""Inverted index segments: writing, opening and merging."""
 
 from __future__ import annotations
 

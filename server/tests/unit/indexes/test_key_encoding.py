@@ -1,4 +1,4 @@
-"""Values as bytes: a greater one never has lesser bytes, and equal ones have the same."""
+"""The index key encoding preserves the order and equality of values."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Packed references say what `canonical_reference` says, whichever way they were packed."""
+"""Packed references agree with `canonical_reference` on every packing path."""
 
 from __future__ import annotations
 

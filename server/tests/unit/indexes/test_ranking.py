@@ -1,4 +1,4 @@
-"""Scores come in order, a few at a time, and vectors are measured as exactly as Python would."""
+"""Rankings yield ordered pages, and vector measures are as exact as in Python."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_the_best_do_not_wait_for_many_that_are_the_same() -> None:
     assert next(pages(ranked(found, 1e-6, 64))).tolist() == [77, 7]
 
 
-def test_scores_that_say_nothing_come_all_together() -> None:
+def test_indistinguishable_scores_share_a_page() -> None:
     ranking = ranked([1, math.nan, 3], math.inf, 1)
 
     assert list(nulls(ranking)) == []
@@ -131,6 +131,6 @@ def test_a_sieve_leaves_what_passes_is_unknown_or_was_written_since() -> None:
         lambda: Ranking(1).add(np.zeros(4)[::2], 0),
     ],
 )
-def test_what_does_not_fit_is_refused(wrong: Callable[[], object]) -> None:
+def test_what_does_not_fit_is_rejected(wrong: Callable[[], object]) -> None:
     with pytest.raises(ValueError, match=r"there|vector|array"):
         wrong()

@@ -107,7 +107,7 @@ def test_a_result_can_be_taken_before_more_rows_come() -> None:
 @pytest.mark.parametrize("name", NAMES)
 @settings(max_examples=40)
 @given(rows=ROWS, data=st.data())
-def test_parts_of_shards_put_together_equal_the_whole(name: str, rows: list[Any], data: st.DataObject) -> None:
+def test_merged_partial_states_equal_a_single_aggregate(name: str, rows: list[Any], data: st.DataObject) -> None:
     at = data.draw(st.integers(0, len(rows)))
 
     assert alike(name, aggregate(name, rows[:at], rows[at:]), aggregate(name, rows))

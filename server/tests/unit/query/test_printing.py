@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 
-from server.tests.unit.query.parser.helpers import operations, placeless, value
+from server.tests.unit.query.parser.helpers import operations, value, without_offsets
 from server.tests.unit.query.trees import operators, queries
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX
@@ -16,8 +16,8 @@ from themis_server.query.tree import Name, Node, Query, Update
 @settings(max_examples=150)
 @given(queries)
 def test_what_is_printed_reads_as_the_same_tree(query: Query) -> None:
-    assert placeless(parse(to_aql(query))) == query
-    assert placeless(parse(to_aql(query, indented=True))) == query
+    assert without_offsets(parse(to_aql(query))) == query
+    assert without_offsets(parse(to_aql(query, indented=True))) == query
 
 
 @given(operators)

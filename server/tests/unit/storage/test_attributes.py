@@ -1,4 +1,4 @@
-"""What is read of a document is what decoding all of it gives, however it is written."""
+"""Extracting attributes gives the same values as decoding the whole document, however it is formatted."""
 
 from __future__ import annotations
 
@@ -79,13 +79,13 @@ def test_values_are_those_of_the_whole_document(documents: list[str], names: lis
 
 
 @given(_document, st.sampled_from(SETS))
-def test_texts_are_those_that_were_stored(document: str, names: list[str]) -> None:
+def test_raw_json_is_returned_as_stored(document: str, names: list[str]) -> None:
     raw = msgspec.json.decode(document, type=dict[str, msgspec.Raw])
     (*columns,) = attributes.text_reader(names).scan().columns([_stored(document)] * MANY)
     assert columns == [[bytes(raw.get(name, b"null"))] * MANY for name in names]
 
 
-def test_values_that_take_the_place_of_others_are_not_taken_for_them() -> None:
+def test_cached_values_are_not_confused_with_their_replacements() -> None:
     random = Random(7)
     written = [f"{random.choice('-1')}{random.randrange(10 ** random.randrange(1, 30))}" for _ in range(20_000)]
     written = [text for text in written if not text.startswith("-0")] * 2
@@ -112,7 +112,7 @@ def test_what_fails_a_test_is_left_out_and_nothing_else() -> None:
     assert len(asked) == 50, "each value is tested once"
 
 
-def test_what_is_not_among_others_is_left_out_but_for_what_cannot_be_looked_for() -> None:
+def test_the_prefilter_drops_only_values_that_it_can_rule_out() -> None:
     random = Random(7)
     pairs = [(random.choice([at, str(at), [at]]), random.randrange(3)) for at in range(5_000)]
     stored = [_stored(msgspec.json.encode({"a": a, "b": b})) for a, b in pairs]
@@ -126,14 +126,14 @@ def test_what_is_not_among_others_is_left_out_but_for_what_cannot_be_looked_for(
 
 @pytest.mark.parametrize("text", ["1e400", '"\\ud800"', "01", "1.", "tru", "+1", "NaN", "[1", '"\n"', "", "1 2", "{]"])
 @pytest.mark.parametrize("names", [["a"], list(NAMES)])
-def test_a_damaged_value_is_refused(text: str, names: list[str]) -> None:
+def test_a_damaged_value_is_rejected(text: str, names: list[str]) -> None:
     for document in (f'{{"a":{text}}}', f'{{"b":1,"a":{text},"c":2}}'):
         with pytest.raises(msgspec.DecodeError):
             attributes.reader(names).row(_stored(document))
 
 
 @pytest.mark.parametrize("form", [b"\x02\x04", b"\x02\x08", b"\x03\0", b"\x02\x10", b"\x01\x01"])
-def test_a_form_that_cannot_be_read_is_refused(form: bytes) -> None:
+def test_a_form_that_cannot_be_read_is_rejected(form: bytes) -> None:
     stored = form + _stored('{"a":1}')[2:]
     with pytest.raises(values.UnreadableValue):
         attributes.reader(["a"]).row(stored)
@@ -148,7 +148,7 @@ def test_fields_that_stay_readable_do_not_hide_the_document() -> None:
 
 
 @given(st.binary(max_size=60) | st.text('{}[]":,\\a1 \x00é', max_size=40).map(str.encode), st.sampled_from(SETS))
-def test_whatever_is_stored_is_read_or_refused(stored: bytes, names: list[str]) -> None:
+def test_whatever_is_stored_is_read_or_rejected(stored: bytes, names: list[str]) -> None:
     for one in (stored, _stored(stored), _stored(b'{"a":' + stored), _stored(b'{"a":1,' + stored + b"}")):
         try:
             expected = _expected(names, [one])
@@ -182,7 +182,7 @@ except MemoryError:
     ("reader", "form"), [("reader", "1000"), ("reader", "0.5"), ("reader", '"xyz"'), ("text_reader", "1")]
 )
 @pytest.mark.parametrize("count", [0, 200])  # without any, it is the list or the tuple that finds no room
-def test_a_query_that_has_taken_its_memory_is_told(reader: str, form: str, count: int) -> None:
+def test_a_query_over_its_memory_limit_gets_an_error(reader: str, form: str, count: int) -> None:
     program = _EATER.replace("FORM", form).replace("READER", reader).replace("COUNT", str(count))
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False, timeout=60)
     assert (done.returncode, done.stdout, done.stderr) == (0, "refused\n", "")

@@ -1,4 +1,4 @@
-"""Bulk loads: laid down beside a store, taken over whole, and again after a crash at any moment."""
+"""Bulk loads are staged outside the store, ingested completely, and repeatable after a crash at any point."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def put(engine: Engine, pairs: dict[bytes, bytes]) -> None:
     engine.write(overlay)
 
 
-def laid_down(engine: Engine, name: str = "load", pairs: list[tuple[bytes, bytes]] = LOADED) -> None:
+def staged_load(engine: Engine, name: str = "load", pairs: list[tuple[bytes, bytes]] = LOADED) -> None:
     load = engine.bulk_load(name)
     load.add(pairs)
     load.seal()
@@ -41,7 +41,7 @@ def replace(engine: Engine, name: str = "load", *, verify: bool = False) -> None
 
 def test_a_load_replaces_what_is_in_its_ranges_and_nothing_else(engine: Engine) -> None:
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     assert dict(engine.scan(*ALL)) == OLD
 
     replace(engine)
@@ -73,7 +73,7 @@ def test_an_empty_load_empties_the_ranges(engine: Engine) -> None:
 
 def test_what_is_written_after_a_load_stands_above_it(engine: Engine) -> None:
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     replace(engine)
 
     put(engine, {b"b1": b"newer"})
@@ -87,7 +87,7 @@ def test_what_is_written_after_a_load_stands_above_it(engine: Engine) -> None:
 def test_a_view_from_before_shows_what_was_before(engine: Engine) -> None:
     put(engine, OLD)
     view = engine.snapshot()
-    laid_down(engine)
+    staged_load(engine)
 
     replace(engine)
 
@@ -97,7 +97,7 @@ def test_a_view_from_before_shows_what_was_before(engine: Engine) -> None:
 
 def test_others_write_while_a_load_is_taken_over(engine: Engine) -> None:
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     slices = engine.replace(RANGES, "load")
 
     for number, _ in enumerate(slices):
@@ -106,9 +106,9 @@ def test_others_write_while_a_load_is_taken_over(engine: Engine) -> None:
     assert dict(engine.scan(*ALL)) == {**REPLACED, b"a1": b"%d" % number}
 
 
-def test_a_replacement_that_was_left_halfway_is_repeated_whole(engine: Engine) -> None:
+def test_an_interrupted_replacement_can_be_repeated(engine: Engine) -> None:
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     count = sum(1 for _ in engine.replace(RANGES, "load"))
 
     for steps in range(count + 1):
@@ -146,7 +146,7 @@ def test_only_what_was_sealed_is_taken_over(engine: Engine) -> None:
 
 
 def test_loads_are_known_by_name_until_they_are_discarded(engine: Engine) -> None:
-    laid_down(engine, "1-5-a")
+    staged_load(engine, "1-5-a")
     engine.bulk_load("2-7-b").add(LOADED)
     assert engine.bulk_loads() == {"1-5-a": True, "2-7-b": False}
 
@@ -158,8 +158,8 @@ def test_loads_are_known_by_name_until_they_are_discarded(engine: Engine) -> Non
 
 
 def test_a_load_begun_anew_holds_nothing_of_the_old_one(engine: Engine) -> None:
-    laid_down(engine)
-    laid_down(engine, pairs=[(b"b9", b"new")])
+    staged_load(engine)
+    staged_load(engine, pairs=[(b"b9", b"new")])
 
     replace(engine)
 
@@ -175,7 +175,7 @@ def test_after_a_crash_at_any_slice_a_repetition_ends_the_same(keep: int) -> Non
         engine = MemoryEngine()
         put(engine, OLD)
         engine.sync()
-        laid_down(engine)
+        staged_load(engine)
         slices = engine.replace(RANGES, "load")
         for _ in range(steps):
             next(slices, None)
@@ -191,7 +191,7 @@ def test_what_a_replacement_ended_with_is_durable_without_a_sync() -> None:
     engine = MemoryEngine()
     put(engine, OLD)
     engine.sync()
-    laid_down(engine)
+    staged_load(engine)
 
     replace(engine)
     put(engine, {b"a1": b"unsynced"})
@@ -202,7 +202,7 @@ def test_what_a_replacement_ended_with_is_durable_without_a_sync() -> None:
 
 def test_a_crash_removes_loads_that_were_not_sealed() -> None:
     engine = MemoryEngine()
-    laid_down(engine, "sealed")
+    staged_load(engine, "sealed")
     engine.bulk_load("open").add(LOADED)
 
     engine.crash()
@@ -213,7 +213,7 @@ def test_a_crash_removes_loads_that_were_not_sealed() -> None:
 def test_a_full_disk_stops_a_load_in_memory_too() -> None:
     engine = MemoryEngine()
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     load = engine.bulk_load("other")
     engine.full = True
 
@@ -247,7 +247,7 @@ def copied(path: Path, copy: Path) -> None:
 def test_rocksdb_after_a_kill_at_any_slice_repeats_a_replacement_to_the_same_end(tmp_path: Path) -> None:
     engine = opened(tmp_path / "node")
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     for number, _ in enumerate(engine.replace(RANGES, "load")):
         copied(tmp_path / "node", tmp_path / f"copy{number}")
     engine.close()
@@ -264,7 +264,7 @@ def test_rocksdb_after_a_kill_at_any_slice_repeats_a_replacement_to_the_same_end
 def test_rocksdb_keeps_a_replacement_that_was_never_synced(tmp_path: Path) -> None:
     engine = opened(tmp_path / "node")
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     replace(engine)
     copied(tmp_path / "node", tmp_path / "copy")
     engine.close()
@@ -283,17 +283,17 @@ def sealed_files(path: Path) -> list[Path]:
 
 def test_a_file_of_a_load_spans_one_kind_of_key(tmp_path: Path) -> None:
     engine = opened(tmp_path)
-    laid_down(engine)
+    staged_load(engine)
 
     assert len(sealed_files(tmp_path)) == 2
     engine.close()
 
 
 @pytest.mark.parametrize("damage", ["flip", "truncate", "remove", "seal"])
-def test_a_load_that_is_not_what_was_sealed_is_refused_before_anything_changes(tmp_path: Path, damage: str) -> None:
+def test_a_load_that_is_not_what_was_sealed_is_rejected_before_anything_changes(tmp_path: Path, damage: str) -> None:
     engine = opened(tmp_path)
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
     file = sealed_files(tmp_path)[0]
     content = file.read_bytes()
     if damage == "flip":
@@ -312,9 +312,9 @@ def test_a_load_that_is_not_what_was_sealed_is_refused_before_anything_changes(t
     engine.close()
 
 
-def test_a_flipped_byte_passes_unnoticed_only_where_nobody_asks(tmp_path: Path) -> None:
+def test_a_flipped_byte_goes_unnoticed_only_without_verification(tmp_path: Path) -> None:
     engine = opened(tmp_path)
-    laid_down(engine)
+    staged_load(engine)
     file = sealed_files(tmp_path)[0]
     content = file.read_bytes()
     file.write_bytes(content[:20] + bytes([content[20] ^ 1]) + content[21:])
@@ -350,7 +350,7 @@ def test_a_file_system_without_hard_links_is_served_by_copies(tmp_path: Path, mo
     monkeypatch.setattr("themis_server.storage.bulk_loads.os.link", refused)
     engine = opened(tmp_path)
     put(engine, OLD)
-    laid_down(engine)
+    staged_load(engine)
 
     for _ in range(2):
         replace(engine, verify=True)

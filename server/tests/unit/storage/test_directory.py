@@ -52,7 +52,7 @@ def test_a_power_failure_takes_no_directory_that_was_made(tmp_path: Path, monkey
     assert not synced
 
 
-def test_what_was_decided_at_first_stays_whatever_the_configuration_says_later(tmp_path: Path) -> None:
+def test_the_identity_is_not_changed_by_later_configuration(tmp_path: Path) -> None:
     directory = made(tmp_path)
 
     later = directory.identify(msgspec.structs.replace(IDENTITY, shards=64, virtual_nodes=10))
@@ -80,7 +80,7 @@ def test_a_directory_belongs_to_one_node_of_one_cluster(tmp_path: Path, name: st
     directory.close()
 
 
-def test_databases_without_an_identity_are_no_whole_directory(tmp_path: Path) -> None:
+def test_databases_without_an_identity_are_an_incomplete_directory(tmp_path: Path) -> None:
     (tmp_path / "raft").mkdir()
     directory = DataDirectory(tmp_path)
 
@@ -101,7 +101,7 @@ def test_a_newer_format_names_what_to_do(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]", "{}", '{"format": 1}', '{"format": "1"}'])
-def test_a_damaged_identity_is_refused_and_kept(tmp_path: Path, text: str) -> None:
+def test_a_damaged_identity_is_rejected_and_kept(tmp_path: Path, text: str) -> None:
     make_databases(tmp_path)
     (tmp_path / "node.json").write_text(text)
     directory = DataDirectory(tmp_path)
@@ -126,7 +126,7 @@ def test_a_half_written_identity_of_an_earlier_start_is_overwritten(tmp_path: Pa
 
 
 @pytest.mark.parametrize("lost", [("raft",), ("data",), ("raft", "data")])
-def test_a_directory_that_lost_a_database_is_refused(tmp_path: Path, lost: tuple[str, ...]) -> None:
+def test_a_directory_that_lost_a_database_is_rejected(tmp_path: Path, lost: tuple[str, ...]) -> None:
     directory = made(tmp_path)
     for name in lost:
         (tmp_path / name).rmdir()
@@ -136,7 +136,7 @@ def test_a_directory_that_lost_a_database_is_refused(tmp_path: Path, lost: tuple
     directory.close()
 
 
-def test_a_path_that_is_a_file_is_refused_in_plain_words(tmp_path: Path) -> None:
+def test_a_path_that_is_a_file_is_rejected_with_a_clear_message(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
 
     with pytest.raises(DataDirectoryError, match="cannot use the data directory"):
@@ -187,7 +187,7 @@ def test_the_identity_of_a_directory_is_written_once(tmp_path: Path) -> None:
     again.close()
 
 
-def test_snapshots_on_their_way_are_no_part_of_a_whole_directory(tmp_path: Path) -> None:
+def test_a_complete_directory_needs_no_incoming_snapshots(tmp_path: Path) -> None:
     directory = made(tmp_path)
     (tmp_path / "snapshots" / "1-5-a").mkdir(parents=True)
 

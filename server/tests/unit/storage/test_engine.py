@@ -1,4 +1,4 @@
-"""What every engine promises. The fixture `engine` gives each of them in turn."""
+"""The contract of `Engine`, run against each implementation by the `engine` fixture."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_what_was_written_is_read_back(engine: Engine) -> None:
     assert engine.get(b"c") is None
 
 
-def test_many_keys_are_read_at_once_in_the_order_asked(engine: Engine) -> None:
+def test_multi_get_returns_values_in_request_order(engine: Engine) -> None:
     write(engine, {b"a": b"1", b"b": b"2"})
 
     assert engine.multi_get([b"b", b"missing", b"a", b"b"]) == [b"2", None, b"1", b"2"]
@@ -77,7 +77,7 @@ def test_a_range_is_deleted_before_the_puts_of_the_same_write(engine: Engine) ->
     assert list(engine.scan(*ALL)) == [(b"b", b"2"), (b"c", b"1")]
 
 
-def test_deleting_what_is_not_there_is_no_error(engine: Engine) -> None:
+def test_deleting_a_missing_key_is_no_error(engine: Engine) -> None:
     overlay = Overlay(engine)
     overlay.delete(b"a")
     overlay.delete_range(b"b", b"c")

@@ -26,7 +26,7 @@ def put(engine: RocksEngine, pairs: dict[bytes, bytes]) -> None:
 
 
 @pytest.mark.parametrize("role", Role)
-def test_what_was_written_is_there_after_a_restart(tmp_path: Path, role: Role) -> None:
+def test_writes_survive_a_restart(tmp_path: Path, role: Role) -> None:
     engine = opened(tmp_path, role)
     put(engine, {b"a": b"1"})
     engine.sync()
@@ -191,7 +191,7 @@ class Slow(RocksEngine):
 
 
 @pytest.mark.parametrize("work", [Slow.sync_in_slices, lambda engine: engine.replace([(b"a", b"b")], "load")])
-def test_a_slow_disk_does_not_hold_up_who_works_in_slices(
+def test_a_slow_disk_does_not_block_a_sliced_operation(
     tmp_path: Path, work: Callable[[RocksEngine], Iterator[None]]
 ) -> None:
     engine = Slow(tmp_path / "data", Role.STATE)
@@ -255,5 +255,5 @@ def test_properties_are_numbers_or_absent(tmp_path: Path) -> None:
         ("IO error: Input/output error", EngineError),
     ],
 )
-def test_errors_are_told_apart_by_what_is_to_be_done(text: str, kind: type[EngineError]) -> None:
+def test_errors_are_classified_by_their_remedy(text: str, kind: type[EngineError]) -> None:
     assert type(_translate_error(Exception(text), "a write failed")) is kind

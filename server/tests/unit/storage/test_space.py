@@ -13,7 +13,7 @@ def test_a_disk_is_short_when_less_than_the_reserve_is_free(tmp_path: Path) -> N
     assert DiskSpace(tmp_path, 1 << 62, clock.monotonic_s).is_low()
 
 
-def test_the_disk_is_measured_seldom_however_often_it_is_asked_for(tmp_path: Path) -> None:
+def test_free_space_is_cached_between_checks(tmp_path: Path) -> None:
     clock = ManualClock()
     space = DiskSpace(tmp_path, 1, clock.monotonic_s)
     assert not space.is_low()

@@ -34,7 +34,7 @@ def test_fields_in_clear_stand_between_name_and_document() -> None:
     [b"\x00\x00", b"\x03\x00", b"\x01\x01", b"\x02\x10", b"\x02\x80"],
     ids=["no format", "a newer format", "a flag in format 1", "an unknown flag", "another unknown flag"],
 )
-def test_a_format_or_a_flag_that_is_not_known_is_refused(head: bytes) -> None:
+def test_a_format_or_a_flag_that_is_not_known_is_rejected(head: bytes) -> None:
     stored = head + bytes(10) + b"{}"
 
     for read in (values.document_of, values.name_of):
@@ -51,12 +51,12 @@ def test_a_document_that_is_not_plain_json_is_not_handed_out_as_such(flag: int) 
         values.document_of(stored)
 
 
-def test_a_value_that_ends_within_its_sections_is_refused() -> None:
+def test_a_value_that_ends_within_its_sections_is_rejected() -> None:
     with pytest.raises(values.UnreadableValue, match="its sections need"):
         values.document_of(values.pack(1, b"", "a name")[:-1])
 
 
-def test_a_name_that_is_too_long_is_refused() -> None:
+def test_a_name_that_is_too_long_is_rejected() -> None:
     assert values.name_of(values.pack(1, b"{}", "x" * values.NAME_BYTES_MAX)) == "x" * values.NAME_BYTES_MAX
     with pytest.raises(ValueError, match="at most 254 bytes, not 255"):
         values.pack(1, b"{}", "x" * (values.NAME_BYTES_MAX + 1))

@@ -1,4 +1,4 @@
-"""What every engine promises of a view: the store as it was, until it is released."""
+"""The contract of `ReadView`: a point-in-time snapshot until it is released."""
 
 from __future__ import annotations
 

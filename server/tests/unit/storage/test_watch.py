@@ -1,4 +1,4 @@
-"""What a watch tells of writes."""
+"""A `WriteWatch` reports the keys written since a mark."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def _put(engine: RocksEngine, *names: bytes) -> None:
     engine.write(overlay)
 
 
-def test_keys_are_told_since_a_mark(engine: RocksEngine) -> None:
+def test_keys_written_since_a_mark_are_reported(engine: RocksEngine) -> None:
     watch = WriteWatch([MINE])
     engine.watch(watch)
     _put(engine, MINE + b"a", OTHER + b"a")

@@ -1,4 +1,4 @@
-"""Calling functions by their names, as tests do it."""
+"""Helpers that call AQL functions by name."""
 
 from __future__ import annotations
 

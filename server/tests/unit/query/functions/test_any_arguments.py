@@ -1,4 +1,4 @@
-"""What holds for every function, whatever it is given."""
+"""Properties of every function for arbitrary arguments."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What holds for every function of data that is given what is nearly right: extreme numbers, arrays of them, shapes."""
+"""Properties of every function for nearly valid input: extreme numbers, arrays of them, shapes."""
 
 from __future__ import annotations
 
@@ -42,22 +42,22 @@ ARGUMENTS = (
 FAMILIES = (arithmetic, arrays, bits, geo, objects, sets, statistics, vectors)
 
 
-def can_be_shown(value: Any) -> bool:
+def is_valid_value(value: Any) -> bool:
     if isinstance(value, float):
         return math.isfinite(value)
     if isinstance(value, int):
         return INTEGER_MIN <= value <= INTEGER_MAX
     if isinstance(value, list):
-        return all(map(can_be_shown, value))
+        return all(map(is_valid_value, value))
     return (
-        all(map(can_be_shown, value.values())) if isinstance(value, dict) else value is None or isinstance(value, str)
+        all(map(is_valid_value, value.values())) if isinstance(value, dict) else value is None or isinstance(value, str)
     )
 
 
 @pytest.mark.parametrize("function", [pytest.param(one, id=one.name) for one in functions_of(FAMILIES)])
 @settings(max_examples=40)
 @given(data=st.data())
-def test_a_function_gives_what_can_be_shown_and_leaves_its_arguments_alone(
+def test_a_function_returns_a_valid_value_and_does_not_mutate_its_arguments(
     function: Function, data: st.DataObject
 ) -> None:
     most = function.arguments_min + 2 if function.arguments_max is None else function.arguments_max
@@ -68,5 +68,5 @@ def test_a_function_gives_what_can_be_shown_and_leaves_its_arguments_alone(
     with suppress(QueryError):
         value = function.call(new_run(), *arguments)
 
-    assert can_be_shown(value)
+    assert is_valid_value(value)
     assert arguments == before

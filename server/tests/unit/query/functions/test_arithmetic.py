@@ -94,7 +94,7 @@ def test_a_step_must_lead_to_the_end(arguments: tuple[Any, ...]) -> None:
 @pytest.mark.parametrize(
     "arguments", [(1, 10**12), (0, 1e300), (0, 1, 1e-12), (0, 1e300, 1e-300), (10**18, -(10**18), -1)]
 )
-def test_a_range_that_would_eat_the_machine_is_refused(arguments: tuple[Any, ...]) -> None:
+def test_a_huge_range_is_rejected(arguments: tuple[Any, ...]) -> None:
     with pytest.raises(QueryError) as refused:
         call("RANGE", *arguments)
     assert refused.value.number == Number.RESOURCE_LIMIT

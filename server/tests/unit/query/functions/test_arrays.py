@@ -17,13 +17,13 @@ LETTERS = ["a", "b", "c", "d", "e"]
     ("value", "length"),
     [([], 0), ([None], 1), ({"a": 1}, 1), ("ü🥑", 2), (-12, 3), (1.0, 1), (True, 1), (False, 0), (None, 0)],
 )
-def test_length_counts_members_attributes_or_characters(value: Any, length: int) -> None:
+def test_length_counts_elements_attributes_or_characters(value: Any, length: int) -> None:
     assert call("LENGTH", value) == length
 
 
 @pytest.mark.parametrize("name", ["FIRST", "LAST", "POP", "SHIFT"])
 @pytest.mark.parametrize("value", [4, "yes", {}, True])
-def test_what_is_no_array_has_no_members(name: str, value: Any) -> None:
+def test_what_is_no_array_has_no_elements(name: str, value: Any) -> None:
     assert warned(name, value) == Number.ARRAY_EXPECTED
 
 
@@ -100,23 +100,23 @@ def test_nothing_is_removed_at_a_position_that_there_is_not(position: int, left:
     assert call("REMOVE_NTH", LETTERS, position) == list(left)
 
 
-def test_replacing_behind_the_end_appends_and_fills_what_is_between() -> None:
+def test_replacing_after_the_end_appends_and_fills_what_is_between() -> None:
     assert call("REPLACE_NTH", ["a"], 1, "z") == ["a", "z"]
     assert call("REPLACE_NTH", ["a"], 3, "z", None) == ["a", None, None, "z"]
     assert call("REPLACE_NTH", ["a", "b"], -1, "z") == ["a", "z"]
     assert call("REPLACE_NTH", ["a", "b"], -9, "z") == ["z", "b"]
-    with pytest.raises(QueryError, match="no padding") as refused:
+    with pytest.raises(QueryError, match="pass a padding value") as refused:
         call("REPLACE_NTH", ["a"], 2, "z")
     assert refused.value.number == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_an_array_of_many_millions_is_refused_before_it_is_made() -> None:
-    with pytest.raises(QueryError, match="1,000,000,000,001 members") as refused:
+def test_an_array_of_many_millions_is_rejected_before_it_is_made() -> None:
+    with pytest.raises(QueryError, match="1,000,000,000,001 elements") as refused:
         call("REPLACE_NTH", [], 10**12, "z", "-")
     assert refused.value.number == Number.RESOURCE_LIMIT
 
 
-def test_flatten_goes_as_deep_as_it_is_told() -> None:
+def test_flatten_stops_at_the_given_depth() -> None:
     array = [1, [2, [3, [4, {"a": [5]}]]]]
 
     assert call("FLATTEN", array) == [1, 2, [3, [4, {"a": [5]}]]]

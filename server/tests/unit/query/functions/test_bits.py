@@ -45,7 +45,7 @@ def test_numbers_have_32_bits_and_no_sign(number: Any, arguments: tuple[Any, ...
         ("BIT_OR", [1], 2),
     ],
 )
-def test_places_are_within_the_32_bits(arguments: tuple[str, Any]) -> None:
+def test_positions_are_within_32_bits(arguments: tuple[str, Any]) -> None:
     assert warned(*arguments) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 

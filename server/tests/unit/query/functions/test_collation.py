@@ -1,4 +1,4 @@
-"""Texts in the order of a language, whichever way a plan takes."""
+"""Locale-aware sorting, under every query plan."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ def test_conditions_count_as_true_or_not() -> None:
     assert warned("MIN_MATCH", True) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_a_query_is_ended_or_warned_with_its_own_words() -> None:
+def test_a_query_fails_or_warns_with_its_own_message() -> None:
     assert call("ASSERT", 1, "no") is True
     for name, arguments, number in (
         ("ASSERT", (0, "too old"), Number.ASSERTION_FAILED),
@@ -69,10 +69,10 @@ def test_only_functions_of_aql_can_be_called_by_name_and_with_the_arguments_that
     assert warned("CALL", None) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_nobody_sleeps_for_long() -> None:
+def test_sleep_is_limited() -> None:
     assert call("SLEEP", 0) is None
     assert warned("SLEEP", -1) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
-    with pytest.raises(QueryError, match="60 s at most"):
+    with pytest.raises(QueryError, match="limit of 60 s"):
         call("SLEEP", 61)
 
 

@@ -50,7 +50,7 @@ def test_a_day_is_one_of_the_calendar_and_an_hour_one_of_the_clock() -> None:
 
 
 @pytest.mark.parametrize("duration", ["", "P", "PT", "P1", "1D", "-P1D", "P1H", "P1DT", "PT1S1M", "P1.5D", "p1d"])
-def test_what_is_no_duration_is_refused(duration: str) -> None:
+def test_what_is_no_duration_is_rejected(duration: str) -> None:
     assert warned("DATE_ADD", 0, duration) == Number.INVALID_DATE_VALUE
 
 
@@ -71,7 +71,7 @@ def test_what_cannot_be_added_is_null_with_a_warning(arguments: tuple[Any, ...],
     assert warned("DATE_ADD", *arguments) == number
 
 
-def test_a_difference_is_cut_off_towards_0_unless_fractions_are_asked_for() -> None:
+def test_a_difference_is_truncated_unless_fractions_are_requested() -> None:
     assert call("DATE_DIFF", 0, 1.9 * DAY, "days") == 1
     assert call("DATE_DIFF", 1.9 * DAY, 0, "days") == -1
     assert call("DATE_DIFF", 0, 1.5 * DAY, "days", True) == 1.5
@@ -112,7 +112,7 @@ def test_dates_agree_in_a_range_of_units() -> None:
         ("f", "2024-05-17T13:45:10.123Z"),
     ],
 )
-def test_a_date_is_cut_off_behind_a_unit(unit: str, begin: str) -> None:
+def test_a_date_is_truncated_to_a_unit(unit: str, begin: str) -> None:
     assert call("DATE_TRUNC", "2024-05-17T13:45:10.123Z", unit) == begin
 
 

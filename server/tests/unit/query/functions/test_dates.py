@@ -47,7 +47,7 @@ def test_what_is_no_date_is_null_with_a_warning(value: Any) -> None:
         assert warned(name, value) == Number.INVALID_DATE_VALUE
 
 
-def test_only_text_is_a_date_string() -> None:
+def test_only_string_is_a_date_string() -> None:
     assert call("IS_DATESTRING", "2015-02-31") is True
     assert call("IS_DATESTRING", 1_399_472_349_522) is False
 
@@ -69,19 +69,19 @@ def test_a_time_zone_shows_another_day() -> None:
 
 
 @pytest.mark.parametrize("zone", ["Berlin", "europe/berlin", "../zones", "", 1])
-def test_an_unknown_time_zone_is_refused(zone: Any) -> None:
+def test_an_unknown_time_zone_is_rejected(zone: Any) -> None:
     assert warned("DATE_HOUR", 0, zone) == Number.INVALID_DATE_VALUE
     assert warned("DATE_UTCTOLOCAL", 0, zone) == Number.INVALID_DATE_VALUE
 
 
-def test_a_date_that_a_time_zone_pushes_out_of_the_calendar_is_refused() -> None:
+def test_a_date_that_a_time_zone_pushes_out_of_the_calendar_is_rejected() -> None:
     assert warned("DATE_YEAR", "9999-12-31T23:30:00Z", "Europe/Berlin") == Number.INVALID_DATE_VALUE
     assert warned("DATE_UTCTOLOCAL", "0000-01-01", "America/New_York") == Number.INVALID_DATE_VALUE
     assert warned("DATE_LOCALTOUTC", "0000-01-01", "Europe/Berlin") == Number.INVALID_DATE_VALUE
 
 
 @given(MOMENTS, st.sampled_from(["Europe/Berlin", "Asia/Kathmandu", "America/St_Johns", "Etc/UTC"]))
-def test_local_time_leads_back_to_its_moment_or_to_an_equal_one_before(moment: int, zone: str) -> None:
+def test_local_time_leads_back_to_its_timestamp_or_to_an_equal_one_before(moment: int, zone: str) -> None:
     if moment < -62_135_596_800_000 + 86_400_000 or moment > 253_402_300_799_999 - 86_400_000:
         return
     local = call("DATE_UTCTOLOCAL", moment, zone)
@@ -91,13 +91,13 @@ def test_local_time_leads_back_to_its_moment_or_to_an_equal_one_before(moment: i
     assert call("DATE_UTCTOLOCAL", back, zone) == local
 
 
-def test_when_clocks_are_changed_no_time_is_without_a_moment() -> None:
+def test_when_clocks_are_changed_no_time_is_without_a_timestamp() -> None:
     # On 26 March 2023 the clocks in Berlin went from 2:00 to 3:00, on 29 October from 3:00 back to 2:00.
     assert call("DATE_LOCALTOUTC", "2023-03-26T02:30:00", "Europe/Berlin") == "2023-03-26T01:30:00.000Z"
     assert call("DATE_LOCALTOUTC", "2023-10-29T02:30:00", "Europe/Berlin") == "2023-10-29T00:30:00.000Z"
 
 
-def test_details_tell_since_and_until_when_clocks_ran_so() -> None:
+def test_details_give_the_period_of_the_offset() -> None:
     assert call("DATE_UTCTOLOCAL", "2023-07-01", "Europe/Berlin", True) == {
         "local": "2023-07-01T02:00:00.000",
         "tzdb": zones.VERSION,
@@ -129,7 +129,7 @@ def test_a_form_has_placeholders_of_several_lengths(form: str, text: str) -> Non
     assert call("DATE_FORMAT", "99-03-05T07:08:09.010Z", form) == text
 
 
-def test_a_form_shows_local_time_beside_the_moment() -> None:
+def test_a_format_has_both_local_time_and_the_timestamp() -> None:
     shown = call("DATE_FORMAT", 0, "%hh:%ii %z %t", "Asia/Kathmandu")
 
     assert shown == "05:30 1970-01-01T00:00:00.000Z 0"

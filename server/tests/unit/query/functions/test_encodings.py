@@ -14,7 +14,7 @@ from themis_server.query.errors import Number
 
 
 @given(st.text())
-def test_encoded_texts_can_be_decoded(text: str) -> None:
+def test_encoded_strings_can_be_decoded(text: str) -> None:
     assert base64.b64decode(call("TO_BASE64", text)).decode() == text
     assert bytes.fromhex(call("TO_HEX", text)).decode() == text
     assert unquote(call("ENCODE_URI_COMPONENT", text)) == text
@@ -33,7 +33,7 @@ def test_numbers_beyond_64_bits_are_floats() -> None:
     assert type(call("JSON_PARSE", "18446744073709551616")) is float
 
 
-def test_a_text_may_hold_many_arrays_that_are_not_deep() -> None:
+def test_a_string_may_hold_many_arrays_that_are_not_deep() -> None:
     assert call("JSON_PARSE", "[" + "[]," * 999 + "[]]") == [[]] * 1000
 
 

@@ -54,7 +54,7 @@ def test_distance_is_measured_from_the_centres() -> None:
     assert call("GEO_IN_RANGE", shape("LineString", [0, 0], [10, 0]), [5, 0], 0, 1) is True
 
 
-def test_a_range_has_its_ends_unless_told_otherwise() -> None:
+def test_a_range_is_inclusive_by_default() -> None:
     metres = call("GEO_DISTANCE", BERLIN, COLOGNE)
 
     assert call("GEO_IN_RANGE", BERLIN, COLOGNE, metres, metres) is True
@@ -278,7 +278,7 @@ def test_a_shape_that_is_compared_again_and_again_is_read_once(monkeypatch: pyte
     assert sum(bool(shape.polygons) for shape in made) == 1
 
 
-def test_a_node_without_s2_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_without_s2_raises_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(geo, "IS_AVAILABLE", False)
 
     assert call("GEO_DISTANCE", [0, 0], [0, 0]) == 0

@@ -40,7 +40,7 @@ class _Grid:
         return [self.place(*corner) for corner in corners[:: random.choice((1, -1))]]
 
 
-def _spots(west: int, south: int, east: int, north: int) -> set[Spot]:
+def _points(west: int, south: int, east: int, north: int) -> set[Spot]:
     """Return the vertices, edges and cells of the grid in a closed box, by their doubled coordinates."""
     return set(product(range(2 * west, 2 * east + 1), range(2 * south, 2 * north + 1)))
 
@@ -48,19 +48,19 @@ def _spots(west: int, south: int, east: int, north: int) -> set[Spot]:
 def _shape(random: Random, grid: _Grid, kind: str) -> tuple[dict[str, Any], set[Spot]]:
     (west, east), (south, north) = (sorted(random.sample(range(_SIZE + 1), 2)) for _ in "xy")
     if kind == "point":
-        return {"type": "Point", "coordinates": grid.place(west, north)}, _spots(west, north, west, north)
+        return {"type": "Point", "coordinates": grid.place(west, north)}, _points(west, north, west, north)
     if kind == "line":
         places = [grid.place(west, south), grid.place(east, south), grid.place(east, north)]
-        covered = _spots(west, south, east, south) | _spots(east, south, east, north)
+        covered = _points(west, south, east, south) | _points(east, south, east, north)
         return {"type": "LineString", "coordinates": places}, covered
     if kind == "box":
         ring = grid.ring(random, west, south, east, north)
-        return {"type": "Polygon", "coordinates": [ring]}, _spots(west, south, east, north)
+        return {"type": "Polygon", "coordinates": [ring]}, _points(west, south, east, north)
     if kind == "frame":
         (west, east), (south, north) = (sorted(random.sample(range(1, _SIZE), 2)) for _ in "xy")
         rings = [grid.ring(random, 0, 0, _SIZE, _SIZE), grid.ring(random, west, south, east, north)]
         hole = set(product(range(2 * west + 1, 2 * east), range(2 * south + 1, 2 * north)))
-        return {"type": "Polygon", "coordinates": rings}, _spots(0, 0, _SIZE, _SIZE) - hole
+        return {"type": "Polygon", "coordinates": rings}, _points(0, 0, _SIZE, _SIZE) - hole
     parts = [_shape(random, grid, one) for one in ("box", *random.choices(("point", "line", "box", "box"), k=2))]
     together = {spot for _, spots in parts for spot in spots}
     return {"type": "GeometryCollection", "geometries": [part for part, _ in parts]}, together

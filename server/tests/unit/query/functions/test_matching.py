@@ -14,7 +14,7 @@ TEXTS = st.text(alphabet="ab", max_size=8)
 
 
 @given(TEXTS, TEXTS)
-def test_a_text_is_found_where_it_begins(text: str, search: str) -> None:
+def test_a_string_is_found_where_it_begins(text: str, search: str) -> None:
     first, last = call("FIND_FIRST", text, search), call("FIND_LAST", text, search)
 
     assert call("CONTAINS", text, search, True) == first
@@ -40,9 +40,7 @@ def test_a_text_is_found_where_it_begins(text: str, search: str) -> None:
         (("a", "b", 1 << 62), -1, -1),
     ],
 )
-def test_start_and_end_are_the_first_and_last_character_looked_at(
-    arguments: tuple[Any, ...], first: int, last: int
-) -> None:
+def test_start_and_end_are_inclusive(arguments: tuple[Any, ...], first: int, last: int) -> None:
     assert (call("FIND_FIRST", *arguments), call("FIND_LAST", *arguments)) == (first, last)
 
 
@@ -89,7 +87,7 @@ def test_a_dollar_sign_stands_for_a_group_if_there_is_one(replacement: str, text
     assert call("REGEX_REPLACE", "12 €", r"(?<tens>\d)(\d)", replacement) == text
 
 
-def test_parts_behind_the_limit_are_left_out() -> None:
+def test_parts_after_the_limit_are_left_out() -> None:
     assert call("REGEX_SPLIT", "a1b2c", r"\d", False, 2) == ["a", "b"]
     assert call("REGEX_SPLIT", "", "x") == [""]
     assert warned("REGEX_SPLIT", "a1b", r"\d", False, -1) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH

@@ -31,11 +31,11 @@ JANE = {"_key": "jane", "name": "Jane", "home": {"city": "Bonn", "name": "flat"}
         ("ZIP", ["a", "b"], [1]),
     ],
 )
-def test_what_is_no_object_is_refused(arguments: tuple[str, Any]) -> None:
+def test_what_is_no_object_is_rejected(arguments: tuple[str, Any]) -> None:
     assert warned(*arguments) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_has_never_warns_and_counts_null_as_there() -> None:
+def test_has_never_warns_and_counts_null_as_present() -> None:
     assert call("HAS", {"a": None}, "a") is True
     assert call("HAS", {"1": 0}, 1) is True
     assert call("HAS", None, "a") is call("HAS", ["a"], "a") is call("HAS", {}, None) is False
@@ -89,7 +89,7 @@ def test_a_path_leads_through_objects_and_arrays_or_nowhere() -> None:
     assert call("VALUE", tree, ["a", 2, "b"]) is call("VALUE", tree, ["a", 0, "b", "c"]) is None
 
 
-def test_translate_looks_up_text_and_tells_a_default_of_null_from_none() -> None:
+def test_translate_looks_up_string_and_tells_a_default_of_null_from_none() -> None:
     assert call("TRANSLATE", 1, {"1": None}, "no") is None
     assert call("TRANSLATE", True, {"true": "yes"}) == "yes"
     assert call("TRANSLATE", 2, {}) == 2

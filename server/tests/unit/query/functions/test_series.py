@@ -48,7 +48,7 @@ def test_an_infinity_is_null_with_a_warning(store: MemoryStore) -> None:
     assert (told.rows, told.warnings) == ([None, 1.5], [Number.NUMBER_OUT_OF_RANGE])
 
 
-def test_without_limits_all_points_are_asked_for(store: MemoryStore) -> None:
+def test_without_limits_all_points_are_requested(store: MemoryStore) -> None:
     assert ask('RETURN LENGTH(POINTS("cpu"))', store).rows == [3]
     assert store.asked == [f"{{}} of cpu from {TIME_MIN} to {TIME_MAX}"]
 

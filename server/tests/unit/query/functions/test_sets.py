@@ -20,7 +20,7 @@ def has(array: list[Any], value: Any) -> bool:
     return any(equal(member, value) for member in array)
 
 
-def test_equal_members_count_as_one_whatever_their_type_in_python() -> None:
+def test_equal_elements_count_as_one_whatever_their_type_in_python() -> None:
     assert call("UNIQUE", MIXED) == [1, True, "1", None, [1], {"a": 1}, False, 0, []]
     assert call("COUNT_DISTINCT", MIXED) == 9
 

@@ -28,9 +28,9 @@ def test_swapped_neighbours_are_one_change(one: str, two: str, distance: int) ->
 
 
 @pytest.mark.parametrize("name", ["LEVENSHTEIN_DISTANCE", "NGRAM_SIMILARITY", "NGRAM_POSITIONAL_SIMILARITY"])
-def test_texts_that_take_too_long_to_compare_are_refused(name: str) -> None:
+def test_strings_that_take_too_long_to_compare_are_rejected(name: str) -> None:
     size = [] if name == "LEVENSHTEIN_DISTANCE" else [2]
-    with pytest.raises(QueryError, match=f"{name}: texts of") as refused:
+    with pytest.raises(QueryError, match=f"{name}: strings of") as refused:
         call(name, "a" * 10_000, "b" * 10_000, *size)
 
     assert refused.value.number == Number.RESOURCE_LIMIT
@@ -40,7 +40,7 @@ def test_texts_that_take_too_long_to_compare_are_refused(name: str) -> None:
     ("word", "sound"),
     [("Ashcraft", "A261"), ("Tymczak", "T522"), ("Pfister", "P236"), ("Lee", "L000"), ("o'Hara", "O600"), ("42", "")],
 )
-def test_a_word_sounds_as_the_archives_file_it(word: str, sound: str) -> None:
+def test_soundex_follows_the_national_archives_rules(word: str, sound: str) -> None:
     assert call("SOUNDEX", word) == call("SOUNDEX", word.lower()) == sound
 
 

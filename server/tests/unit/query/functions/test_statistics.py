@@ -28,7 +28,7 @@ def test_an_array_is_needed(name: str, value: Any) -> None:
 
 @pytest.mark.parametrize("name", OF_NUMBERS)
 @pytest.mark.parametrize("wrong", [True, "2", [1], {}])
-def test_one_member_that_is_no_number_makes_all_null(name: str, wrong: Any) -> None:
+def test_one_element_that_is_no_number_makes_all_null(name: str, wrong: Any) -> None:
     assert warned(name, [1, None, wrong, 3]) == Number.INVALID_ARITHMETIC_VALUE
 
 
@@ -68,13 +68,13 @@ def test_variance_keeps_its_digits_for_large_numbers_that_are_close_together() -
 @pytest.mark.parametrize(
     ("percent", "rank", "between"), [(1, 1, 1), (25, 1, 1.25), (50, 2, 2.5), (75, 3, 3.75), (100, 4, 4)]
 )
-def test_percentiles_by_rank_are_members(percent: int, rank: float, between: float) -> None:
+def test_percentiles_by_rank_are_elements(percent: int, rank: float, between: float) -> None:
     assert call("PERCENTILE", [3, None, 1, 4, 2], percent) == rank
     assert call("PERCENTILE", [3, None, 1, 4, 2], percent, "interpolation") == between
 
 
 @pytest.mark.parametrize("arguments", [(0,), (101,), (-1,), ("50",), (50, "nearest"), (50, [1])])
-def test_a_percentile_that_is_none_is_refused(arguments: tuple[Any, ...]) -> None:
+def test_a_percentile_that_is_none_is_rejected(arguments: tuple[Any, ...]) -> None:
     assert warned("PERCENTILE", [1, 2], *arguments) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
@@ -87,7 +87,7 @@ def test_min_and_max_go_by_the_order_of_all_values_and_skip_null(array: list[Any
 
 
 @given(FIGURES)
-def test_figures_are_those_of_the_textbook(numbers: list[float]) -> None:
+def test_statistics_match_textbook_values(numbers: list[float]) -> None:
     assert call("AVERAGE", numbers) == pytest.approx(statistics.fmean(numbers), abs=1e-9)
     assert call("MEDIAN", numbers) == pytest.approx(statistics.median(numbers), abs=1e-9)
     assert call("VARIANCE", numbers) == pytest.approx(statistics.pvariance(numbers), rel=1e-9, abs=1e-6)

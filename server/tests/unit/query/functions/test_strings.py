@@ -15,7 +15,7 @@ TEXTS = st.text(alphabet="ab🥑é-", max_size=12)
 
 
 @given(TEXTS, st.integers(0, 15))
-def test_a_text_is_its_left_part_and_the_rest(text: str, length: int) -> None:
+def test_a_string_is_its_left_part_and_the_rest(text: str, length: int) -> None:
     assert call("LEFT", text, length) + call("SUBSTRING", text, length) == text
     assert call("SUBSTRING", text, 0, len(text) - length) + call("RIGHT", text, min(length, len(text))) == text
 
@@ -33,12 +33,12 @@ def test_a_text_is_its_left_part_and_the_rest(text: str, length: int) -> None:
         ((12345, 1, 2), "23"),
     ],
 )
-def test_a_part_is_counted_in_characters_and_stays_within_the_text(arguments: tuple[Any, ...], part: str) -> None:
+def test_a_part_is_counted_in_characters_and_stays_within_the_string(arguments: tuple[Any, ...], part: str) -> None:
     assert call("SUBSTRING", *arguments) == part
 
 
 @pytest.mark.parametrize("length", [0, -1, None, "x"])
-def test_no_length_gives_no_text(length: Any) -> None:
+def test_no_length_gives_no_string(length: Any) -> None:
     assert call("LEFT", "abc", length) == ""
     assert call("RIGHT", "abc", length) == ""
 
@@ -70,13 +70,13 @@ def test_blanks_are_those_of_ascii() -> None:
 
 
 @given(TEXTS, st.sampled_from(["a", "-", "ab", "🥑"]))
-def test_parts_joined_again_are_the_text(text: str, separator: str) -> None:
+def test_parts_joined_again_are_the_string(text: str, separator: str) -> None:
     assert separator.join(call("SPLIT", text, separator)) == text
     assert "".join(call("PARTITION", text, separator)) == text
     assert "".join(call("PARTITION", text, separator, -1)) == text
 
 
-def test_a_text_is_split_at_any_of_several_separators_and_cut_off_at_the_limit() -> None:
+def test_a_string_is_split_at_any_of_several_separators_and_cut_off_at_the_limit() -> None:
     assert call("SPLIT", "a, b;c", [", ", ";"]) == ["a", "b", "c"]
     assert call("SPLIT", "a, b;c", [", ", ";"], 2) == ["a", "b"]
     assert call("SPLIT", "aé🥑", "", 2) == ["a", "é"]
@@ -95,7 +95,7 @@ def test_an_occurrence_is_counted_from_either_end() -> None:
         assert warned("PARTITION", *wrong) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_texts_are_replaced_in_one_pass() -> None:
+def test_strings_are_replaced_in_one_pass() -> None:
     assert call("SUBSTITUTE", "a b", ["a", "b"], ["b", "a"]) == "b a"
     assert call("SUBSTITUTE", "a b c", ["a", "b", "c"], ["x"]) == "x  "
     assert call("SUBSTITUTE", "a b a", ["a", "b"], "x", 2) == "x x a"
@@ -113,7 +113,7 @@ def test_what_is_no_code_point_is_no_character(code: Any) -> None:
     assert warned("TO_CHAR", code) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
 
 
-def test_only_texts_and_arrays_have_a_reverse() -> None:
+def test_only_strings_and_arrays_have_a_reverse() -> None:
     assert call("REVERSE", "aé🥑") == "🥑éa"
     assert warned("REVERSE", 12) == Number.ARRAY_EXPECTED
 
@@ -131,7 +131,7 @@ def test_only_texts_and_arrays_have_a_reverse() -> None:
         ("REGEX_REPLACE", ("x" * 6000, "(?=(.*))", "$1")),
     ],
 )
-def test_a_call_that_would_fill_the_memory_is_refused(name: str, arguments: tuple[Any, ...]) -> None:
+def test_a_call_that_would_fill_the_memory_is_rejected(name: str, arguments: tuple[Any, ...]) -> None:
     with pytest.raises(QueryError, match=name) as refused:
         call(name, *arguments)
 
@@ -147,11 +147,11 @@ def test_the_limit_counts_what_is_replaced_not_what_could_be() -> None:
 def test_words_are_folded_and_keep_the_shape_of_arrays() -> None:
     assert call("TOKENS", ["Über's Maß: 3.5 l", [""]], "text_de") == [["uber", "mass", "3.5", "l"], [[]]]
     assert warned("TOKENS", 5) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
-    with pytest.raises(QueryError, match="no analyzer text_zh; there are identity"):
+    with pytest.raises(QueryError, match="unknown analyzer text_zh; available: identity"):
         call("TOKENS", "名称", "text_zh")
 
 
-def test_random_texts_come_from_the_source_of_the_query() -> None:
+def test_random_strings_come_from_the_source_of_the_query() -> None:
     tokens = [FUNCTIONS["RANDOM_TOKEN"].call(new_run(), 20) for _ in range(2)]
     uuids = [FUNCTIONS["UUID"].call(new_run()) for _ in range(2)]
 

@@ -1,4 +1,4 @@
-"""Whatever the graph, searches find what networkx finds."""
+"""Searches of random graphs agree with networkx."""
 
 from __future__ import annotations
 
@@ -116,9 +116,7 @@ def test_shortest_paths_are_the_shortest(edges: list[tuple[str, str, int]], dire
 
 @settings(max_examples=100)
 @given(_EDGES, _DIRECTIONS, st.integers(0, 4), st.integers(0, 4))
-def test_paths_of_a_length_are_all_there(
-    edges: list[tuple[str, str, int]], direction: str, low: int, more: int
-) -> None:
+def test_k_paths_finds_all_paths(edges: list[tuple[str, str, int]], direction: str, low: int, more: int) -> None:
     case = Case(edges, direction)
     expected = Counter(path for path in case.simple("Bonn") if low <= len(path) <= low + more)
     assert Counter(keys for keys, _ in case.ask(f"{low}..{low + more} K_PATHS")) == expected

@@ -1,4 +1,4 @@
-"""Edges that are kept from earlier queries give the same rows in the same order, whatever was written since."""
+"""Cached adjacency lists give the same rows in the same order as a scan, whatever was written since."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Indexes over the ends of edges change how many edges a search reads, and neither its rows nor their order."""
+"""Edge indexes change how many edges a search reads, but not its rows or their order."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_search_finds_the_same_in_the_same_order(
     assert found == ask(text, store, rules=["-follow-by-index"]).rows
 
 
-def _asked(text: str, *indexes: tuple[str, ...], sparse: bool = False) -> set[str]:
+def _run_search(text: str, *indexes: tuple[str, ...], sparse: bool = False) -> set[str]:
     """Ask for something, and return what was read of the edges."""
     store: MemoryStore = graph()
     for fields in indexes:
@@ -69,9 +69,9 @@ def _asked(text: str, *indexes: tuple[str, ...], sparse: bool = False) -> set[st
 def test_only_the_edges_of_the_vertices_that_are_met_are_read() -> None:
     text = "FOR v IN 1..2 {} 'cities/Celle' roads RETURN v._key"
     by_index = {"index 1 of roads"}
-    assert _asked(text.format("OUTBOUND"), ("_from",)) == by_index
-    assert _asked(text.format("OUTBOUND"), ("_from", "km")) == by_index
-    assert _asked(text.format("INBOUND"), ("_to",), sparse=True) == by_index
+    assert _run_search(text.format("OUTBOUND"), ("_from",)) == by_index
+    assert _run_search(text.format("OUTBOUND"), ("_from", "km")) == by_index
+    assert _run_search(text.format("INBOUND"), ("_to",), sparse=True) == by_index
 
 
 @pytest.mark.parametrize(
@@ -88,4 +88,4 @@ def test_all_edges_are_read_where_no_index_has_those_that_are_needed(
     way: str, fields: tuple[str, ...], sparse: bool
 ) -> None:
     ends = "'cities/Celle' TO 'cities/Bonn'" if "PATH" in way else "'cities/Celle'"
-    assert _asked(f"FOR v IN {way} {ends} roads RETURN v._key", fields, sparse=sparse) == {"scan roads"}
+    assert _run_search(f"FOR v IN {way} {ends} roads RETURN v._key", fields, sparse=sparse) == {"scan roads"}

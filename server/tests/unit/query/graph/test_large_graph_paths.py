@@ -1,4 +1,4 @@
-"""What is done for hubs and for many vertices changes no row: small graphs, with limits that they exceed."""
+"""The code paths for hubs and large graphs give the same rows; tested on small graphs with lowered limits."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def _small_limits() -> Iterator[None]:
         yield
 
 
-def _spelled(vertex: int, spelling: int) -> str:
+def _reference(vertex: int, spelling: int) -> str:
     key = _KEYS[vertex]
     uuid = uuid_of_name(key) if len(key) == 1 else key
     return (f"v/{key}", f"v/{uuid}", f"urn:themis:document:default:v:{uuid}")[spelling]
@@ -82,12 +82,12 @@ def _graph(found: list[_Edge], no_ends: list[Any]) -> MemoryStore:
     store = MemoryStore()
     store.has_all_data = True
     store.create("v", [{"_key": key, "n": at} for at, key in enumerate(_KEYS)])
-    ends = [*[(_spelled(*edge[:2]), _spelled(*edge[2:])) for edge in found], *[("v/a", end) for end in no_ends]]
+    ends = [*[(_reference(*edge[:2]), _reference(*edge[2:])) for edge in found], *[("v/a", end) for end in no_ends]]
     store.create("e", [{"_key": f"e{at}", "_from": one, "_to": other} for at, (one, other) in enumerate(ends)], "graph")
     return store
 
 
-def _in_every_way(text: str, store: MemoryStore) -> list[list[Any]]:
+def _with_every_strategy(text: str, store: MemoryStore) -> list[list[Any]]:
     """Ask by a scan, by indexes that find little together, by columns with changes, and by current ones."""
     with _small_limits():
         found = [ask(text, store).rows]
@@ -105,14 +105,14 @@ def _in_every_way(text: str, store: MemoryStore) -> list[list[Any]]:
 def test_a_traversal_finds_the_same(found: list[_Edge], no_ends: list[Any], search: str, way: str) -> None:
     store, text = _graph(found, no_ends), search.format(way=way)
     expected = ask(text, store).rows
-    assert _in_every_way(text, store) == [expected] * 4
+    assert _with_every_strategy(text, store) == [expected] * 4
 
 
 @settings(max_examples=60, deadline=None)
 @given(_EDGES, _DIRECTIONS)
 def test_sides_that_take_turns_find_one_and_the_same_shortest_path(found: list[_Edge], way: str) -> None:
     text = f"FOR v, e IN {way} SHORTEST_PATH 'v/a' TO 'v/b' e RETURN [v.n, e._key]"
-    first, *others = _in_every_way(text, _graph(found, []))
+    first, *others = _with_every_strategy(text, _graph(found, []))
     assert others == [first] * 3
 
     known: nx.Graph[int] = nx.Graph() if way == "ANY" else nx.DiGraph()
@@ -131,12 +131,12 @@ def test_no_path_is_lost_at_a_hub(kind: str, found: list[_Edge], way: str) -> No
     text = f"FOR p IN {kind.format(way)} 'v/a' TO 'v/b' e RETURN p.edges[*]._key"
     store = _graph(found, [])
     expected = sorted(ask(text, store).rows)
-    first, *others = _in_every_way(text, store)
+    first, *others = _with_every_strategy(text, store)
     assert (sorted(first), others) == (expected, [first] * 3)
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_sides_that_pause_at_every_edge_find_the_lightest_paths(seed: int) -> None:
+def test_sides_that_pause_at_every_edge_find_the_cheapest_paths(seed: int) -> None:
     chance = random.Random(seed)
     known: Any = nx.gnm_random_graph(60, 200, seed, directed=True)
     for begin, end in known.edges:

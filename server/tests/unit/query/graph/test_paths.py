@@ -18,7 +18,7 @@ def test_a_shortest_path_is_answered_vertex_by_vertex() -> None:
     assert rows(text, graph()) == [["A", None], ["C", "Aachen-Celle"], ["D", "Celle-Dresden"]]
 
 
-def test_the_lightest_path_may_have_more_edges() -> None:
+def test_the_cheapest_path_may_have_more_edges() -> None:
     text = """FOR v IN OUTBOUND SHORTEST_PATH "cities/Aachen" TO "cities/Celle" roads
       OPTIONS {weightAttribute: "km"} RETURN v.first"""
     assert rows(text, graph(more=_KM)) == ["A", "B", "C"]
@@ -49,7 +49,7 @@ def test_paths_come_the_best_first_with_their_weight() -> None:
     ]
 
 
-def test_paths_of_a_length_have_one_edge_unless_it_says_how_many() -> None:
+def test_k_paths_defaults_to_length_one() -> None:
     text = "FOR p IN {} OUTBOUND K_PATHS 'cities/Aachen' TO 'cities/Dresden' roads RETURN p.edges[*]._key"
     assert rows(text.format(""), graph()) == []
     assert rows(text.format("1..2"), graph()) == [["Aachen-Celle", "Celle-Dresden"]]
@@ -63,7 +63,7 @@ def test_an_end_that_can_be_no_document_is_a_warning(ends: tuple[Any, Any]) -> N
     assert (told.rows, told.warnings) == ([], [Number.BAD_PARAMETER])
 
 
-def test_a_negative_weight_is_refused() -> None:
+def test_a_negative_weight_is_rejected() -> None:
     text = (
         "FOR p IN ANY K_SHORTEST_PATHS 'cities/Aachen' TO 'cities/Celle' roads OPTIONS {weightAttribute: 'km'} RETURN p"
     )

@@ -1,4 +1,4 @@
-"""Traversals: how far, which way, in which order, where they end."""
+"""Traversals: depth, direction, order and pruning."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ def reached(text: str, **more: Any) -> list[str]:
     return rows(f"FOR v IN {text} RETURN v.first", graph(**more))
 
 
-def test_one_edge_is_followed_unless_it_says_how_many() -> None:
+def test_the_depth_defaults_to_one() -> None:
     assert sorted(reached('OUTBOUND "cities/Aachen" roads')) == ["B", "C"]
     assert sorted(reached('2 OUTBOUND "cities/Aachen" roads')) == ["C", "D"]
     assert sorted(reached('0..1 OUTBOUND "cities/Aachen" roads')) == ["A", "B", "C"]
 
 
-def test_edges_are_followed_from_their_beginning_from_their_end_or_both_ways() -> None:
+def test_edges_are_followed_outbound_inbound_or_in_any_direction() -> None:
     assert sorted(reached('OUTBOUND "cities/Celle" roads')) == ["D"]
     assert sorted(reached('INBOUND "cities/Celle" roads')) == ["A", "B"]
     assert sorted(reached('ANY "cities/Celle" roads')) == ["A", "B", "D"]
@@ -47,7 +47,7 @@ def test_depth_comes_first_unless_breadth_is_wanted() -> None:
     assert [set(in_breadth[:2]), set(in_breadth[2:])] == [{"B", "D"}, {"C", "E"}]
 
 
-def test_the_lightest_path_comes_first_if_edges_are_weighed() -> None:
+def test_the_cheapest_path_comes_first_if_edges_are_weighed() -> None:
     store = graph(more={"Aachen-Bonn": {"km": 90}, "Bonn-Celle": {"km": 1}, "Aachen-Celle": {"km": 400}})
     text = """FOR v, e, p IN 1..2 OUTBOUND "cities/Aachen" roads
       OPTIONS {order: "weighted", weightAttribute: "km", defaultWeight: 2.5, uniqueVertices: "global"}
@@ -61,12 +61,12 @@ def test_a_vertex_is_met_once_on_a_path_or_once_at_all() -> None:
     assert sorted(reached(text.format("global"))) == ["B", "C", "D"]
 
 
-def test_an_edge_that_leads_nowhere_gives_null_and_what_lies_behind_is_found() -> None:
+def test_a_dangling_edge_gives_null_and_the_traversal_continues() -> None:
     found = reached('1..2 OUTBOUND "cities/Aachen" roads', edges=["Aachen-Nowhere", "Nowhere-Bonn"])
     assert found == [None, "B"]
 
 
-def test_a_start_that_is_not_there_gives_no_rows() -> None:
+def test_a_missing_start_vertex_gives_no_rows() -> None:
     assert ask('FOR v IN 0..3 ANY "cities/Nowhere" roads RETURN v', graph())[:2] == ([], [])
 
 
@@ -79,11 +79,11 @@ def test_a_start_that_is_not_there_gives_no_rows() -> None:
         {"_id": "cities/Bonn"},
     ],
 )
-def test_a_start_may_be_spelt_in_any_way(start: Any) -> None:
+def test_a_start_may_be_written_in_any_way(start: Any) -> None:
     assert rows("FOR v IN OUTBOUND @start roads RETURN v.first", graph(), start=start) == ["C"]
 
 
-def test_the_ends_of_edges_may_be_spelt_in_any_way() -> None:
+def test_the_ends_of_edges_may_be_written_in_any_way() -> None:
     store = graph(edges=[])
     bonn = key_of("Bonn").uuid
     spelt = (f"cities/{bonn}", f"urn:themis:document:default:cities:{bonn}", "cities/Bonn")
@@ -146,7 +146,7 @@ def test_a_named_graph_stands_for_its_collections() -> None:
     assert ask("FOR v IN ANY 'cities/Celle' GRAPH map RETURN v", store).answer.reads is None
 
 
-def test_a_graph_that_has_changed_is_looked_at_anew() -> None:
+def test_a_changed_graph_is_read_again() -> None:
     store, text = graph(), "FOR v IN OUTBOUND 'cities/Aachen' GRAPH 'map' RETURN v.first"
     assert len(rows(text, store)) == 2
     store.graphs["map"] = Graph("map", (), ("cities",))
@@ -184,13 +184,13 @@ def test_options_leave_out_collections() -> None:
         ),
     ],
 )
-def test_what_makes_no_sense_is_refused(text: str, number: Number) -> None:
+def test_what_makes_no_sense_is_rejected(text: str, number: Number) -> None:
     with pytest.raises(QueryError) as raised:
         rows(f"FOR v IN {text} RETURN v", graph(more={"Aachen-Bonn": {"km": -1}}))
     assert raised.value.number == number
 
 
-def test_an_unknown_option_is_refused() -> None:
+def test_an_unknown_option_is_rejected() -> None:
     with pytest.raises(QueryError, match="did you mean uniqueVertices") as raised:
         ask("FOR v IN OUTBOUND 'cities/Bonn' roads OPTIONS {uniqueVertexes: 'path'} RETURN v.first", graph())
     assert raised.value.number == Number.INVALID_OPTIONS_ATTRIBUTE

@@ -1,4 +1,4 @@
-"""What tests of the parser compare: trees without their places in the text, and refusals."""
+"""Helpers for parser tests: syntax trees without offsets, and parse errors."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from themis_server.query.tree import Node, Operation, Query, Return
 from themis_server.query.walk import map_children
 
 
-def placeless(node: Node) -> Any:
+def without_offsets(node: Node) -> Any:
     """Return a tree with all places 0."""
-    return replace(map_children(node, placeless), at=0)
+    return replace(map_children(node, without_offsets), at=0)
 
 
 def operations(text: str) -> tuple[Operation, ...]:
     """Read a query, of which only the operations matter."""
-    found: tuple[Operation, ...] = placeless(parse(text)).operations
+    found: tuple[Operation, ...] = without_offsets(parse(text)).operations
     return found
 
 
@@ -31,7 +31,7 @@ def value(text: str) -> Any:
     return found.value
 
 
-def refusal(text: str) -> QueryError:
+def parse_error(text: str) -> QueryError:
     """Return the error with which a text is refused; its place lies within the text."""
     with pytest.raises(QueryError) as caught:
         parse(text)
@@ -40,7 +40,7 @@ def refusal(text: str) -> QueryError:
     return caught.value
 
 
-def tree_or_refusal(text: str) -> Query | None:
+def try_parse(text: str) -> Query | None:
     """Read a text; None if it was refused, with a place that lies within it."""
     try:
         return parse(text)

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import operations, refusal
+from server.tests.unit.query.parser.helpers import operations, parse_error
 from themis_server.query.errors import Number
 from themis_server.query.tree import Attribute, Expression, For, Index, Let, Literal, Name
 
@@ -17,7 +17,7 @@ def attribute(of: str, name: str) -> Expression:
     return Attribute(of=Name(name=of), name=name)
 
 
-def test_a_pattern_of_an_array_names_members_by_their_position() -> None:
+def test_a_pattern_of_an_array_names_elements_by_their_position() -> None:
     assert operations("LET [a, , b,] = x RETURN 1")[:-1] == (
         Let(variable="#1", value=X),
         Let(variable="a", value=member("#1", 0)),
@@ -56,10 +56,10 @@ def test_every_pattern_of_a_query_has_a_hidden_variable_of_its_own() -> None:
 @pytest.mark.parametrize(
     "text", ["LET `#1` = 1 RETURN 1", "LET a = 1 RETURN `#1`", "RETURN {`#1`}", "LET `` = 1 RETURN 1"]
 )
-def test_nobody_can_name_a_hidden_variable(text: str) -> None:
-    assert refusal(text).number == Number.VARIABLE_NAME_INVALID
+def test_a_query_cannot_name_a_hidden_variable(text: str) -> None:
+    assert parse_error(text).number == Number.VARIABLE_NAME_INVALID
 
 
 @pytest.mark.parametrize("pattern", ["[a b]", "{a b}", "{a: 1}", "{'a'}", "[1]", "{...a}", "[a", "{a"])
 def test_a_pattern_holds_nothing_but_names(pattern: str) -> None:
-    assert refusal(f"LET {pattern} = x RETURN 1").number == Number.PARSE
+    assert parse_error(f"LET {pattern} = x RETURN 1").number == Number.PARSE

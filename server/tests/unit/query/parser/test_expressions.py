@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import refusal, value
+from server.tests.unit.query.parser.helpers import parse_error, value
 from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.tree import (
@@ -93,7 +93,7 @@ def test_arrays_and_objects_may_end_in_one_comma_and_spread_others() -> None:
     assert value("[1, ...a, 2,]") == Array(items=(ONE, Spread(value=A), TWO))
     assert value("{...a, b,}") == Object(members=(Spread(value=A), Member(key=Literal(value="b"), value=B)))
     for text in ("[,]", "[1,,2]", "{,}", "{a,,b}", "[1 2]", "{a b}", "F(1,)", "F(...a)", "{a(1)}", '{"a"}', "{@a}"):
-        assert refusal(f"RETURN {text}").number == Number.PARSE
+        assert parse_error(f"RETURN {text}").number == Number.PARSE
 
 
 def test_keys_are_names_texts_parameters_or_computed() -> None:
@@ -132,7 +132,7 @@ def test_a_subquery_as_an_argument_needs_no_parentheses_of_its_own() -> None:
     )
 
 
-def test_what_follows_an_expansion_is_about_its_members() -> None:
+def test_what_follows_an_expansion_is_about_its_elements() -> None:
     inner = Expansion(of=Attribute(of=MEMBER, name="b"), each=Attribute(of=MEMBER, name="c"))
 
     assert value("a[*]") == Expansion(of=A)
@@ -142,7 +142,7 @@ def test_what_follows_an_expansion_is_about_its_members() -> None:
     assert value("(a[*])[0]") == Index(of=Expansion(of=A), key=Literal(value=0))
 
 
-def test_more_stars_behind_an_expansion_are_about_the_whole() -> None:
+def test_several_stars_after_an_expansion_apply_to_the_whole_value() -> None:
     names = Expansion(of=A, each=Attribute(of=MEMBER, name="b"))
 
     assert value("a[*].b[**].c") == Expansion(of=names, levels=2, each=Attribute(of=MEMBER, name="c"))
@@ -162,7 +162,7 @@ def test_an_expansion_filters_limits_and_returns_in_this_order() -> None:
     )
     assert value("a[** LIMIT 2]") == Expansion(of=A, levels=2, count=TWO)
     for text in ("a[* LIMIT 1 FILTER b]", "a[* RETURN 1 LIMIT 1]", "a[* FILTER b FILTER c]", "a[* SORT b]"):
-        assert refusal(f"RETURN {text}").number == Number.PARSE
+        assert parse_error(f"RETURN {text}").number == Number.PARSE
 
 
 @pytest.mark.parametrize(
@@ -179,11 +179,11 @@ def test_an_expansion_filters_limits_and_returns_in_this_order() -> None:
         ("a[*].b[?].c", Attribute(of=Match(of=Expansion(of=A, each=Attribute(of=MEMBER, name="b"))), name="c")),
     ],
 )
-def test_a_question_mark_asks_how_many_members_meet_a_condition(text: str, match: object) -> None:
+def test_a_question_mark_counts_elements_that_meet_a_condition(text: str, match: object) -> None:
     assert value(text) == match
 
 
-def test_current_is_a_name_like_others_where_there_is_no_member() -> None:
+def test_current_is_a_name_like_others_where_there_is_no_element() -> None:
     assert value("CURRENT") == Name(name="CURRENT")
     assert value("a[* RETURN [CURRENT, current, `CURRENT`]]") == Expansion(
         of=A, returns=Array(items=(Current(), Name(name="current"), Name(name="CURRENT")))

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import operations, refusal, value
+from server.tests.unit.query.parser.helpers import operations, parse_error, value
 from themis_server.query.errors import Number
 from themis_server.query.tree import Bind, BindCollection, Edges, Literal, Name, Operation, Paths, Traverse
 
@@ -117,5 +117,5 @@ def test_collections_of_edges_may_have_the_names_of_clauses() -> None:
         "FOR {v} IN 1..2 OUTBOUND start knows",
     ],
 )
-def test_what_a_graph_does_not_offer_is_refused(text: str) -> None:
-    assert refusal(f"{text} RETURN 1").number == Number.PARSE
+def test_what_a_graph_does_not_offer_is_rejected(text: str) -> None:
+    assert parse_error(f"{text} RETURN 1").number == Number.PARSE

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.parser.helpers import placeless, refusal, tree_or_refusal
+from server.tests.unit.query.parser.helpers import parse_error, try_parse, without_offsets
 from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.parser.depth import DEPTH_MAX
@@ -52,50 +52,50 @@ def test_brackets_nest_as_deep_as_the_limit_says(kind: str) -> None:
     opening, inner, closing = BRACKETS[kind]
     text = "RETURN " + opening * (NESTING_MAX - 1) + inner + closing * (NESTING_MAX - 1)
 
-    assert tree_or_refusal(text) is not None
-    assert refusal("RETURN " + opening * NESTING_MAX + inner).number == Number.TOO_MUCH_NESTING
+    assert try_parse(text) is not None
+    assert parse_error("RETURN " + opening * NESTING_MAX + inner).number == Number.TOO_MUCH_NESTING
 
 
 def test_subqueries_nest_half_as_deep() -> None:
     deep = NESTING_MAX // 2 - 1
 
-    assert tree_or_refusal("RETURN " + "1 + (COLLECT AGGREGATE a = " * deep + "1" + " RETURN a)" * deep) is not None
-    assert refusal("RETURN " + "(FOR a IN " * NESTING_MAX).number == Number.TOO_MUCH_NESTING
+    assert try_parse("RETURN " + "1 + (COLLECT AGGREGATE a = " * deep + "1" + " RETURN a)" * deep) is not None
+    assert parse_error("RETURN " + "(FOR a IN " * NESTING_MAX).number == Number.TOO_MUCH_NESTING
 
 
 @pytest.mark.parametrize("link", [" + a", " || a", ".a", "[0]", "[*]", "[**]", " ? a : a", " ?: a", " ANY == a"])
 def test_a_chain_is_read_up_to_the_depth_that_later_stages_bear(link: str) -> None:
-    assert tree_or_refusal("RETURN a" + link * (DEPTH_MAX - 10)) is not None
-    assert refusal("RETURN a" + link * 5_000).number == Number.TOO_MUCH_NESTING
+    assert try_parse("RETURN a" + link * (DEPTH_MAX - 10)) is not None
+    assert parse_error("RETURN a" + link * 5_000).number == Number.TOO_MUCH_NESTING
 
 
 def test_long_lists_are_no_depth() -> None:
-    assert tree_or_refusal(f"RETURN [{'1, ' * 10_000}]") is not None
-    assert tree_or_refusal("LET a = 1 " * 6_000 + "RETURN 1") is not None
+    assert try_parse(f"RETURN [{'1, ' * 10_000}]") is not None
+    assert try_parse("LET a = 1 " * 6_000 + "RETURN 1") is not None
 
 
 @pytest.mark.parametrize("piece", PIECES)
-def test_the_longest_and_strangest_texts_are_read_or_refused(piece: str) -> None:
+def test_the_longest_and_strangest_texts_are_read_or_rejected(piece: str) -> None:
     # A time that grows with the square of the length would go beyond the time that a test has.
     many = piece * (SIZE // len(piece))
-    tree_or_refusal(many)
-    tree_or_refusal(f"RETURN {many}")
+    try_parse(many)
+    try_parse(f"RETURN {many}")
 
 
 @pytest.mark.parametrize("piece", ["/*", "/**", "'\\", '"a\\"', "_", "$", "9", "0x", ".", "`a\\`", "//", " ", "//\n "])
 def test_no_token_takes_time_beyond_its_length(piece: str) -> None:
-    assert refusal(piece * 1_000_000).at is not None
+    assert parse_error(piece * 1_000_000).at is not None
 
 
 @given(st.text())
-def test_any_text_is_read_or_refused_with_a_place(text: str) -> None:
-    tree_or_refusal(text)
-    tree_or_refusal(f"RETURN {text}")
-    tree_or_refusal(f'RETURN "{text}"')
+def test_any_text_is_parsed_or_rejected_with_an_offset(text: str) -> None:
+    try_parse(text)
+    try_parse(f"RETURN {text}")
+    try_parse(f'RETURN "{text}"')
 
 
 @given(st.lists(st.sampled_from([*PIECES, "1", "a", "b", "RETURN 1", "IN", "INTO users", "RETURN a"]), max_size=12))
-def test_any_mixture_of_tokens_is_refused_or_printed_as_what_it_is(pieces: list[str]) -> None:
-    tree = tree_or_refusal(" ".join(pieces))
+def test_any_mixture_of_tokens_is_rejected_or_printed_as_what_it_is(pieces: list[str]) -> None:
+    tree = try_parse(" ".join(pieces))
 
-    assert tree is None or placeless(parse(to_aql(tree))) == placeless(tree)
+    assert tree is None or without_offsets(parse(to_aql(tree))) == without_offsets(tree)

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import operations, placeless, refusal, tree_or_refusal, value
+from server.tests.unit.query.parser.helpers import operations, parse_error, try_parse, value, without_offsets
 from themis_server.query.errors import Number
 from themis_server.query.parser import parse
 from themis_server.query.tree import (
@@ -100,15 +100,15 @@ def test_in_names_the_collection_of_a_change_unless_it_stands_in_brackets() -> N
 
 
 def test_with_names_collections_at_the_head_of_a_query() -> None:
-    query = placeless(parse("WITH users, @@c RETURN 1"))
+    query = without_offsets(parse("WITH users, @@c RETURN 1"))
 
     assert query.collections == (USERS, BindCollection(name="c"))
-    assert refusal("LET a = 1 WITH users RETURN 1").at == 10
-    assert refusal("RETURN (WITH users RETURN 1)").at == 8
+    assert parse_error("LET a = 1 WITH users RETURN 1").at == 10
+    assert parse_error("RETURN (WITH users RETURN 1)").at == 8
 
 
 def test_a_value_parameter_cannot_name_a_collection() -> None:
-    assert refusal("WITH @c RETURN 1").number == Number.BIND_PARAMETER_TYPE
+    assert parse_error("WITH @c RETURN 1").number == Number.BIND_PARAMETER_TYPE
 
 
 @pytest.mark.parametrize(
@@ -122,7 +122,7 @@ def test_a_value_parameter_cannot_name_a_collection() -> None:
     ],
 )
 def test_a_query_ends_with_return_or_with_a_change(text: str) -> None:
-    assert tree_or_refusal(text) is not None
+    assert try_parse(text) is not None
 
 
 @pytest.mark.parametrize(
@@ -138,16 +138,16 @@ def test_a_query_ends_with_return_or_with_a_change(text: str) -> None:
         ("RETURN 1; RETURN 2", 8),
     ],
 )
-def test_a_query_that_ends_otherwise_is_refused(text: str, at: int) -> None:
-    error = refusal(text)
+def test_a_query_that_ends_otherwise_is_rejected(text: str, at: int) -> None:
+    error = parse_error(text)
 
     assert (error.number, error.at) == (Number.PARSE, at)
 
 
 def test_distinct_needs_a_loop_unless_in_a_subquery() -> None:
     assert operations("FOR a IN b RETURN DISTINCT a")[-1] == Return(value=A, distinct=True)
-    assert refusal("LET a = 1 RETURN DISTINCT a").at == 10
-    assert tree_or_refusal("RETURN (RETURN DISTINCT 1)") is not None
+    assert parse_error("LET a = 1 RETURN DISTINCT a").at == 10
+    assert try_parse("RETURN (RETURN DISTINCT 1)") is not None
 
 
 @pytest.mark.parametrize(
@@ -166,5 +166,5 @@ def test_distinct_needs_a_loop_unless_in_a_subquery() -> None:
         "INSERT a INTO 'users'",
     ],
 )
-def test_clauses_that_do_not_go_together_are_refused(text: str) -> None:
-    assert refusal(f"{text} RETURN 1").number == Number.PARSE
+def test_clauses_that_do_not_go_together_are_rejected(text: str) -> None:
+    assert parse_error(f"{text} RETURN 1").number == Number.PARSE

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import refusal
+from server.tests.unit.query.parser.helpers import parse_error
 
 
 @pytest.mark.parametrize(
@@ -53,13 +53,13 @@ from server.tests.unit.query.parser.helpers import refusal
     ],
 )
 def test_an_error_gives_a_hint_and_an_offset(text: str, at: int, message: str) -> None:
-    error = refusal(text)
+    error = parse_error(text)
 
     assert message in error.detail
     assert error.at == at
 
 
 def test_an_error_truncates_long_tokens() -> None:
-    assert len(refusal("RETURN 1 " + "a" * 10_000).detail) < 200
-    assert len(refusal("RETURN 1 '" + "a" * 10_000 + "'").detail) < 200
-    assert len(refusal("RETURN 0" + "1" * 10_000).detail) < 200
+    assert len(parse_error("RETURN 1 " + "a" * 10_000).detail) < 200
+    assert len(parse_error("RETURN 1 '" + "a" * 10_000 + "'").detail) < 200
+    assert len(parse_error("RETURN 0" + "1" * 10_000).detail) < 200

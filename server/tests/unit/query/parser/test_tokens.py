@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.parser.helpers import refusal, tree_or_refusal, value
+from server.tests.unit.query.parser.helpers import parse_error, try_parse, value
 from themis_server.query.errors import Number
 from themis_server.query.parser import CONTEXT_WORDS, RESERVED_WORDS, parse
 from themis_server.query.tree import Array, Attribute, Binary, Literal, Name, Unary
@@ -42,18 +42,18 @@ def test_a_number_beyond_all_floats_is_infinite() -> None:
 
 
 @pytest.mark.parametrize("text", ["1.", "01", "00.2", "007", "1.2.3", "12ab", "0x", "0xg1", "0b2", "1e", "1.e5", ".5."])
-def test_what_is_nearly_a_number_is_refused(text: str) -> None:
-    error = refusal(f"RETURN {text}")
+def test_what_is_nearly_a_number_is_rejected(text: str) -> None:
+    error = parse_error(f"RETURN {text}")
 
     assert (error.number, error.at) == (Number.PARSE, 7)
 
 
 @pytest.mark.parametrize("text", ["0x100000000", "0b" + "1" * 33, "0x" + "f" * 5000])
 def test_hexadecimal_and_binary_numbers_have_32_bits(text: str) -> None:
-    assert refusal(f"RETURN {text}").number == Number.NUMBER_OUT_OF_RANGE
+    assert parse_error(f"RETURN {text}").number == Number.NUMBER_OUT_OF_RANGE
 
 
-def test_two_points_behind_a_number_are_a_range() -> None:
+def test_two_dots_after_a_number_are_a_range() -> None:
     assert value("1..2") == Binary(operator="..", left=Literal(value=1), right=Literal(value=2))
 
 
@@ -77,8 +77,8 @@ def test_texts_have_the_escapes_of_json_and_may_hold_line_breaks(text: str, mean
 @pytest.mark.parametrize(
     ("text", "at"), [(r'"a\d+"', 9), (r'"\u12"', 8), (r'"\ud83e"', 8), (r'"\udd51\ud83e"', 8), (r"`a\x`", 9)]
 )
-def test_an_escape_that_aql_does_not_know_is_refused_where_it_stands(text: str, at: int) -> None:
-    error = refusal(f"RETURN {text}")
+def test_an_escape_that_aql_does_not_know_is_rejected_where_it_stands(text: str, at: int) -> None:
+    error = parse_error(f"RETURN {text}")
 
     assert (error.number, error.at) == (Number.PARSE, at)
 
@@ -99,7 +99,7 @@ def test_comments_and_blanks_stand_between_any_tokens() -> None:
 
 @pytest.mark.parametrize("text", ["", " \n\t", "// nothing", "/* nothing */"])
 def test_a_text_without_a_token_is_an_empty_query(text: str) -> None:
-    assert refusal(text).number == Number.EMPTY
+    assert parse_error(text).number == Number.EMPTY
 
 
 @pytest.mark.parametrize("name", ["a", "A1", "_key", "__x_", "$a", "keep", "count", "options", "match"])
@@ -109,7 +109,7 @@ def test_a_name_stands_as_it_is(name: str) -> None:
 
 @pytest.mark.parametrize("name", ["_", "_1", "$", "$1", "a$", "é"])
 def test_other_names_need_backticks(name: str) -> None:
-    assert refusal(f"RETURN {name}").number == Number.PARSE
+    assert parse_error(f"RETURN {name}").number == Number.PARSE
     assert value(f"`{name}`") == Name(name=name)
 
 
@@ -120,16 +120,16 @@ def test_names_in_backticks_and_forward_ticks_hold_anything() -> None:
 
 @pytest.mark.parametrize("word", sorted(RESERVED_WORDS))
 def test_a_reserved_word_is_a_name_only_in_backticks(word: str) -> None:
-    assert refusal(f"LET {word.lower()} = 1 RETURN 1").number == Number.PARSE
-    assert refusal(f"RETURN a.{word}").number == Number.PARSE
+    assert parse_error(f"LET {word.lower()} = 1 RETURN 1").number == Number.PARSE
+    assert parse_error(f"RETURN a.{word}").number == Number.PARSE
     assert value(f"a.`{word}`") == Attribute(of=Name(name="a"), name=word)
 
 
 @pytest.mark.parametrize("word", sorted(word for word in CONTEXT_WORDS if " " not in word))
-def test_a_word_of_context_is_a_name_wherever_it_has_no_meaning(word: str) -> None:
+def test_a_contextual_keyword_is_a_name_elsewhere(word: str) -> None:
     text = f"FOR {word} IN {word} LET x = {word}.{word} SORT {word} RETURN {{{word}, a: {word}}}"
 
-    assert tree_or_refusal(text) is not None
+    assert try_parse(text) is not None
 
 
 def test_signs_stay_apart_from_numbers() -> None:

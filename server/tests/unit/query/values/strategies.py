@@ -1,4 +1,4 @@
-"""Any value that AQL knows, for tests of what always holds."""
+"""Hypothesis strategies for arbitrary AQL values."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ def test_a_value_is_found_where_the_first_equal_one_stands(array: list[Any], val
 
 
 @given(ARRAYS)
-def test_short_ways_for_plain_arrays_lead_to_the_same(array: list[Any]) -> None:
+def test_fast_paths_for_scalar_arrays_give_the_same_results(array: list[Any]) -> None:
     assert keys_of(array) == [key_of(member) for member in array]
     assert [sort_key(member) for member in ordered(array)] == sorted(map(sort_key, array))
     assert len(distinct(array)) == len({sort_key(member) for member in array})

@@ -44,7 +44,7 @@ def test_what_is_no_date_of_the_years_0_to_9999_is_not_read(text: str) -> None:
     assert parse_date(text) is None
 
 
-def test_numbers_are_moments_within_the_same_years() -> None:
+def test_numbers_are_timestamps_within_the_same_years() -> None:
     assert [parse_date(TIMESTAMP_MIN), parse_date(TIMESTAMP_MAX), parse_date(1.9)] == [TIMESTAMP_MIN, TIMESTAMP_MAX, 1]
     assert [format_iso8601(TIMESTAMP_MIN), format_iso8601(TIMESTAMP_MAX)] == [
         "0000-01-01T00:00:00.000Z",

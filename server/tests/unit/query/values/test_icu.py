@@ -58,25 +58,25 @@ def test_lines_end_as_they_do_on_any_system(end: str) -> None:
 @pytest.mark.parametrize(
     ("expression", "why"),
     [
-        ("a{e<=1}", "the brace at position 1 needs a backslash"),
+        ("a{e<=1}", "the brace at position 1 must be escaped"),
         ("a{,3}", "the brace at position 1"),
-        ("(?R)", r"\(\?R at position 0 begins no group"),
+        ("(?R)", r"unknown group type \(\?R at position 0"),
         ("(*FAIL)", "nothing to repeat"),
-        (r"\Lx", "has no meaning"),
-        (r"\x{110000}", "there is no character 110000"),
+        (r"\Lx", "unknown escape"),
+        (r"\x{110000}", "invalid code point 110000"),
         ("a(b", "a parenthesis is not closed"),
-        ("a)b", "the parenthesis at position 1 closes nothing"),
+        ("a)b", "unmatched closing parenthesis at position 1"),
         ("a[b", "the bracket at position 1 is not closed"),
-        ("(?#a", "a comment has no end"),
+        ("(?#a", "a comment is not closed"),
         ("a\\", "ends with a backslash"),
-        ("a{1000000000}", "stands for more than 50,000 characters"),
-        ("((a{100}){100}){100}", "stands for more than 50,000 characters"),
-        ("x" * 50_001, "has more than 50,000 characters"),
+        ("a{1000000000}", "expands to more than 50,000 characters"),
+        ("((a{100}){100}){100}", "expands to more than 50,000 characters"),
+        ("x" * 50_001, "is longer than 50,000 characters"),
         ("(?:" * 10_000 + ")" * 10_000, "nested too deeply"),
         ("[a" * 10_000 + "]" * 10_000, "nested too deeply"),
     ],
 )
-def test_what_icu_would_refuse_or_no_memory_would_hold_is_refused(expression: str, why: str) -> None:
+def test_what_icu_would_reject_or_no_memory_would_hold_is_rejected(expression: str, why: str) -> None:
     found = compile_regex(expression)
 
     assert isinstance(found, InvalidPattern)

@@ -28,7 +28,7 @@ def test_what_no_float_holds_never_comes_out(calculated: float) -> None:
     run = new_run()
 
     assert finite(run, calculated, "POW") is None
-    assert run.warnings == [(Number.NUMBER_OUT_OF_RANGE, "POW: the result is no number that can be shown")]
+    assert run.warnings == [(Number.NUMBER_OUT_OF_RANGE, "POW: the result is not a finite number")]
 
 
 @given(st.lists(st.lists(NUMBERS, max_size=40), max_size=4))

@@ -16,7 +16,7 @@ ASCENDING: list[Any] = [
 ]  # fmt: skip
 
 
-def test_every_value_has_its_place() -> None:
+def test_values_are_totally_ordered() -> None:
     for at, one in enumerate(ASCENDING):
         for other_at, other in enumerate(ASCENDING):
             assert compare(one, other) == (at > other_at) - (at < other_at), (one, other)

@@ -40,7 +40,7 @@ def test_clocks_ran_alike_from_one_change_to_the_next(
     st.integers(TIMESTAMP_MIN, TIMESTAMP_MAX),
     st.sampled_from(["Europe/Berlin", "America/Sao_Paulo", "Africa/Casablanca"]),
 )
-def test_every_moment_of_the_calendar_has_an_offset_of_less_than_a_day(moment: int, name: str) -> None:
+def test_every_timestamp_of_the_calendar_has_an_offset_of_less_than_a_day(moment: int, name: str) -> None:
     zone = zones.find(name)
     assert zone is not None
 
