@@ -9,7 +9,7 @@ raised: raised
 raise_for_errors: raise_for_errors()
 package: themis-python
 language: python
-about: "The Python SDK of ThemisDB: sync and async, typed, aware of where data is."
+about: "The Python SDK of ThemisDB: sync and async, typed, topology-aware."
 first_steps: |
   from themis import ThemisClient
 
@@ -25,8 +25,8 @@ needs: |
   It needs Python 3.11 and a node (`./themis serve` in the repository starts one): `pip install themis-python`. With
   it comes `themis`: `themis import` loads CSV, JSON, workbooks and dumps of other databases, `themis export` writes them, and
   `themis shell` (best with `themis-python[shell]`) is AQL at a prompt, in files and in scripts;
-  `themis mcp` (`themis-python[mcp]`) lets assistants ask. `query_pandas`, `query_polars` and
-  `query_arrow` answer data frames, each with the extra of that name.
+  `themis mcp` (`themis-python[mcp]`) serves AI assistants. `query_pandas`, `query_polars` and
+  `query_arrow` return data frames, each with the extra of that name.
 concurrency_title: Async
 concurrency: |
   `AsyncThemisClient` has the same methods, awaited:
@@ -45,7 +45,7 @@ creation: '`if_none_match="*"`'
 not_modified: |
   `get_entity(..., if_none_match=version)` is `NOT_MODIFIED` when nothing changed.
 batch_get: |
-  `batch_get` answers a list of documents, with None where there is none.
+  `batch_get` returns a list of documents, with None for missing ones.
 bounded: '`consistency="bounded", max_lag_ms=500`'
 eventual: '`consistency="eventual"`'
 places: '`datacenter` (and `rack`)'
@@ -59,7 +59,7 @@ json: |
 options: |
   `ThemisClient(endpoints=None, namespace="default", timeout=30, max_retries=3, *, token, tls, hooks, transport, pool_size,
   connect_timeout, retry, retry_budget, idempotency_keys, refresh_interval, user_agent, parallel, consistency, max_lag_ms,
-  datacenter, rack, sessions, model, discover)`; the class says what each means. Without endpoints it is `THEMIS_URL` of the environment, else `http://127.0.0.1:8080`. Times are seconds. `token` is a string or a callback that is asked again once on 401. `tls=TlsOptions(ca_file=...,
+  datacenter, rack, sessions, model, discover)`; the class says what each means. Without endpoints it is `THEMIS_URL` of the environment, else `http://127.0.0.1:8080`. Times are seconds. `token` is a string or a callback that is called once more after a 401. `tls=TlsOptions(ca_file=...,
   cert_file=..., key_file=...)`. `with_options(timeout=..., batch_size=..., ...)` is the same client with others. Warnings of queries are
   Python warnings (`QueryWarning`), and in `warnings` of the rows. One client serves all threads of a process (survives a fork), or all tasks of an event loop.
 hooks: |
@@ -67,7 +67,7 @@ hooks: |
   `pip install 'themis-python[otel]'` and `hooks=[themis.otel.OpenTelemetryHooks()]`.
 testing: |
   `transport=` takes anything with `send` and `close` (`asend` and `aclose`), and httpx transports. `themis.testing` has one
-  that answers from a function, and a real node in a folder that vanishes (for pytest: `pytest_plugins = ["themis.testing.fixtures"]`):
+  that responds from a function, and a real node with a temporary data directory (for pytest: `pytest_plugins = ["themis.testing.fixtures"]`):
 
   ```python
   from themis.testing import FakeTransport, LocalNode, json_response
@@ -79,7 +79,7 @@ testing: |
       db.collection("users").put("alice", {"name": "Alice"})
   ```
 built: |
-  All logic is written once, as generators that yield what they need from the world (`themis.flow`, `themis.core`,
-  `themis.entities`, `themis.batch`, ...). Two small drivers carry that out, one blocking, one awaiting. The default transports
+  All logic is written once, as generators that yield I/O requests (`themis.flow`, `themis.core`,
+  `themis.entities`, `themis.batch`, ...). Two small drivers execute them, one blocking and one async. The default transports
   speak HTTP/1.1 over pooled connections with llhttp's parser; `bench/requests_per_cpu_second.py` says why.
 samples: "[samples/](samples)"

@@ -1,4 +1,4 @@
-"""Writes down of which commit a distribution is; `themis --version` says it."""
+"""Build hook that records the commit in the distribution, for `themis --version`."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ _COMMIT = "src/themis/commit.txt"
 
 
 class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the parameter is the builder's own affair
-    """Adds the commit's name, which a clone does not have as a file."""
+    """Adds a file with the commit hash to the build."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Ask git for it; a source distribution has the file already."""
+        """Get the commit from git; a source distribution already has the file."""
         root = Path(self.root)
         if version == "editable" or (root / _COMMIT).exists() or not (root.parent.parent / ".git").exists():
             return
         if shutil.which("git") is None:
             return
         command = ["git", "-C", str(root), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]
-        # Nothing is said of a folder that git does not trust, because it is somebody else's.
+        # git reports nothing for a directory that it does not trust because another user owns it.
         commit = subprocess.run(command, capture_output=True, text=True, check=False).stdout
         self._made = tempfile.TemporaryDirectory(prefix="themis-python-")  # as long as this object lives
         written = Path(self._made.name, "commit.txt")

@@ -1,9 +1,9 @@
-"""How many requests a client gets out of one second of its own CPU: this SDK beside plain httpx, in one run.
+"""Benchmark of requests per client CPU-second: this SDK against plain httpx, in one run.
 
     python clients/python/bench/requests_per_cpu_second.py [--seconds 3] [--json]
 
-A plain aiohttp server in a process of its own answers a document of 200 bytes with the headers that a node sends. What
-is measured is `time.process_time()` of the client: the server's speed does not matter as long as it keeps up.
+A plain aiohttp server in a separate process returns a 200-byte document with the headers that a node sends. The measure
+is the client's `time.process_time()`, so the server's speed does not matter as long as it keeps up.
 """
 
 from __future__ import annotations
@@ -128,7 +128,7 @@ def main() -> None:
     """Start the server, measure, print."""
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--seconds", type=float, default=3.0, help="per measurement")
-    parser.add_argument("--json", action="store_true", help="print the figures as JSON")
+    parser.add_argument("--json", action="store_true", help="print the results as JSON")
     arguments = parser.parse_args()
     here, there = multiprocessing.Pipe()
     server = multiprocessing.get_context("spawn").Process(target=serve, args=(there,), daemon=True)

@@ -1,4 +1,4 @@
-"""Keep a copy and ask whether it is still good: an unchanged document is not sent again."""
+"""Cache a document and revalidate it: an unchanged document is not sent again."""
 
 import os
 from uuid import uuid4

@@ -1,7 +1,7 @@
-"""A writer that goes on while a leader dies: no write fails, none is done twice, and nothing acknowledged is missing.
+"""Write through a leader failure: no write fails, none is applied twice, and no acknowledged write is lost.
 
 Start it on a cluster (`./themis cluster up --nodes 3`) and kill a node while it runs (`./themis cluster kill 2`, and
-later `./themis cluster start 2`). On a node that is alone it only writes and reads.
+later `./themis cluster start 2`). On a single node it only writes and reads.
 
     THEMIS_ENDPOINT=http://127.0.0.1:8080,http://127.0.0.1:8081 SECONDS=20 python failover.py
 """
@@ -14,7 +14,7 @@ from themis import Hooks, RequestRetry, RetryPolicy, ThemisClient
 
 
 class Retries(Hooks):
-    """Counts what the SDK did about trouble."""
+    """Counts the SDK's retries."""
 
     count = 0
 
@@ -27,7 +27,7 @@ def main() -> None:
     endpoints = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080").split(",")
     seconds = int(os.environ.get("SECONDS", "2"))
     retries = Retries()
-    # A leader is elected within a second or two: patience for that, within the deadline of each call.
+    # An election takes a second or two: allow enough retries for that, within each call's deadline.
     patience = RetryPolicy(retries_max=20, attempt_timeout_s=3.0)
     acknowledged: dict[str, int] = {}
     with ThemisClient(endpoints, namespace="samples", timeout=20, retry=patience, hooks=[retries]) as client:
@@ -37,7 +37,7 @@ def main() -> None:
             while time.monotonic() < ends_at:
                 uuid, number = str(uuid4()), len(acknowledged)
                 started = time.monotonic()
-                # The SDK gives each write an idempotency key: sent again after a failover, it is still done once.
+                # The SDK gives each write an idempotency key, so a retry after a failover is applied only once.
                 written = client.put("document", "ledger", uuid, {"number": number})
                 slowest_s = max(slowest_s, time.monotonic() - started)
                 assert written.created, f"{uuid} was there before it was written: it was written twice"

@@ -8,7 +8,7 @@ from uuid import uuid4
 from themis import Hooks, RequestEnd, RequestRetry, RequestStart, RetryPolicy, ThemisClient, ThemisError
 
 
-class Figures(Hooks):
+class RequestMetrics(Hooks):
     """Totals by operation and outcome. One object may serve many clients and threads."""
 
     def __init__(self) -> None:
@@ -35,10 +35,10 @@ class Figures(Hooks):
             self.seconds += end.duration_s
 
 
-def nobody_there(figures: Figures) -> None:
+def call_unreachable_node(metrics: RequestMetrics) -> None:
     """Calls that fail are counted like others."""
     patience = RetryPolicy(retries_max=2, backoff_base_s=0.01)
-    with ThemisClient(["http://127.0.0.1:9"], hooks=[figures], retry=patience) as lonely:
+    with ThemisClient(["http://127.0.0.1:9"], hooks=[metrics], retry=patience) as lonely:
         try:
             lonely.version(timeout=5)
         except ThemisError as error:
@@ -47,9 +47,9 @@ def nobody_there(figures: Figures) -> None:
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    figures = Figures()
-    nobody_there(figures)
-    with ThemisClient([endpoint], namespace="samples", hooks=[figures]) as client:
+    metrics = RequestMetrics()
+    call_unreachable_node(metrics)
+    with ThemisClient([endpoint], namespace="samples", hooks=[metrics]) as client:
         uuid = str(uuid4())
         client.put("document", "people", uuid, {"name": "Alice"})
         for _ in range(10):
@@ -60,10 +60,10 @@ def main() -> None:
             "the node's own metrics:", sum(not line.startswith("#") for line in client.metrics().splitlines()), "lines"
         )
 
-    for name, count in sorted(figures.calls.items()):
+    for name, count in sorted(metrics.calls.items()):
         print(f"{name}: {count}")
-    calls = figures.calls.total()
-    print(f"{figures.retries} retries, {1000 * figures.seconds / calls:.2f} ms a call")
+    calls = metrics.calls.total()
+    print(f"{metrics.retries} retries, {1000 * metrics.seconds / calls:.2f} ms a call")
 
 
 if __name__ == "__main__":

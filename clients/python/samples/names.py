@@ -1,4 +1,4 @@
-"""Call entities by names of your own, by the ids that queries answer, or by uuids that the SDK makes."""
+"""Address entities by your own names, by the IDs that queries return, or by UUIDs that the SDK generates."""
 
 import os
 

@@ -1,4 +1,4 @@
-"""Many threads change one document, and no change is lost: read the version, write only if it is still that one."""
+"""Optimistic locking: many threads update one document without lost updates, by writing only if the version matches."""
 
 import os
 from concurrent.futures import ThreadPoolExecutor
@@ -19,7 +19,7 @@ def increment(client: ThemisClient, counter: str) -> int:
         try:
             client.put("document", "counters", counter, {"value": entity.doc["value"] + 1}, if_match=entity.version)
         except PreconditionFailed:
-            continue  # somebody was faster: look again
+            continue  # a concurrent write won: read again
         return tries
 
 

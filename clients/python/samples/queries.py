@@ -1,4 +1,4 @@
-"""Ask in AQL: all rows, rows one by one, a plan, and an error that shows where."""
+"""Run AQL queries: all rows at once, a stream, an execution plan, and an error with its position."""
 
 import os
 from uuid import uuid4

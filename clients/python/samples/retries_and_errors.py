@@ -1,4 +1,4 @@
-"""What can go wrong with a call, what the SDK has done about it by then, and what is left for the program to decide."""
+"""The ways in which a call can fail, what the SDK has already retried, and what is left to the application."""
 
 import os
 from uuid import uuid4
@@ -15,8 +15,8 @@ from themis import (
 )
 
 
-def refused_by_the_server(client: ThemisClient) -> None:
-    """An answer that is an error has a code to switch on."""
+def rejected_by_the_server(client: ThemisClient) -> None:
+    """An error response has a stable code to branch on."""
     uuid = str(uuid4())
     client.put("document", "accounts", uuid, {"balance": 10})
     try:
@@ -31,7 +31,7 @@ def refused_by_the_server(client: ThemisClient) -> None:
 
 
 def never_sent(client: ThemisClient) -> None:
-    """What cannot work is refused before it is sent."""
+    """Invalid arguments are rejected before anything is sent."""
     try:
         client.get("document", "accounts", "no uuid")
     except InvalidUrn as error:
@@ -42,7 +42,7 @@ def never_sent(client: ThemisClient) -> None:
         print("no JSON:", error)
 
 
-def nobody_answers() -> None:
+def unreachable_node() -> None:
     """Retries end when they are used up, and never later than the timeout of the call."""
     patience = RetryPolicy(retries_max=2, backoff_base_s=0.01)
     with ThemisClient(["http://127.0.0.1:9"], retry=patience, timeout=5) as lonely:
@@ -51,7 +51,7 @@ def nobody_answers() -> None:
         except TransportError as error:
             print(f"{error.kind} after {error.attempts} attempts; may it have happened? {error.outcome_unknown}")
         except TimeoutError as error:
-            print(f"no answer in time after {error.attempts} attempts")
+            print(f"timed out after {error.attempts} attempts")
 
 
 def the_same_write_twice(client: ThemisClient) -> None:
@@ -66,9 +66,9 @@ def the_same_write_twice(client: ThemisClient) -> None:
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
     with ThemisClient([endpoint], namespace="samples", timeout=10, max_retries=3) as client:
-        refused_by_the_server(client)
+        rejected_by_the_server(client)
         never_sent(client)
-        nobody_answers()
+        unreachable_node()
         the_same_write_twice(client)
 
 

@@ -1,4 +1,4 @@
-"""How a program that uses themis-python is tested: a transport that answers from a function, no server, no sockets."""
+"""Test an application without a server or sockets, using a fake transport that responds from a function."""
 
 from uuid import uuid4
 

@@ -1,4 +1,4 @@
-"""Queries for the scripted server: the numbers below a limit, as rows, an answer at a time."""
+"""Query support for the scripted server: returns a range of numbers as paged rows."""
 
 from __future__ import annotations
 
@@ -12,38 +12,38 @@ STATS = {"documents_scanned": 0, "documents_looked_up": 0, "execution_time_s": 0
 
 
 class ScriptedQueries:
-    """Answers `FOR i IN 1..N RETURN i` (N from the text), and remembers what it was asked.
+    """Serves `FOR i IN 1..N RETURN i` (N from the query text) and records the requests.
 
     Attributes:
-        asked: The bodies of the questions.
-        after: What was fetched, by how many rows the caller had.
-        closed: How many queries were closed.
-        warnings: How many warnings each answer adds.
-        refusal: What the next question is answered instead.
+        bodies: The bodies of the query requests.
+        after: The offset of each fetch.
+        closed: The number of cursors closed.
+        warnings: The number of warnings that each response adds.
+        rejection: An error to return for the next query instead.
     """
 
     def __init__(self, server: ScriptedServer) -> None:
-        self.asked: list[dict[str, Any]] = []
+        self.bodies: list[dict[str, Any]] = []
         self.after: list[int] = []
         self.closed = 0
         self.warnings = 0
-        self.refusal: Reply | None = None
+        self.rejection: Reply | None = None
         self._rows = self._size = self._answers = 0
         server.routes["/query/"] = self._answer
 
     def _answer(self, method: str, path: str, _: dict[str, str], body: bytes) -> Reply:
-        if self.refusal is not None:
-            refusal, self.refusal = self.refusal, None
+        if self.rejection is not None:
+            refusal, self.rejection = self.rejection, None
             return refusal
         if method == "DELETE":
             self.closed += 1
             return _json({"query_id": "q", "stopped": True})
         if path == "/query/explain":
-            self.asked.append(json.loads(body))
+            self.bodies.append(json.loads(body))
             return _json({"text": "FOR i\n  RETURN i\n", "steps": [], "rules": [], "collections": [], "warnings": []})
         if path == "/query/aql":
             request = json.loads(body)
-            self.asked.append(request)
+            self.bodies.append(request)
             found = re.search(r"\.\.(\d+)", request["query"])
             self._rows, self._size = int(found[1]) if found else 0, request.get("batch_size", 1000)
             self._answers = 0
@@ -62,7 +62,7 @@ class ScriptedQueries:
 
 
 def wrong_query(line: int, column: int) -> Reply:
-    """The refusal of a text that cannot be read."""
+    """The error response for a syntax error."""
     return problem(400, "query_syntax", detail="expected IN", error_num=1501, line=line, column=column)
 
 

@@ -1,7 +1,8 @@
-"""A small ThemisDB that fails on command: real sockets, entities in a dictionary, faults by script.
+"""A fake ThemisDB with scripted faults: real sockets, and entities in a dictionary.
 
-It speaks HTTP by hand, because what it must get wrong (half a body, a connection closed after the commit) no HTTP
-server offers. One `ScriptedServer` has several nodes that share their data; its `log` tells which node was asked what.
+It implements HTTP by hand because no HTTP server offers the faults that it needs (half a body, a connection closed
+after the commit). One `ScriptedServer` has several nodes that share their data; its `log` records each request and the
+node that received it.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ class Fault:
 
 
 @dataclass(frozen=True)
-class Seen:
+class RecordedRequest:
     """One request as it arrived."""
 
     node: int
@@ -55,7 +56,7 @@ class ScriptedServer:
     """Nodes on loopback, in a thread with its own event loop. A context manager."""
 
     def __init__(self, nodes: int = 1, *, shards: int = 4, tls: ssl.SSLContext | None = None) -> None:
-        self.log: list[Seen] = []
+        self.log: list[RecordedRequest] = []
         self.faults: list[Fault] = []
         self.store: dict[str, tuple[int, Any]] = {}
         self.names: dict[str, str] = {}
@@ -80,7 +81,7 @@ class ScriptedServer:
         self._listening: list[socket.socket | None] = []
         self._tasks: set[asyncio.Task[None]] = set()
 
-    # Life
+    # Lifecycle
 
     def __enter__(self) -> ScriptedServer:
         self._thread.start()
@@ -117,9 +118,9 @@ class ScriptedServer:
         """All endpoints."""
         return [self.url(node) for node in range(self._node_count)]
 
-    # What was asked
+    # Recorded requests
 
-    def entity_requests(self) -> list[Seen]:
+    def entity_requests(self) -> list[RecordedRequest]:
         """Without those for the topology."""
         return [seen for seen in self.log if not seen.target.startswith("/topology")]
 
@@ -199,7 +200,7 @@ class ScriptedServer:
         method, target, _ = request_line.split(" ")
         headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in header_lines)}
         body = await reader.readexactly(int(headers.get("content-length", "0")))
-        self.log.append(Seen(node, method, target, headers, body))
+        self.log.append(RecordedRequest(node, method, target, headers, body))
         fault = self._fault(node, method, target)
         if fault is None:
             status, more, answer = self._answer(node, method, target, headers, body)

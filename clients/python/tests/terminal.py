@@ -1,4 +1,4 @@
-"""A pseudo-terminal, and a program in it: what a person at a keyboard does and sees."""
+"""Runs a program in a pseudo-terminal, to test interactive input and output."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class Terminal:
     ) -> None:
         self._master, slave = os.openpty()
         fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", lines, columns, 0, 0))
-        # The program is not to ask the terminal where its cursor is: nobody would answer.
+        # Disable cursor position requests, which this terminal does not respond to.
         variables = {**os.environ, "TERM": "xterm", "PROMPT_TOOLKIT_NO_CPR": "1", **(environment or {})}
         self.process = subprocess.Popen(
             [sys.executable, "-c", _LAUNCH, *command],

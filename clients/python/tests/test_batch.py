@@ -38,7 +38,7 @@ def urn(uuid: str) -> str:
     return str(Urn("document", "default", "users", uuid))
 
 
-def test_items_are_grouped_by_leader_and_answered_in_the_order_asked(cluster: ScriptedServer, connect: Connect) -> None:
+def test_items_are_grouped_by_leader_and_returned_in_input_order(cluster: ScriptedServer, connect: Connect) -> None:
     client, uuids = connect(cluster.urls), new_uuids(60)
     put = client.batch_put("document", "users", {uuid: {"i": i} for i, uuid in enumerate(uuids)})
     assert [result.urn.uuid for result in put.ok] == uuids
@@ -113,7 +113,7 @@ def test_a_urn_that_occurs_twice_keeps_its_order(server: ScriptedServer, connect
     assert client.get("document", "users", uuid) == {"n": 2}
 
 
-def test_a_full_answer_is_continued_without_counting_as_a_retry(server: ScriptedServer, connect: Connect) -> None:
+def test_a_full_response_is_continued_without_counting_as_a_retry(server: ScriptedServer, connect: Connect) -> None:
     client, uuids = connect(server.urls, max_retries=0), new_uuids(25)
     client.batch_put("document", "users", {uuid: {} for uuid in uuids}).raise_for_errors()
     server.answer_items_max = 10
@@ -136,7 +136,7 @@ def test_batches_are_cut_by_bytes(server: ScriptedServer, connect: Connect) -> N
     assert all(len(seen.body) <= 8 * 1024 * 1024 for seen in requests)
 
 
-def test_a_batch_that_nobody_answers_raises(server: ScriptedServer, connect: Connect) -> None:
+def test_a_batch_without_any_response_raises(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls, retry=QUICK)
     server.faults = [Fault("status", path="/batch", times=99)]
     with pytest.raises(Unavailable):
@@ -196,7 +196,7 @@ def uuids_at(server: ScriptedServer, *nodes: int) -> list[str]:
     return [found[node] for node in nodes]
 
 
-def test_a_batch_that_nobody_answers_says_if_any_of_it_may_be_written(
+def test_a_batch_without_any_response_reports_if_any_of_it_may_be_written(
     cluster: ScriptedServer, connect: Connect
 ) -> None:
     client = connect([cluster.url(1)], max_retries=0)

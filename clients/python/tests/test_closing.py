@@ -1,4 +1,4 @@
-"""What becomes of calls while their client is closed: nothing more is sent, and they say why."""
+"""Calls in progress when their client is closed: nothing more is sent, and the error says why."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def test_a_write_that_may_have_been_made(
 def test_a_batch_of_which_some_would_be_sent_again(
     server: ScriptedServer, connect: Connect, elsewhere: ThreadPoolExecutor
 ) -> None:
-    """What was written is said, and of the others what was said of them."""
+    """Completed writes are reported, and the other items keep their last outcome."""
     first, second = new_uuids(2)
     server.item_errors[urn(second)] = [item_error(503, "no_leader", retryable=True)]
     client = connect(server.urls, retry=RetryPolicy(backoff_base_s=4.0, backoff_max_s=4.0))

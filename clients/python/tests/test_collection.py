@@ -161,7 +161,7 @@ def test_an_endless_source_is_left_after_many_failures(server: ScriptedServer, c
     assert caught.value.written.written == len(server.store) == 2079
 
 
-def test_put_many_gives_up_when_nobody_answers(server: ScriptedServer, connect: Connect) -> None:
+def test_put_many_gives_up_when_no_node_responds(server: ScriptedServer, connect: Connect) -> None:
     users = connect(server.urls, max_retries=0).collection("users")
     server.faults = [Fault("close_before", path="/batch", times=99)]
     with pytest.raises(PutManyError) as caught:

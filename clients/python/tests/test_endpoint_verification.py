@@ -1,4 +1,4 @@
-"""Published addresses: none is told anything before it has said that it is of the cluster that the user meant."""
+"""Advertised endpoints receive no data or token until they report the expected cluster ID."""
 
 from __future__ import annotations
 
@@ -27,17 +27,17 @@ def here() -> Iterator[ScriptedServer]:
         yield other
 
 
-def looks(server: ScriptedServer) -> int:
+def probes(server: ScriptedServer) -> int:
     return sum(seen.target == "/health/live" for seen in server.log)
 
 
-def test_another_database_at_a_published_address_is_told_nothing(
+def test_another_database_at_a_advertised_address_receives_no_data(
     server: ScriptedServer, here: ScriptedServer, connect: Connect
 ) -> None:
     server.cluster_id, server.published = "aa", here.urls
     client = connect(server.urls, token="s3cret", refresh_interval=0.05)
     client.put("document", "users", "alice", {"for": "production"})
-    wait_until(lambda: looks(here) == 1, 20)
+    wait_until(lambda: probes(here) == 1, 20)
     uuids = new_uuids(20)
     client.batch_put("document", "users", {uuid: {} for uuid in uuids}).raise_for_errors()
     assert list(client.batch_get("document", "users", uuids, consistency="eventual")) == [{}] * 20
@@ -50,9 +50,7 @@ def test_another_database_at_a_published_address_is_told_nothing(
     assert len(server.store) == 21
 
 
-def test_published_nodes_of_the_same_cluster_are_asked_once_they_have_said_so(
-    cluster: ScriptedServer, connect: Connect
-) -> None:
+def test_advertised_nodes_of_the_same_cluster_are_used_once_verified(cluster: ScriptedServer, connect: Connect) -> None:
     cluster.cluster_id = "aa"
     cluster.faults = [Fault("status", path="/health/live", times=999)]
     client, uuids = connect([cluster.url(0)], refresh_interval=0.05), uuids_at(cluster, 0, 1, 2)
@@ -66,10 +64,10 @@ def test_published_nodes_of_the_same_cluster_are_asked_once_they_have_said_so(
     for uuid in uuids:
         client.get("document", "users", uuid)
     assert [seen.node for seen in cluster.entity_requests()] == [0, 1, 2]
-    assert looks(cluster) == 0, "each is remembered"
+    assert probes(cluster) == 0, "each is remembered"
 
 
-def test_given_endpoints_are_looked_at_by_nobody(cluster: ScriptedServer, connect: Connect) -> None:
+def test_given_endpoints_are_never_probed(cluster: ScriptedServer, connect: Connect) -> None:
     cluster.cluster_id = "aa"
     client, uuids = connect(cluster.urls), uuids_at(cluster, 0, 1, 2)
     for uuid in uuids:
@@ -83,7 +81,7 @@ def test_discover_keeps_to_the_given_endpoints(cluster: ScriptedServer, connect:
         client.get("document", "users", uuid)
     wait_until(lambda: cluster.topology_fetches() > 2, 20)
     assert {seen.node for seen in cluster.log} == {0}
-    assert looks(cluster) == 0
+    assert probes(cluster) == 0
 
 
 def test_an_owner_that_is_not_known_is_not_followed(
@@ -160,7 +158,7 @@ def test_the_given_endpoints_say_which_cluster_is_meant() -> None:
     assert (router.known(), set(router.unverified_endpoints())) == ([C], {A, B})
 
 
-def test_a_cluster_that_says_no_id_is_believed() -> None:
+def test_a_cluster_without_an_id_is_trusted() -> None:
     router = Router([C], Clock(), lambda: 0.0)
     router.install(of_cluster(None), C)
     assert (set(router.known()), router.unverified_endpoints()) == ({A, B, C}, [])

@@ -57,7 +57,7 @@ def test_time_outs_are_builtin_ones_and_say_what_is_unknown() -> None:
 
 
 @pytest.mark.parametrize("method", ["get", "get_entity", "delete"])
-def test_a_404_that_says_nothing_is_no_absence(connect: Connect, method: str) -> None:
+def test_a_404_that_reports_nothing_is_no_absence(connect: Connect, method: str) -> None:
     client = connect(["http://fake"], transport=FakeTransport(lambda request: Response(404)))
     with pytest.raises(themis.NotFound):
         getattr(client, method)("document", "users", str(uuid4()))
@@ -72,7 +72,7 @@ def test_a_version_that_is_none_is_no_write_result(connect: Connect, version: in
     assert caught.value.kind == "protocol"
 
 
-def test_a_violation_of_a_schema_says_what_is_wrong() -> None:
+def test_a_violation_of_a_schema_reports_what_is_wrong() -> None:
     wrong = {"column": "price", "pointer": "/price", "rule": "minimum", "message": "too low"}
     error = api_error(422, {"code": "schema_violation", "violations": [wrong, 5]}, attempts=1, request_id="r")
     assert isinstance(error, themis.SchemaViolation)

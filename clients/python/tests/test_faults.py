@@ -76,7 +76,7 @@ def test_urns_are_percent_encoded_in_paths(server: ScriptedServer, connect: Conn
     )
 
 
-def test_a_failed_precondition_says_the_current_version(server: ScriptedServer, connect: Connect) -> None:
+def test_a_failed_precondition_reports_the_current_version(server: ScriptedServer, connect: Connect) -> None:
     client, uuid = connect(server.urls), new_uuid()
     version = client.put("document", "users", uuid, {}).version
     with pytest.raises(PreconditionFailed) as caught:
@@ -89,7 +89,7 @@ def test_a_failed_precondition_says_the_current_version(server: ScriptedServer, 
 
 
 @pytest.mark.parametrize("status", [429, 503])
-def test_a_retryable_answer_is_retried_with_the_same_key_and_request_id(
+def test_a_retryable_response_is_retried_with_the_same_key_and_request_id(
     server: ScriptedServer, connect: Connect, status: int
 ) -> None:
     server.faults = [Fault("status", status=status, times=2)]
@@ -100,7 +100,7 @@ def test_a_retryable_answer_is_retried_with_the_same_key_and_request_id(
     assert len({request.headers["x-request-id"] for request in seen}) == 1
 
 
-def test_retries_end_at_the_limit_and_the_error_says_how_many(server: ScriptedServer, connect: Connect) -> None:
+def test_retries_end_at_the_limit_and_the_error_reports_how_many(server: ScriptedServer, connect: Connect) -> None:
     server.faults = [Fault("status", times=99)]
     with pytest.raises(Unavailable) as caught:
         connect(server.urls, retry=QUICK).get("document", "users", new_uuid())
@@ -124,7 +124,7 @@ def test_a_retry_after_beyond_the_deadline_fails_at_once(server: ScriptedServer,
     assert time.monotonic() - began < 5.0
 
 
-def test_a_final_refusal_is_not_retried(server: ScriptedServer, connect: Connect) -> None:
+def test_a_final_rejection_is_not_retried(server: ScriptedServer, connect: Connect) -> None:
     server.faults = [Fault("status", status=400, code="invalid_body", retryable=False, times=9)]
     with pytest.raises(ApiError) as caught:
         connect(server.urls).put("document", "users", new_uuid(), {})
@@ -153,7 +153,7 @@ def test_a_write_without_a_key_is_never_repeated(server: ScriptedServer, connect
     assert len(server.entity_requests()) == 1
 
 
-def test_without_keys_by_option_a_refusal_before_execution_is_still_retried(
+def test_without_keys_by_option_a_rejection_before_execution_is_still_retried(
     server: ScriptedServer, connect: Connect
 ) -> None:
     server.faults = [Fault("status", status=503)]
@@ -170,7 +170,7 @@ def test_a_read_is_repeated_without_a_key(server: ScriptedServer, connect: Conne
 
 
 @pytest.mark.parametrize("action", ["delay", "stall"])
-def test_the_deadline_holds_and_a_write_says_that_its_outcome_is_unknown(
+def test_the_deadline_holds_and_a_write_reports_that_its_outcome_is_unknown(
     server: ScriptedServer, connect: Connect, action: Any
 ) -> None:
     server.faults = [Fault(action, delay_s=30, times=9)]
@@ -191,7 +191,7 @@ def test_a_node_that_hangs_does_not_use_up_the_call(cluster: ScriptedServer, con
     assert first.node != second.node
 
 
-def test_an_unknown_outcome_of_the_server_is_retried_with_the_key_and_told_without(
+def test_an_unknown_outcome_of_the_server_is_retried_with_the_key_and_reported_without(
     server: ScriptedServer, connect: Connect
 ) -> None:
     server.faults = [Fault("status", status=504, code="outcome_unknown")]
@@ -203,7 +203,7 @@ def test_an_unknown_outcome_of_the_server_is_retried_with_the_key_and_told_witho
     assert caught.value.outcome_unknown
 
 
-def test_a_later_refusal_does_not_hide_that_an_earlier_attempt_may_have_happened(
+def test_a_later_rejection_does_not_hide_that_an_earlier_attempt_may_have_happened(
     server: ScriptedServer, connect: Connect
 ) -> None:
     server.faults = [Fault("close_after_commit", times=1), Fault("status", times=9)]
@@ -212,7 +212,7 @@ def test_a_later_refusal_does_not_hide_that_an_earlier_attempt_may_have_happened
     assert caught.value.outcome_unknown
 
 
-def test_nobody_listens(server: ScriptedServer, connect: Connect) -> None:
+def test_a_refused_connection_is_a_transport_error(server: ScriptedServer, connect: Connect) -> None:
     server.stop_node(0)
     with pytest.raises(TransportError) as caught:
         connect(server.urls, retry=QUICK).put("document", "users", new_uuid(), {})
@@ -260,7 +260,7 @@ def test_owners_that_point_in_a_circle_come_to_an_end(cluster: ScriptedServer, c
     assert caught.value.attempts <= 8
 
 
-def test_a_newer_epoch_in_an_answer_refreshes_the_topology(cluster: ScriptedServer, connect: Connect) -> None:
+def test_a_newer_epoch_in_an_response_refreshes_the_topology(cluster: ScriptedServer, connect: Connect) -> None:
     client, uuid = connect(cluster.urls), new_uuid()
     client.put("document", "users", uuid, {})
     cluster.leaders = dict.fromkeys(cluster.leaders, 2)
@@ -342,7 +342,7 @@ def test_the_retry_budget_is_shared_by_all_calls(server: ScriptedServer, connect
     assert len(server.entity_requests()) == 15
 
 
-def test_a_token_callback_is_asked_once_and_once_more_on_401(server: ScriptedServer, connect: Connect) -> None:
+def test_a_token_callback_is_called_once_and_once_more_on_401(server: ScriptedServer, connect: Connect) -> None:
     server.tokens_accepted = {"second"}
     tokens = iter(["first", "second", "third"])
     client = connect(server.urls, token=lambda: next(tokens))
@@ -351,7 +351,7 @@ def test_a_token_callback_is_asked_once_and_once_more_on_401(server: ScriptedSer
     assert next(tokens) == "third"
 
 
-def test_a_token_that_stays_refused_is_an_error(server: ScriptedServer, connect: Connect) -> None:
+def test_a_token_that_stays_rejected_is_an_error(server: ScriptedServer, connect: Connect) -> None:
     server.tokens_accepted = {"good"}
     asked: list[int] = []
 
@@ -373,7 +373,7 @@ def test_a_reused_key_is_an_error(server: ScriptedServer, connect: Connect) -> N
         client.put("document", "users", uuid, {"a": 2}, idempotency_key="k")
 
 
-def test_health_tells_and_never_raises(server: ScriptedServer, connect: Connect) -> None:
+def test_health_reports_and_never_raises(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls)
     assert client.health()
     server.faults = [Fault("status", path="/health", code="shutting_down")]
@@ -384,7 +384,7 @@ def test_health_tells_and_never_raises(server: ScriptedServer, connect: Connect)
     assert (health.live, health.ready, bool(health)) == (False, False, False)
 
 
-def test_a_closed_client_says_so(server: ScriptedServer, connect: Connect) -> None:
+def test_a_closed_client_reports_it(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls)
     client.get("document", "users", new_uuid())
     client.close()
@@ -416,7 +416,7 @@ async def test_a_token_callback_that_hangs_is_on_the_deadline(server: ScriptedSe
         assert 0.19 <= time.monotonic() - began < 3
 
 
-async def test_a_token_callback_that_hung_once_is_asked_again(server: ScriptedServer) -> None:
+async def test_a_token_callback_that_hung_once_is_called_again(server: ScriptedServer) -> None:
     asked = 0
 
     async def fetch() -> str:
@@ -433,7 +433,7 @@ async def test_a_token_callback_that_hung_once_is_asked_again(server: ScriptedSe
     assert asked == 2
 
 
-async def test_a_call_that_joins_a_hanging_token_callback_asks_anew(server: ScriptedServer) -> None:
+async def test_a_call_that_joins_a_hanging_token_callback_fetches_again(server: ScriptedServer) -> None:
     asked = 0
 
     async def fetch() -> str:
@@ -464,7 +464,7 @@ async def test_a_token_callback_may_be_async(server: ScriptedServer) -> None:
     assert asked == ["fresh"]
 
 
-async def test_a_cancelled_call_does_not_leave_its_answer_to_the_next(server: ScriptedServer) -> None:
+async def test_a_cancelled_call_does_not_leave_its_response_to_the_next(server: ScriptedServer) -> None:
     uuid = new_uuid()
     async with AsyncThemisClient(server.urls, pool_size=1) as client:
         await client.put("document", "users", uuid, {"a": 1})

@@ -38,7 +38,7 @@ def written(value: Any, formats: ValueFormats = SORTABLE) -> Any:
     return json.loads(encode_document({"v": value}, formats=formats))["v"]
 
 
-def test_sortable_texts_are_in_the_order_of_time_and_read_back() -> None:
+def test_sortable_strings_are_in_the_order_of_time_and_read_back() -> None:
     pick = random.Random(1)
     moments = sorted(
         (NOON + timedelta(microseconds=pick.randrange(-30, 30) * 10 ** pick.randrange(16))).astimezone(
@@ -77,7 +77,7 @@ def test_what_is_written(value: Any, expected: Any) -> None:
     [np.array([1, np.nan]), np.float32("inf"), (float("nan"),), Decimal("NaN"), Decimal("-Infinity"), np.array([1j])],
     ids=repr,
 )
-def test_what_json_cannot_express_is_refused(value: Any) -> None:
+def test_what_json_cannot_express_is_rejected(value: Any) -> None:
     with pytest.raises(EncodingError):
         written(value)
 
@@ -118,7 +118,7 @@ def test_the_timestamps_of_a_frame_are_written_like_datetimes() -> None:
         assert written(list(documents(frame, sortable=True))) == [{"at": written(NOON), "all": [written(NOON)]}]
 
 
-def test_an_unknown_format_is_refused() -> None:
+def test_an_unknown_format_is_rejected() -> None:
     unknown: Any = "utc"
     with pytest.raises(ConfigurationError, match="datetimes must be 'sortable' or 'original'"):
         ThemisClient("http://fake", datetimes=unknown)

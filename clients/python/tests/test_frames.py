@@ -115,7 +115,7 @@ def answering(*answers: list[Any], warning: str = "") -> FakeTransport:
     return FakeTransport(answer)
 
 
-def test_queries_answer_frames(connect: Connect) -> None:
+def test_queries_return_frames(connect: Connect) -> None:
     def ask(method: str) -> Any:
         client = connect(["http://fake"], transport=answering([{"n": 1}], [{"n": 2}]))
         return getattr(client, method)("FOR u IN users FILTER u.age > @age RETURN u", age=25)
@@ -131,7 +131,7 @@ def test_warnings_of_the_query_are_those_of_python(connect: Connect) -> None:
         client.query_arrow("RETURN {n: 1 / 0}")
 
 
-def test_who_lacks_a_library_is_told_before_anything_is_asked() -> None:
+def test_a_missing_library_is_reported_before_the_query_runs() -> None:
     program = """
 import sys
 sys.modules["pandas"] = None

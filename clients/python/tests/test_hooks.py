@@ -1,4 +1,4 @@
-"""What hooks are told, what they may not break, and what never leaves the process by a log, a repr or an error."""
+"""Hook events, isolation from hook failures, and secrets that must not reach a log, a repr or an error."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ BUSY = problem_response(503, "no_leader", retryable=True)
 FOUND = json_response(200, {"a": 1}, etag='"7"')
 
 
-def test_hooks_are_told_the_course_of_a_call(connect: Connect) -> None:
+def test_hooks_receive_each_event_of_a_call(connect: Connect) -> None:
     recorder, transport = Recorder(), scripted([BUSY, FOUND])
     client = connect(["http://fake"], transport=transport, hooks=[recorder], retry=QUICK)
     assert client.get("document", "users", str(uuid4())) == {"a": 1}
@@ -62,7 +62,7 @@ def test_hooks_are_told_the_course_of_a_call(connect: Connect) -> None:
     assert transport.requests[0].headers["traceparent"] == "00-trace"
 
 
-def test_hooks_are_told_of_an_error(connect: Connect) -> None:
+def test_hooks_receive_the_error(connect: Connect) -> None:
     recorder = Recorder()
     client = connect(["http://fake"], transport=scripted([problem_response(404, "entity_not_found")]), hooks=[recorder])
     with pytest.raises(EntityNotFound):
@@ -118,7 +118,7 @@ def test_secrets_stay_where_they_are(connect: Connect, caplog: pytest.LogCapture
     assert "hunter2" not in said
 
 
-def test_a_token_that_is_no_header_is_refused_without_being_told() -> None:
+def test_a_token_that_is_no_header_is_rejected_without_being_echoed() -> None:
     with pytest.raises(ValueError, match="visible ASCII") as caught:
         ThemisClient(["http://fake"], token="s3cret\r\nX: y")
     assert "s3cret" not in str(caught.value)

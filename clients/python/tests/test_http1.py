@@ -1,4 +1,4 @@
-"""HTTP/1.1 without sockets: what the parser takes, refuses, and says about the connection."""
+"""Sans-I/O HTTP/1.1: what the parser accepts and rejects, and when a connection is reusable."""
 
 from __future__ import annotations
 
@@ -50,20 +50,20 @@ def test_rubbish_is_a_failure_or_waits_for_more(data: bytes) -> None:
         (b"HTTP/1.1 204 No Content\r\n\r\n", "DELETE"),
     ],
 )
-def test_answers_without_a_body(data: bytes, method: str) -> None:
+def test_responses_without_a_body(data: bytes, method: str) -> None:
     parser = parse(data, method)
     assert parser.complete
     assert parser.reusable
     assert parser.response().body == b""
 
 
-def test_interim_answers_are_skipped() -> None:
+def test_interim_responses_are_skipped() -> None:
     parser = parse(b"HTTP/1.1 100 Continue\r\nX: 1\r\n\r\n" + PLAIN)
     assert parser.response().status == 200
     assert "x" not in parser.response().headers
 
 
-def test_an_answer_without_length_ends_with_the_connection() -> None:
+def test_an_response_without_length_ends_with_the_connection() -> None:
     parser = parse(b"HTTP/1.1 200 OK\r\n\r\nhel")
     assert not parser.complete
     parser.feed(b"lo")
@@ -72,7 +72,7 @@ def test_an_answer_without_length_ends_with_the_connection() -> None:
     assert not parser.reusable
 
 
-def test_a_truncated_answer_is_not_complete_at_the_end() -> None:
+def test_a_truncated_response_is_not_complete_at_the_end() -> None:
     assert not parse(PLAIN[:-1]).eof()
     assert not parse(CHUNKED[:-2]).eof()
 
@@ -111,7 +111,7 @@ def test_no_header_can_hold_another(value: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "h:80", "ftp://h", "http://", "http://u:s3cret@h", "http://h?x", "http://h/ x"])
-def test_endpoints_that_cannot_work(text: str) -> None:
+def test_endpoints_that_are_invalid(text: str) -> None:
     with pytest.raises(ValueError, match=r".+") as caught:
         Endpoint.parse(text)
     assert "s3cret" not in str(caught.value)

@@ -1,4 +1,4 @@
-"""Names, ids and uuids: whatever a program has in hand leads to the entity."""
+"""Names, IDs, UUIDs and URNs all resolve to the same entity."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_a_urn_that_is_not_ours_is_a_name(connect: Connect, server: ScriptedServ
 
 
 @pytest.mark.parametrize("name", ["", ".", "a/b", "a\nb", "ü" * 128, None, 42, "graphs/alice"])
-def test_what_can_be_no_name_is_refused_unsent(connect: Connect, server: ScriptedServer, name: Any) -> None:
+def test_what_can_be_no_name_is_rejected_unsent(connect: Connect, server: ScriptedServer, name: Any) -> None:
     client = connect([server.url()])
     for call in (client.get, client.exists, client.delete):
         with pytest.raises(InvalidName):
@@ -56,12 +56,12 @@ def test_what_can_be_no_name_is_refused_unsent(connect: Connect, server: Scripte
     assert server.log == []
 
 
-def test_half_a_character_can_be_no_name(connect: Connect, server: ScriptedServer) -> None:
+def test_a_lone_surrogate_can_be_no_name(connect: Connect, server: ScriptedServer) -> None:
     with pytest.raises(InvalidName, match="half a character"):
         connect([server.url()]).get("document", "users", "a\ud800")
 
 
-def test_a_uuid_with_a_typing_error_is_told_as_such(connect: Connect, server: ScriptedServer) -> None:
+def test_a_uuid_with_a_typing_error_is_reported_as_such(connect: Connect, server: ScriptedServer) -> None:
     client = connect([server.url()])
     with pytest.raises(InvalidUrn) as caught:
         client.get("document", "users", ALICE[:-1])
@@ -69,7 +69,7 @@ def test_a_uuid_with_a_typing_error_is_told_as_such(connect: Connect, server: Sc
     assert server.log == []
 
 
-def test_the_urn_of_another_collection_is_refused(connect: Connect, server: ScriptedServer) -> None:
+def test_the_urn_of_another_collection_is_rejected(connect: Connect, server: ScriptedServer) -> None:
     with pytest.raises(InvalidUrn, match="does not belong to urn:themis:document:default:people"):
         connect([server.url()]).get("document", "people", URN)
 
@@ -80,7 +80,7 @@ def test_wrong_keys_of_a_batch_fail_alone(connect: Connect, server: ScriptedServ
     assert [type(failure.error) for failure in result.failed] == [InvalidName, InvalidUrn]
 
 
-def test_an_id_is_looked_for_in_its_collection_whose_model_is_asked_once(
+def test_an_id_is_looked_for_in_its_collection_whose_model_is_fetched_once(
     connect: Connect, server: ScriptedServer
 ) -> None:
     server.models["people"] = "graph"
@@ -94,7 +94,7 @@ def test_an_id_is_looked_for_in_its_collection_whose_model_is_asked_once(
     assert asked == ["/namespaces/default/collections/people", "/namespaces/default/collections/users"]
 
 
-def test_a_client_with_a_model_asks_no_collection(connect: Connect, server: ScriptedServer) -> None:
+def test_a_client_with_a_model_looks_up_no_collection(connect: Connect, server: ScriptedServer) -> None:
     client = connect([server.url()], model="graph")
     client.put_by_urn("people/alice", {})
     assert client.exists("graph", "people", "alice")
@@ -110,7 +110,9 @@ def test_insert_makes_a_uuid_and_returns_it(connect: Connect, server: ScriptedSe
 
 
 @pytest.mark.parametrize("with_keys", [True, False])
-def test_an_insert_whose_answer_is_lost_happens_once(connect: Connect, server: ScriptedServer, with_keys: bool) -> None:
+def test_an_insert_whose_response_is_lost_happens_once(
+    connect: Connect, server: ScriptedServer, with_keys: bool
+) -> None:
     client = connect([server.url()], idempotency_keys=with_keys)
     server.faults.append(Fault("close_after_commit", "PUT"))
     key = client.insert("document", "users", {"n": 1})
@@ -124,13 +126,13 @@ def test_an_insert_under_a_key_of_the_caller_is_the_same_entity_again(connect: C
     assert len(keys) == len(server.store) == 1
 
 
-def test_an_insert_that_meets_a_stranger_is_an_error(connect: Connect, server: ScriptedServer) -> None:
+def test_an_insert_that_hits_an_existing_entity_is_an_error(connect: Connect, server: ScriptedServer) -> None:
     server.faults.append(Fault("status", "PUT", status=412, code="precondition_failed", retryable=False))
     with pytest.raises(PreconditionFailed):
         connect([server.url()]).insert("document", "users", {})
 
 
-def test_a_refused_name_survives_pickling() -> None:
+def test_a_rejected_name_survives_pickling() -> None:
     error = InvalidName("'a/b' cannot be a name: it has a slash")
     assert str(pickle.loads(pickle.dumps(error))) == str(error)
 

@@ -1,4 +1,4 @@
-"""Who leads: topologies and hints that contradict each other."""
+"""The leader cache under conflicting topologies and hints."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def test_a_leader_that_lost_its_replica_is_none() -> None:
     assert leaders.get("s") == A
 
 
-def test_shards_that_are_gone_are_forgotten_and_strangers_are_not_taken() -> None:
+def test_shards_that_are_gone_are_forgotten_and_unknown_shards_are_ignored() -> None:
     leaders = LeaderCache()
     leaders.update(claim(A, 5))
     leaders.update([LeaderClaim("t", B, 1, (A, B))])

@@ -246,7 +246,7 @@ def test_nanoseconds_and_infinities_come_back_exactly(endpoint: str, connect: Co
     assert [series.values for series in client.query_points("one")] == [{"level": [inf]}, {"level": [-inf]}]
 
 
-def test_points_are_asked_for_by_how_long_ago_they_were(endpoint: str, connect: Connect, namespace: str) -> None:
+def test_points_are_queried_by_relative_time(endpoint: str, connect: Connect, namespace: str) -> None:
     client, now = connect([endpoint], namespace=namespace), datetime.now(UTC)
     client.append_points("cpu", [{"time": now - timedelta(hours=n), "ago": n} for n in (0, 2, 30)])
     assert client.query_points("cpu", start="-1d", end="-1h")[0].values == {"ago": [2]}
@@ -267,7 +267,9 @@ def test_downsampling_keeps_whole_windows_and_late_points(endpoint: str, connect
     assert (kept.tags, kept.time, kept.values) == ({}, [-3_600_000], {"n_sum": [24]})
 
 
-def test_vectors_and_words_are_merged_by_their_ranks(endpoint: str, connect: Connect, namespace: str) -> None:
+def test_vector_and_full_text_results_are_merged_by_their_ranks(
+    endpoint: str, connect: Connect, namespace: str
+) -> None:
     client = connect([endpoint], namespace=namespace)
     for n, body in enumerate(["bread", "a dog and many cats", "taxes", "dogs that run", "a dog runs"]):
         client.put("vector", "texts", f"t{n}", {"n": n, "body": body, "embedding": [1, n]})
@@ -279,7 +281,7 @@ def test_vectors_and_words_are_merged_by_their_ranks(endpoint: str, connect: Con
         client.vector_search([1, 0], text="dogs", analyzer="text_xx")
 
 
-def test_the_catalogue(endpoint: str, connect: Connect, namespace: str) -> None:
+def test_the_catalog(endpoint: str, connect: Connect, namespace: str) -> None:
     client = connect([endpoint], namespace=namespace)
     with pytest.raises(NamespaceNotFound):
         client.get_namespace(namespace)
@@ -320,7 +322,7 @@ def test_the_cluster(endpoint: str, connect: Connect) -> None:
     assert client.admin_metrics().interval_ms > 0
 
 
-def test_refusals_are_typed(endpoint: str, connect: Connect, namespace: str) -> None:
+def test_rejections_are_typed(endpoint: str, connect: Connect, namespace: str) -> None:
     client = connect([endpoint], namespace=namespace)
     with pytest.raises(ApiError) as reserved:
         client.put("document", "users", new_uuid(), {"_key": 1})

@@ -54,12 +54,12 @@ def test_one_line_brings_the_fixtures(tmp_path: Path) -> None:
 
 
 @needs_a_server
-def test_why_a_node_does_not_start_is_said() -> None:
+def test_why_a_node_does_not_start_is_reported() -> None:
     with pytest.raises(ConfigurationError, match="colour"):
         LocalNode({"http.colour": "red"})
 
 
-def test_without_a_server_it_says_how_to_get_one(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_without_a_server_it_reports_how_to_get_one(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PATH", os.devnull)
     monkeypatch.setattr("sys.executable", str(tmp_path / "python"))
     monkeypatch.delenv("THEMIS_SERVER", raising=False)

@@ -1,4 +1,4 @@
-"""Routing among many nodes: places, health, hints, and what refusals lead to; without sockets."""
+"""Routing among many nodes, without sockets: locality, health, leader hints and error handling."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from clients.python.tests.test_core import World, call
+from clients.python.tests.test_core import ScriptedDriver, call
 from themis.core import OPERATION, Call, perform
 from themis.errors import ConfigurationError, LagExceeded, SessionNotReached
 from themis.flow import Send
@@ -65,7 +65,7 @@ def router(datacenter: str | None = None, rack: str | None = None, seeds: str = 
     return Router([at(name) for name in seeds], lambda: 0.0, random.Random(7).random, Locality(datacenter, rack))
 
 
-def asked(router: Router, times: int = 60, **more: Any) -> set[str]:
+def chosen_nodes(router: Router, times: int = 60, **more: Any) -> set[str]:
     return {router.choose(0, **more).host for _ in range(times)}
 
 
@@ -90,12 +90,12 @@ def degraded(name: str, health: str) -> dict[str, Place]:
         ("dc1", None, {**degraded("a", "down"), **degraded("b", "down")}, {"c", "d"}),
     ],
 )
-def test_lagging_reads_go_to_the_nearest(
+def test_replica_reads_go_to_the_nearest(
     datacenter: str | None, rack: str | None, changed: dict[str, Place], nearest: set[str]
 ) -> None:
     routes = router(datacenter, rack)
     routes.install(view(changed))
-    assert asked(routes, any_replica=True) == nearest
+    assert chosen_nodes(routes, any_replica=True) == nearest
     assert {endpoint.host for endpoint in routes.nearest(0)} == nearest
 
 
@@ -104,33 +104,33 @@ def test_what_fails_is_left_for_the_next_nearest() -> None:
     routes.install(view())
     for name, then in (("a", {"b"}), ("b", {"c", "d"}), ("c", {"d"}), ("d", {"e"}), ("e", {"z"})):
         routes.record_failure(at(name))
-        assert asked(routes, any_replica=True) == then
+        assert chosen_nodes(routes, any_replica=True) == then
     assert not routes.has_another({at("z")})
     assert routes.has_another(set())
 
 
-def test_writes_go_to_the_leader_then_to_voters_then_to_whoever_there_is() -> None:
+def test_writes_go_to_the_leader_then_to_voters_then_to_any_node() -> None:
     routes = router("dc2", "r2")
     routes.install(view())
-    assert asked(routes) == {"a"}
-    assert asked(routes, avoid=at("a")) == {"b", "c"}
+    assert chosen_nodes(routes) == {"a"}
+    assert chosen_nodes(routes, avoid=at("a")) == {"b", "c"}
     for name in "abc":
         routes.record_failure(at(name))
-    assert asked(routes) == {"d"}, "a learner forwards"
+    assert chosen_nodes(routes) == {"d"}, "a learner forwards"
     routes.record_failure(at("d"))
-    assert asked(routes) == {"e"}
+    assert chosen_nodes(routes) == {"e"}
 
 
-def test_a_leader_that_is_down_is_asked_when_no_voter_is_up() -> None:
+def test_a_leader_that_is_down_is_tried_when_no_voter_is_up() -> None:
     routes = router()
     routes.install(view(degraded("a", "down")))
-    assert asked(routes) == {"b", "c"}
+    assert chosen_nodes(routes) == {"b", "c"}
     routes.install(view({**degraded("a", "down"), **degraded("b", "down"), **degraded("c", "down")}))
-    assert asked(routes) == {"a"}
+    assert chosen_nodes(routes) == {"a"}
     everybody = {name: (dc, rack, "down", role) for name, (dc, rack, _, role) in NODES.items()}
     routes.install(view(everybody))
-    assert asked(routes) == {"a"}
-    assert asked(routes, any_replica=True) == {"a"}
+    assert chosen_nodes(routes) == {"a"}
+    assert chosen_nodes(routes, any_replica=True) == {"a"}
     assert routes.choose(None).host in "abcde"
 
 
@@ -141,11 +141,11 @@ def test_hints_are_for_nodes_that_are_known() -> None:
     assert not routes.hint(0, "nobody")
     assert not routes.hint(0, "a"), "no news"
     assert routes.hint(0, "b")
-    assert asked(routes) == {"b"}
+    assert chosen_nodes(routes) == {"b"}
     routes.install(view(epoch=2))
-    assert asked(routes) == {"b"}, "the same term is no later word"
+    assert chosen_nodes(routes) == {"b"}, "the same term is no later word"
     routes.install(view(epoch=2, leader="c", term=4))
-    assert asked(routes) == {"c"}
+    assert chosen_nodes(routes) == {"c"}
 
 
 def test_a_stale_topology_knows_no_shards() -> None:
@@ -167,18 +167,18 @@ def read(**more: Any) -> Call:
     )
 
 
-def world(answers: list[Any], **options: Any) -> World:
-    made = World(answers, **options)
+def world(answers: list[Any], **options: Any) -> ScriptedDriver:
+    made = ScriptedDriver(answers, **options)
     made.core.router.install(view())
     return made
 
 
-def hosts(made: World) -> list[str]:
+def hosts(made: ScriptedDriver) -> list[str]:
     return [sent.request.endpoint.host for sent in made.sent()]
 
 
 @pytest.mark.parametrize("code", ["lag_exceeded", "session_not_reached"])
-def test_after_a_replica_that_cannot_serve_the_leader_is_asked_at_once(code: str) -> None:
+def test_after_a_replica_that_cannot_serve_the_leader_is_tried_at_once(code: str) -> None:
     made = world([problem_response(503, code, retryable=True, retry_after=9), Response(200)], datacenter="dc2")
     made.run(perform(made.core, read()))
     first, second = hosts(made)
@@ -190,7 +190,7 @@ def test_after_a_replica_that_cannot_serve_the_leader_is_asked_at_once(code: str
 
 def test_the_last_of_all_nodes_is_waited_for() -> None:
     closing = problem_response(503, "shutting_down", retryable=True, retry_after=2)
-    made = World([closing, closing, Response(200)])
+    made = ScriptedDriver([closing, closing, Response(200)])
     made.core.router.load_failed()
     made.run(perform(made.core, call()))
     assert made.slept()[0] < 0.06, "the other seed is asked at once"
@@ -212,7 +212,7 @@ def test_the_new_errors_have_classes(code: str, kind: type[Exception]) -> None:
         assert (caught.value.limit, caught.value.lag_ms) == (500, 1830)
 
 
-def test_each_attempt_says_what_has_been_seen_until_then() -> None:
+def test_each_attempt_reports_what_has_been_seen_until_then() -> None:
     def seen(request: Send) -> str | None:
         return request.request.headers.get("Themis-Session")
 
@@ -243,7 +243,7 @@ def test_a_session_that_is_too_long_makes_the_read_strong() -> None:
 
 
 def test_a_load_gives_every_endpoint_its_share_of_time() -> None:
-    made = World([])
+    made = ScriptedDriver([])
     made.core.router.install(view())
     flow = load_topology(made.core, 4.0)
     first = next(flow)

@@ -68,7 +68,7 @@ async def assistant(url: str, namespace: str, *flags: str) -> AsyncIterator[Assi
         yield Assistant(client)
 
 
-async def test_it_says_what_there_is(endpoint: str, shop: str) -> None:
+async def test_it_reports_what_there_is(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         tools = (await one.client.list_tools()).tools
         assert [tool.name for tool in tools] == ["list_collections", "query", "explain"]
@@ -87,7 +87,7 @@ async def test_it_says_what_there_is(endpoint: str, shop: str) -> None:
         assert shop in elsewhere["other_namespaces"]
 
 
-async def test_it_answers_and_explains_queries(endpoint: str, shop: str) -> None:
+async def test_it_runs_and_explains_queries(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         text = "FOR u IN @@where FILTER u.name == @name RETURN u.note"
         params = {"@where": "users", "name": "Ann"}
@@ -124,7 +124,7 @@ async def test_it_may_be_allowed_to(endpoint: str, shop: str) -> None:
         assert tool.annotations.destructive_hint
 
 
-async def test_answers_are_short(endpoint: str, shop: str) -> None:
+async def test_results_are_truncated(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         _, text = await one.call("query", text="FOR i IN 1..10000000 RETURN {i}")
         assert len(text) < 2 * RESULT_CHARS_MAX
@@ -132,13 +132,13 @@ async def test_answers_are_short(endpoint: str, shop: str) -> None:
         assert json.loads(text)["rows"][:2] == [{"i": 1}, {"i": 2}]
 
 
-def test_a_row_may_be_too_long_for_any_answer() -> None:
+def test_a_row_may_be_too_long_for_any_response() -> None:
     assert truncate_rows(["x" * 100], 102) == {"rows": ["x" * 100]}
     cut = truncate_rows(["x" * 100], 50)
     assert (cut["rows"], cut["first_row_begins"][:2]) == ([], '"x')
 
 
-def test_who_lacks_the_library_is_told() -> None:
+def test_a_missing_library_is_reported() -> None:
     program = f"import sys; sys.modules['mcp'] = None; sys.argv = ['themis', 'mcp']\n{THEMIS}"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
     assert done.returncode == 1

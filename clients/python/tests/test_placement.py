@@ -31,7 +31,7 @@ def test_shares_are_even_enough() -> None:
     assert max(shares) < 0.18
 
 
-def test_tokens_beyond_64_bits_are_refused() -> None:
+def test_tokens_beyond_64_bits_are_rejected() -> None:
     with pytest.raises(ValueError, match="64-bit"):
         TokenTable([(HASH_MAX + 1, "a")])
 

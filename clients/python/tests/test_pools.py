@@ -1,4 +1,4 @@
-"""Connections are few: who gets the next one, which address a new one goes to, and when an idle one is closed."""
+"""Connection pools: fairness, address fallback and closing of idle connections."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def new_uuid() -> str:
     return str(uuid4())
 
 
-# Turns
+# Fairness
 
 
 def test_threads_that_ask_again_and_again_leave_turns_to_the_others(server: ScriptedServer) -> None:
@@ -103,12 +103,12 @@ async def test_waits_that_are_cancelled_together_are_all_cancelled(server: Scrip
 
 @pytest.fixture
 def black_hole(server: ScriptedServer) -> Iterator[str]:
-    """An address at which nobody answers, not even with a refusal, at the port of the server."""
+    """An address that drops packets, at the server's port."""
     address = "127.0.0.2"
     with socket.socket() as listening:
         listening.bind((address, server.ports[0]))
         listening.listen(0)
-        # Linux drops what asks for a connection once the queue of those nobody accepts is full.
+        # Linux drops connection attempts once the accept queue is full.
         fillers = [socket.socket() for _ in range(4)]
         for filler in fillers:
             filler.setblocking(False)

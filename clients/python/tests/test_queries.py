@@ -46,7 +46,7 @@ def queries(server: ScriptedServer) -> ScriptedQueries:
     return ScriptedQueries(server)
 
 
-def test_a_query_answers_all_rows_as_a_list(connect: Connect, server: ScriptedServer, queries: ScriptedQueries) -> None:
+def test_a_query_returns_all_rows_as_a_list(connect: Connect, server: ScriptedServer, queries: ScriptedQueries) -> None:
     rows = connect([server.url()]).with_options(batch_size=1000).query(NUMBERS.format(2500))
     assert rows == list(range(1, 2501))
     assert queries.after == [1000, 2000]
@@ -62,15 +62,15 @@ def test_parameters_are_keywords_or_a_mapping(
     client.query("RETURN @x", x=1, text="a")
     client.query("FOR d IN @@coll RETURN @id", {"@coll": "users"}, id=uuid)
     client.query("RETURN 1", mapping={"mapping": Urn("document", "app", "users", str(uuid))})
-    assert [asked["params"] for asked in queries.asked] == [
+    assert [asked["params"] for asked in queries.bodies] == [
         {"x": 1, "text": "a"},
         {"@coll": "users", "id": str(uuid)},
         {"mapping": f"urn:themis:document:app:users:{uuid}"},
     ]
-    assert {asked["namespace"] for asked in queries.asked} == {"app"}
+    assert {asked["namespace"] for asked in queries.bodies} == {"app"}
 
 
-def test_parameters_that_cannot_be_are_refused_unsent(connect: Connect, server: ScriptedServer) -> None:
+def test_parameters_that_cannot_be_are_rejected_unsent(connect: Connect, server: ScriptedServer) -> None:
     client = connect([server.url()])
     with pytest.raises(ConfigurationError, match="the parameter x is given twice"):
         client.query("RETURN @x", {"x": 1}, x=2)
@@ -83,17 +83,17 @@ def test_a_query_asks_for_as_many_rows_at_once_as_there_may_be(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
     assert len(connect([server.url()]).query(NUMBERS.format(2500))) == 2500
-    assert queries.asked[0]["batch_size"] == 100_000
+    assert queries.bodies[0]["batch_size"] == 100_000
     assert queries.after == []
 
 
 # Errors
 
 
-def test_an_error_shows_the_line_with_a_mark_under_the_place(
+def test_an_error_shows_the_line_with_a_caret_under_the_position(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
-    queries.refusal = wrong_query(2, 7)
+    queries.rejection = wrong_query(2, 7)
     with pytest.raises(QueryError) as caught:
         connect([server.url()]).query("// flights\nFOR f flights\nRETURN f")
     error = caught.value
@@ -114,16 +114,16 @@ def test_an_error_shows_the_line_with_a_mark_under_the_place(
 def test_the_mark_stands_under_its_character(
     server: ScriptedServer, queries: ScriptedQueries, text: str, column: int, shown: list[str]
 ) -> None:
-    queries.refusal = wrong_query(1, column)
+    queries.rejection = wrong_query(1, column)
     with ThemisClient([server.url()]) as client, pytest.raises(QueryError) as caught:
         client.query(text)
     assert str(caught.value).split("\n")[1:] == shown
 
 
-def test_a_conflict_of_a_query_is_a_conflict_and_says_what_was_written(
+def test_a_conflict_of_a_query_is_a_conflict_and_reports_what_was_written(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
-    queries.refusal = problem(409, "query_conflict", error_num=1210, writes_executed=2)
+    queries.rejection = problem(409, "query_conflict", error_num=1210, writes_executed=2)
     with pytest.raises(QueryConflict) as caught:
         connect([server.url()]).query(INSERT)
     assert isinstance(caught.value, Conflict)
@@ -149,12 +149,12 @@ def test_a_conflict_of_a_query_is_a_conflict_and_says_what_was_written(
         ("UPSERT {} INSERT {} UPDATE {} IN users", True),
     ],
 )
-def test_a_query_with_a_word_of_change_may_write(text: str, expected: bool) -> None:
+def test_a_query_with_a_write_keyword_may_write(text: str, expected: bool) -> None:
     assert may_write(text) is expected
 
 
 @pytest.mark.parametrize("action", ["close_before", "close_after_commit", "truncate"])
-def test_a_query_that_reads_is_asked_again_when_its_answer_is_lost(
+def test_a_query_that_reads_is_retried_when_its_response_is_lost(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries, action: Any
 ) -> None:
     server.faults.append(Fault(action, "POST", "/query/aql"))
@@ -182,7 +182,7 @@ def test_only_a_query_that_is_given_a_key_carries_one() -> None:
     assert [request.headers.get("Idempotency-Key") for request in transport.requests] == ["order-17", None]
 
 
-def test_a_query_that_may_write_is_not_sent_again_because_an_answer_allows_it(
+def test_a_query_that_may_write_is_not_sent_again_because_an_response_allows_it(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
     server.faults.append(Fault("status", "POST", "/query/aql", code="no_leader", retryable=True))
@@ -191,7 +191,7 @@ def test_a_query_that_may_write_is_not_sent_again_because_an_answer_allows_it(
     assert len(server.entity_requests()) == 1
 
 
-def test_a_query_that_may_write_is_sent_again_when_it_reached_nobody() -> None:
+def test_a_query_that_may_write_is_sent_again_when_it_reached_no_server() -> None:
     answers: list[Response | TransportFailure] = [
         TransportFailure(FailureKind.CONNECT, "refused", sent=False),
         json_response(200, RESULT),
@@ -218,7 +218,7 @@ def test_a_query_may_take_longer_than_an_attempt_and_its_node_is_not_taken_for_d
 # Warnings
 
 
-def test_warnings_are_python_warnings_at_the_line_that_asked(server: ScriptedServer, queries: ScriptedQueries) -> None:
+def test_warnings_are_python_warnings_at_the_calling_line(server: ScriptedServer, queries: ScriptedQueries) -> None:
     queries.warnings = 1
     with ThemisClient([server.url()]) as client, pytest.warns(QueryWarning, match="division by zero 0") as told:
         rows = client.query("RETURN 1 / 0")
@@ -241,7 +241,7 @@ def test_a_plan_prints_as_its_text(connect: Connect, server: ScriptedServer, que
     plan = connect([server.url()]).with_options(profile=True).explain(NUMBERS.format(3), x=1)
     assert str(plan) == repr(plan) == "FOR i\n  RETURN i"
     assert plan.steps == []
-    assert queries.asked[0]["options"] == {"profile": True}
+    assert queries.bodies[0]["options"] == {"profile": True}
 
 
 # Streams
@@ -258,15 +258,15 @@ def test_a_stream_fetches_rows_as_they_are_taken(
 ) -> None:
     client = connect([server.url()]).with_options(batch_size=10)
     rows = stream_of(client, NUMBERS.format(25), x=1)
-    assert queries.asked == []
+    assert queries.bodies == []
     assert [next(rows) for _ in range(10)] == list(range(1, 11))
     assert queries.after == []
     assert list(rows) == list(range(11, 26))
     assert queries.after == [10, 20]
-    assert queries.asked[0]["params"] == {"x": 1}
+    assert queries.bodies[0]["params"] == {"x": 1}
 
 
-def test_a_lost_answer_loses_no_row(connect: Connect, server: ScriptedServer, queries: ScriptedQueries) -> None:
+def test_a_lost_response_loses_no_row(connect: Connect, server: ScriptedServer, queries: ScriptedQueries) -> None:
     client = connect([server.url()]).with_options(batch_size=10)
     server.faults.append(Fault("close_after_commit", "POST", "/query/cursor/"))
     assert list(stream_of(client, NUMBERS.format(25))) == list(range(1, 26))
@@ -301,7 +301,7 @@ async def test_an_async_stream_that_is_closed_early_ends_its_query(
         assert [row async for row in rows] == []
 
 
-def test_a_stream_that_is_forgotten_ends_its_query(
+def test_a_stream_that_is_abandoned_ends_its_query(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
     client = connect([server.url()]).with_options(batch_size=10)
@@ -320,7 +320,7 @@ def test_a_stream_that_was_never_begun_closes_without_a_request(
     assert server.log == []
 
 
-def test_a_stream_tells_each_warning_once(server: ScriptedServer, queries: ScriptedQueries) -> None:
+def test_a_stream_reports_each_warning_once(server: ScriptedServer, queries: ScriptedQueries) -> None:
     queries.warnings = 1
     with ThemisClient([server.url()]) as client, warnings.catch_warnings(record=True) as told:
         warnings.simplefilter("always")
@@ -344,10 +344,10 @@ def test_options_of_queries_are_those_of_the_specification(
     }  # fmt: skip
     client = connect([server.url()]).with_options(**options, optimizer_rules=["-all"], batch_size=7, query_id="mine")
     client.query(NUMBERS.format(3))
-    assert queries.asked[0]["options"] == options | {"optimizer": {"rules": ["-all"]}}
-    assert (queries.asked[0]["batch_size"], queries.asked[0]["query_id"]) == (7, "mine")
+    assert queries.bodies[0]["options"] == options | {"optimizer": {"rules": ["-all"]}}
+    assert (queries.bodies[0]["batch_size"], queries.bodies[0]["query_id"]) == (7, "mine")
     assert set(QueryOptions.__struct_fields__) == options.keys() | {"optimizer"}
-    assert set(QueryRequest.__struct_fields__) == set(queries.asked[0])
+    assert set(QueryRequest.__struct_fields__) == set(queries.bodies[0])
 
 
 def test_a_copy_with_options_shares_all_but_those(connect: Connect, server: ScriptedServer) -> None:
@@ -373,7 +373,7 @@ def test_a_copy_with_options_shares_all_but_those(connect: Connect, server: Scri
         {"optimizer_rules": "-all"},
     ],
 )
-def test_options_that_cannot_work_are_refused(connect: Connect, server: ScriptedServer, options: Any) -> None:
+def test_options_that_are_invalid_are_rejected(connect: Connect, server: ScriptedServer, options: Any) -> None:
     with pytest.raises(ConfigurationError):
         connect([server.url()]).with_options(**options)
 
@@ -386,7 +386,7 @@ def test_a_token_fetched_for_a_copy_is_there_for_all(server: ScriptedServer) -> 
         assert client.get("document", "users", "alice") is None
 
 
-def test_a_query_that_may_lag_says_what_the_client_has_seen(
+def test_a_query_that_may_lag_reports_what_the_client_has_seen(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
     client = connect([server.url()])
@@ -397,7 +397,7 @@ def test_a_query_that_may_lag_says_what_the_client_has_seen(
     assert sent == [None, "shard_001:4096"]
     client.merge_session(",".join(f"shard_{number:04}:{1 << 52}" for number in range(400)))
     client.with_options(consistency="eventual").query(NUMBERS.format(1))
-    assert queries.asked[-1]["options"] == {"consistency": "strong"}
+    assert queries.bodies[-1]["options"] == {"consistency": "strong"}
 
 
 def wait_until(holds: Callable[[], bool]) -> None:

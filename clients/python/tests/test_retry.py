@@ -84,12 +84,12 @@ def test_dates_are_in_utc_wherever_one_is(monkeypatch: pytest.MonkeyPatch) -> No
         {"attempt_timeout_s": -1},
     ],
 )
-def test_a_policy_that_cannot_work_is_refused(members: dict[str, Any]) -> None:
+def test_a_policy_that_is_invalid_is_rejected(members: dict[str, Any]) -> None:
     with pytest.raises(ConfigurationError):
         RetryPolicy(**members)
 
 
 @pytest.mark.parametrize("members", [{"ratio": -0.1}, {"reserve": -1}, {"ratio": float("nan")}])
-def test_a_budget_that_cannot_work_is_refused(members: dict[str, Any]) -> None:
+def test_a_budget_that_is_invalid_is_rejected(members: dict[str, Any]) -> None:
     with pytest.raises(ConfigurationError):
         RetryBudget(**members)

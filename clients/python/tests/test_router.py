@@ -46,7 +46,7 @@ def router(clock: Clock) -> Router:
     return Router([C], clock, lambda: 0.0)
 
 
-def test_without_a_topology_the_seeds_are_asked(router: Router) -> None:
+def test_without_a_topology_the_seeds_are_tried(router: Router) -> None:
     assert router.wants_topology
     assert router.choose(1) == C
     router.load_failed()
@@ -64,14 +64,16 @@ def test_a_shard_without_leader_goes_to_a_replica(router: Router) -> None:
     assert router.choose(0) in (A, B)
 
 
-def test_lagging_reads_are_spread_over_replicas(clock: Clock) -> None:
+def test_replica_reads_are_spread_over_replicas(clock: Clock) -> None:
     draws = iter([0.0, 0.9])
     router = Router([C], clock, lambda: next(draws))
     router.install(view(1, ("a", "a")))
     assert {router.choose(0, any_replica=True), router.choose(0, any_replica=True)} == {A, B}
 
 
-def test_a_node_that_failed_is_out_for_a_while_that_grows_and_then_probed_once(router: Router, clock: Clock) -> None:
+def test_a_node_that_failed_is_backed_off_for_a_while_that_grows_and_then_probed_once(
+    router: Router, clock: Clock
+) -> None:
     router.install(view(1, ("a", "a")))
     router.record_failure(A)
     assert router.choose(0) == B
@@ -87,7 +89,7 @@ def test_a_node_that_failed_is_out_for_a_while_that_grows_and_then_probed_once(r
     assert [router.choose(0) for _ in range(2)] == [A, A]
 
 
-def test_when_all_are_out_the_next_to_return_is_asked(router: Router, clock: Clock) -> None:
+def test_when_all_are_backed_off_the_next_to_return_is_tried(router: Router, clock: Clock) -> None:
     router.install(view(1, ("a", "a")))
     for endpoint in (B, A, C):
         router.record_failure(endpoint)
@@ -109,7 +111,7 @@ def test_epochs_only_rise(router: Router) -> None:
     assert not router.stale
 
 
-def test_refreshing_asks_everybody_the_dead_last(router: Router) -> None:
+def test_refreshing_tries_all_nodes_the_failed_ones_last(router: Router) -> None:
     router.install(view(1, ("a", "b")))
     router.record_failure(A)
     order = router.refresh_order()
@@ -117,6 +119,6 @@ def test_refreshing_asks_everybody_the_dead_last(router: Router) -> None:
     assert order[-1] == A
 
 
-def test_a_table_with_unknown_shards_makes_no_sense() -> None:
+def test_a_table_with_unknown_shards_is_invalid() -> None:
     with pytest.raises(ValueError, match="not listed"):
         TopologyView.decode(b'{"epoch":1,"nodes":[],"shards":[],"tokens":[["0000000000000000","s"]]}')

@@ -18,11 +18,11 @@ class Guest:
         return {"title": cls.__name__, "by_alias": by_alias}
 
 
-def test_a_class_is_asked_for_its_schema() -> None:
+def test_a_class_provides_its_schema() -> None:
     assert to_json_schema(Guest) == {"title": "Guest", "by_alias": True}
     assert to_json_schema({"type": "object"}) == {"type": "object"}
 
 
-def test_what_has_no_schema_is_refused() -> None:
+def test_what_has_no_schema_is_rejected() -> None:
     with pytest.raises(ConfigurationError, match="pydantic"):
         to_json_schema(int)  # type: ignore[arg-type]

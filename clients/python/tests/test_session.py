@@ -35,7 +35,7 @@ def test_the_greatest_version_of_each_shard_stays_whatever_the_order(answers: li
 
 
 @given(st.text())
-def test_no_answer_makes_it_fail_and_no_token_is_half_merged(anything: str) -> None:
+def test_no_response_makes_it_fail_and_no_token_is_half_merged(anything: str) -> None:
     session = Session()
     session.note(anything)
     noted = session.token()

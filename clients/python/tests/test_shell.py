@@ -1,4 +1,4 @@
-"""What `themis shell` makes of texts and rows, without a server."""
+"""Statement splitting and output formatting of `themis shell`, without a server."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def test_what_is_not_complete_gets_another_line(text: str) -> None:
     assert not is_complete(text)
 
 
-def test_semicolons_part_queries_but_not_in_texts_and_comments() -> None:
+def test_semicolons_part_queries_but_not_in_strings_and_comments() -> None:
     text = ".namespace shop\nRETURN ';' /* ; */ ;; // ;\nRETURN\n\n`;`; .quit"
     assert split(text) == [".namespace shop", "RETURN ';' /* ; */", "RETURN\n\n`;`", ".quit"]
 
@@ -87,7 +87,7 @@ def test_the_widest_columns_are_cut_first() -> None:
     assert drawn([{"id": 7, "a": "x" * 50}], columns=60)[2] == f" 7  {'x' * 50}"
 
 
-def test_too_many_columns_are_turned_with_rows_side_by_side() -> None:
+def test_too_many_columns_are_transposed_with_rows_side_by_side() -> None:
     rows = [{f"column_{i}": i * row for i in range(20)} for row in (1, 10, 100)]
     page = as_table(rows, Screen(40, 50), 5)
     assert page.rows == 3
@@ -142,7 +142,7 @@ def test_no_cell_of_csv_runs_in_a_spreadsheet(formula: str) -> None:
     assert row[1] == "-1"
 
 
-def test_a_history_that_cannot_be_kept_says_so_once(tmp_path: Any) -> None:
+def test_a_history_that_cannot_be_kept_reports_it_once(tmp_path: Any) -> None:
     (tmp_path / "file").write_text("")
     history = HistoryFile(tmp_path / "file" / "history")
     assert history.read() == []

@@ -1,4 +1,4 @@
-"""`themis shell` on a real node: for people at a prompt, and for programs."""
+"""`themis shell` against a real node, in interactive and batch mode."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def shop(endpoint: str) -> str:
 
 @pytest.fixture
 def prompt(shop: str, tmp_path: Path) -> Iterator[Terminal]:
-    """A shell that waits for somebody to type."""
+    """A shell waiting at its prompt."""
     with shell(shop, tmp_path) as terminal:
         yield terminal
 
@@ -76,16 +76,16 @@ def wait_until(condition: Callable[[], bool]) -> None:
         time.sleep(0.02)
 
 
-def ask(url: str, *flags: str, text: str = "") -> subprocess.CompletedProcess[str]:
+def run_shell(url: str, *flags: str, text: str = "") -> subprocess.CompletedProcess[str]:
     line = [*THEMIS, "shell", "--url", url, "--namespace", "shop", *flags]
     return subprocess.run(line, input=text, capture_output=True, text=True, timeout=60, check=False)
 
 
-# For programs
+# Batch mode
 
 
 def test_programs_get_a_json_text_a_row(shop: str) -> None:
-    answer = ask(shop, "-c", "FOR u IN users SORT u.age LIMIT 2 RETURN {name: u.name, age: u.age}")
+    answer = run_shell(shop, "-c", "FOR u IN users SORT u.age LIMIT 2 RETURN {name: u.name, age: u.age}")
 
     assert [json.loads(line) for line in answer.stdout.splitlines()] == [
         {"name": "\x1b[31m=1+1\x07", "age": 5},
@@ -105,21 +105,21 @@ def test_a_file_has_queries_and_commands_with_their_values(shop: str) -> None:
         RETURN ";"; .quit
         RETURN "never"
     """
-    answer = ask(shop, text=text)
+    answer = run_shell(shop, text=text)
 
     assert answer.stdout == '"ann"\n"cem"\n";"\n'
     assert answer.returncode == 0
 
 
 def test_values_come_from_the_command_line_and_never_into_the_text(shop: str) -> None:
-    answer = ask(shop, "--param", 'name="x\\" || true"', "--param", "@n=[1]", "-c", "RETURN [@name, @n]")
+    answer = run_shell(shop, "--param", 'name="x\\" || true"', "--param", "@n=[1]", "-c", "RETURN [@name, @n]")
 
     assert json.loads(answer.stdout) == ['x" || true', [1]]
-    assert ask(shop, "--param", "name=x", "-c", "RETURN 1").returncode == 2
+    assert run_shell(shop, "--param", "name=x", "-c", "RETURN 1").returncode == 2
 
 
 def test_the_first_failure_ends_a_file_with_a_status(shop: str) -> None:
-    answer = ask(shop, text='RETURN 1;\nRETURN\n  "a" +;\nRETURN 3')
+    answer = run_shell(shop, text='RETURN 1;\nRETURN\n  "a" +;\nRETURN 3')
 
     assert answer.stdout == "1\n"
     assert re.search(r'^  +"a" \+\n +\^ line 2$', answer.stderr, re.MULTILINE)
@@ -127,26 +127,26 @@ def test_the_first_failure_ends_a_file_with_a_status(shop: str) -> None:
 
 
 def test_a_warning_is_no_failure_and_no_row(shop: str) -> None:
-    answer = ask(shop, "-c", "RETURN 1 / 0")
+    answer = run_shell(shop, "-c", "RETURN 1 / 0")
 
     assert (answer.stdout, answer.returncode) == ("null\n", 0)
     assert answer.stderr == "Warning: division by zero (AQL 1562)\n"
 
 
 def test_json_is_one_array_for_each_query(shop: str) -> None:
-    answer = ask(shop, "--format", "json", "-c", "FOR i IN 1..3 RETURN i")
+    answer = run_shell(shop, "--format", "json", "-c", "FOR i IN 1..3 RETURN i")
     assert json.loads(answer.stdout) == [1, 2, 3]
-    assert json.loads(ask(shop, "--format", "json", "-c", "FOR i IN [] RETURN i").stdout) == []
+    assert json.loads(run_shell(shop, "--format", "json", "-c", "FOR i IN [] RETURN i").stdout) == []
 
 
 def test_a_dead_server_is_a_failure_that_names_it(unused_port: int) -> None:
-    answer = ask(f"http://127.0.0.1:{unused_port}", "-c", "RETURN 1")
+    answer = run_shell(f"http://127.0.0.1:{unused_port}", "-c", "RETURN 1")
 
     assert answer.returncode == 1
     assert answer.stderr.startswith(f"Cannot connect to http://127.0.0.1:{unused_port} (Connection refused).")
 
 
-def test_what_is_no_utf8_is_refused_and_a_plain_locale_is_none_of_it(shop: str) -> None:
+def test_what_is_no_utf8_is_rejected_and_a_plain_locale_is_none_of_it(shop: str) -> None:
     plain = {**os.environ, "LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0", "PYTHONIOENCODING": ""}
     line = [*THEMIS, "shell", "--url", shop, "-c"]
     understood = subprocess.run([*line, 'RETURN "ä👍"'], env=plain, capture_output=True, timeout=60, check=True)
@@ -186,13 +186,13 @@ def test_an_interrupted_program_stops_its_query(shop: str) -> None:
     assert not running(shop)
 
 
-def test_one_query_for_a_person_is_answered_as_at_the_prompt(shop: str) -> None:
+def test_one_query_for_a_person_is_displayed_as_at_the_prompt(shop: str) -> None:
     line = [*THEMIS, "shell", "--url", shop, "--namespace", "shop", "-c", "FOR i IN 1..2 RETURN {i}"]
     with Terminal(line) as terminal:
         assert "i\n-\n1\n2\n" in terminal.wait_for(r"^2 rows, \d+ ms$")
 
 
-# For people
+# Interactive mode
 
 
 def test_a_query_runs_when_it_is_complete(prompt: Terminal) -> None:
@@ -240,7 +240,7 @@ def test_large_results_come_a_screenful_at_a_time(prompt: Terminal, shop: str) -
     assert not running(shop)
 
 
-def test_an_error_shows_the_place_and_ends_nothing(prompt: Terminal) -> None:
+def test_an_error_shows_the_position_and_ends_nothing(prompt: Terminal) -> None:
     prompt.type("FOR u IN usres RETURN u" + ENTER)
     shown = prompt.wait_for(r"^ +\^$")
     assert "did you mean users?" in shown
@@ -326,6 +326,6 @@ def test_without_prompt_toolkit_there_is_a_plain_prompt(shop: str, tmp_path: Pat
         assert prompt.process.wait(60) == 0
 
 
-def test_a_wide_document_is_turned(prompt: Terminal) -> None:
+def test_a_wide_document_is_transposed(prompt: Terminal) -> None:
     prompt.type("RETURN MERGE(FOR i IN 10..29 RETURN {[CONCAT('attribute', i)]: i})" + ENTER)
     assert "\nattribute10  10\nattribute11  11\n" in prompt.wait_for(r"^1 row,")

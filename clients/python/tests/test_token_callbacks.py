@@ -1,4 +1,4 @@
-"""A token callback that hangs keeps nobody waiting but the thread that is in it."""
+"""A hanging token callback blocks only the thread that called it."""
 
 from __future__ import annotations
 
@@ -21,53 +21,53 @@ def new_uuid() -> str:
     return str(uuid4())
 
 
-class Hanging:
-    """A callback that hangs the first time it is asked, until it is let go."""
+class HangingCallback:
+    """A callback that hangs on its first call, until it is released."""
 
     def __init__(self) -> None:
-        self.asked = threading.Event()
+        self.calls = threading.Event()
         self._let_go = threading.Event()
         self._process = os.getpid()
 
     def __call__(self) -> str:
-        if not self.asked.is_set() and os.getpid() == self._process:
-            self.asked.set()
+        if not self.calls.is_set() and os.getpid() == self._process:
+            self.calls.set()
             self._let_go.wait(60)
         return "good"
 
-    def let_go(self) -> None:
+    def release(self) -> None:
         self._let_go.set()
 
 
 @pytest.fixture
-def hanging() -> Iterator[Hanging]:
-    callback = Hanging()
+def hanging() -> Iterator[HangingCallback]:
+    callback = HangingCallback()
     yield callback
-    callback.let_go()
+    callback.release()
 
 
-def test_threads_that_join_ask_anew(server: ScriptedServer, hanging: Hanging) -> None:
+def test_threads_that_join_fetch_again(server: ScriptedServer, hanging: HangingCallback) -> None:
     with ThemisClient(server.urls, token=hanging, timeout=0.3) as client, ThreadPoolExecutor(9) as threads:
         first = threads.submit(client.get, "document", "users", new_uuid(), timeout=60)
-        assert hanging.asked.wait(20)
+        assert hanging.calls.wait(20)
         others = [threads.submit(client.get, "document", "users", new_uuid(), timeout=60) for _ in range(8)]
         assert [call.result(20) for call in others] == [None] * 8
         assert not first.done()
-        hanging.let_go()
+        hanging.release()
         assert first.result(20) is None
 
 
-def test_a_thread_that_joins_is_on_its_deadline(server: ScriptedServer, hanging: Hanging) -> None:
+def test_a_thread_that_joins_is_on_its_deadline(server: ScriptedServer, hanging: HangingCallback) -> None:
     with ThemisClient(server.urls, token=hanging, timeout=60) as client, ThreadPoolExecutor(1) as threads:
         first = threads.submit(client.get, "document", "users", new_uuid())
-        assert hanging.asked.wait(20)
+        assert hanging.calls.wait(20)
         with pytest.raises(TimeoutError):
             client.get("document", "users", new_uuid(), timeout=0.3)
         assert not first.done()
-        hanging.let_go()
+        hanging.release()
 
 
-async def test_the_task_that_asked_asks_anew(server: ScriptedServer) -> None:
+async def test_the_first_task_fetches_again(server: ScriptedServer) -> None:
     asked = 0
 
     async def fetch() -> str:
@@ -82,10 +82,12 @@ async def test_the_task_that_asked_asks_anew(server: ScriptedServer) -> None:
 
 
 @pytest.mark.skipif(not hasattr(os, "fork"), reason="no fork on this platform")
-def test_a_child_forked_meanwhile_asks_for_itself(server: ScriptedServer, hanging: Hanging, tmp_path: Path) -> None:
+def test_a_child_forked_meanwhile_fetches_its_own_token(
+    server: ScriptedServer, hanging: HangingCallback, tmp_path: Path
+) -> None:
     with ThemisClient(server.urls, token=hanging) as client, ThreadPoolExecutor(1) as threads:
         threads.submit(client.get, "document", "users", new_uuid())
-        assert hanging.asked.wait(20)
+        assert hanging.calls.wait(20)
         child = os.fork()
         if child == 0:
             try:
@@ -98,4 +100,4 @@ def test_a_child_forked_meanwhile_asks_for_itself(server: ScriptedServer, hangin
                 os._exit(0)
         os.waitpid(child, 0)
         assert (tmp_path / "done").exists()
-        hanging.let_go()
+        hanging.release()

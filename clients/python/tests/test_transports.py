@@ -69,7 +69,7 @@ def test_mutual_tls(tls_server: ScriptedServer, connect: Connect, certificate: P
     assert tls_server.connections == 1
 
 
-def test_an_unknown_authority_is_refused(tls_server: ScriptedServer, connect: Connect) -> None:
+def test_an_unknown_authority_is_rejected(tls_server: ScriptedServer, connect: Connect) -> None:
     with pytest.raises(TransportError, match=r"(?i)certificate") as caught:
         connect(tls_server.urls, max_retries=0).get("document", "users", str(uuid4()))
     assert caught.value.kind == "connect"
@@ -77,7 +77,7 @@ def test_an_unknown_authority_is_refused(tls_server: ScriptedServer, connect: Co
 
 @pytest.mark.parametrize("member", ["ca_file", "cert_file"])
 @pytest.mark.parametrize("content", [None, "no certificate"])
-def test_certificates_that_cannot_be_read_are_refused_at_once(
+def test_certificates_that_cannot_be_read_are_rejected_at_once(
     connect: Connect, tmp_path: Path, member: str, content: str | None
 ) -> None:
     path = tmp_path / "file.pem"
@@ -119,7 +119,7 @@ def test_httpx_mock_transport(connect: Connect) -> None:
     }
 
 
-def test_an_answer_that_httpx_cannot_decode_is_an_error_of_ours(connect: Connect) -> None:
+def test_an_response_that_httpx_cannot_decode_is_an_error_of_ours(connect: Connect) -> None:
     def answer(request: httpx.Request) -> httpx.Response:
         return httpx.Response(200, headers={"Content-Encoding": "gzip"}, stream=httpx.ByteStream(b"no gzip"))
 
@@ -198,7 +198,7 @@ def test_a_forked_child_makes_connections_of_its_own(server: ScriptedServer, tmp
         {"connect_timeout": float("nan")},
     ],
 )
-def test_options_that_cannot_work_are_refused_at_once(options: dict[str, Any], connect: Connect) -> None:
+def test_options_that_are_invalid_are_rejected_at_once(options: dict[str, Any], connect: Connect) -> None:
     with pytest.raises(ConfigurationError):
         connect(**{"endpoints": ["http://h"], **options})
 
@@ -221,7 +221,7 @@ def test_options_that_cannot_work_are_refused_at_once(options: dict[str, Any], c
         ("iterate", ("c",), {"page_size": 0}),
     ],
 )
-def test_arguments_that_cannot_work_are_refused_before_anything_is_sent(
+def test_arguments_that_are_invalid_are_rejected_before_anything_is_sent(
     server: ScriptedServer, connect: Connect, method: str, arguments: tuple[Any, ...], options: dict[str, Any]
 ) -> None:
     client, uuid = connect(server.urls), str(uuid4())

@@ -104,7 +104,7 @@ def test_json_is_sent_as_it_is(server: ScriptedServer, connect: Connect) -> None
         client.put("document", "numbers", "1", msgspec.Raw(b"[1]"))
 
 
-def test_a_document_that_is_none_of_the_type_says_where(server: ScriptedServer, connect: Connect) -> None:
+def test_a_document_that_is_none_of_the_type_reports_where(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls)
     client.put("document", "orders", "1", {**WRITTEN, "day": "yesterday"})
     for kind in (AsDataclass, AsModel):
@@ -114,7 +114,7 @@ def test_a_document_that_is_none_of_the_type_says_where(server: ScriptedServer, 
         client.get("document", "orders", "1", type=list[int] | set[int])
 
 
-def test_urns_in_typed_documents_are_texts(server: ScriptedServer, connect: Connect) -> None:
+def test_urns_in_typed_documents_are_strings(server: ScriptedServer, connect: Connect) -> None:
     @dataclass
     class Flight:
         _from: Urn

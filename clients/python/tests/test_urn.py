@@ -42,7 +42,7 @@ def test_all_ways_agree(model: str, namespace: str, collection: str, uuid: str) 
 
 
 @given(st.text(max_size=120))
-def test_any_other_text_is_refused_alike(text: str) -> None:
+def test_any_other_text_is_rejected_alike(text: str) -> None:
     with pytest.raises(InvalidUrn) as one:
         Urn.parse(text)
     with pytest.raises(InvalidUrn) as other:
@@ -52,7 +52,7 @@ def test_any_other_text_is_refused_alike(text: str) -> None:
 
 
 @given(st.integers(0, len(TEXT) - 1), st.characters())
-def test_one_changed_character_is_refused_or_stays_itself(position: int, char: str) -> None:
+def test_one_changed_character_is_rejected_or_stays_itself(position: int, char: str) -> None:
     changed = TEXT[:position] + char + TEXT[position + 1 :]
     with contextlib.suppress(InvalidUrn):
         assert str(Urn.parse(changed)).lower() == changed.lower()
@@ -77,7 +77,7 @@ def test_the_prefix_cache_stays_small() -> None:
 
 
 @pytest.mark.parametrize("text", ["", NIL_UUID, "550e8400e29b41d4a716446655440000", "é" * 36])
-def test_normalize_uuid_refuses(text: str) -> None:
+def test_normalize_uuid_rejects(text: str) -> None:
     with pytest.raises(InvalidUrn):
         normalize_uuid(text)
 

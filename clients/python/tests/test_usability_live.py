@@ -52,7 +52,7 @@ def test_a_decomposed_name_is_the_same_key_on_every_route(db: Any, endpoint: str
     assert db.query("FOR f IN files RETURN [f._key, f.n]") == [[COMPOSED, 2]]
 
 
-def test_a_primary_key_is_normalised_and_its_value_is_not(db: Any) -> None:
+def test_a_primary_key_is_normalized_and_its_value_is_not(db: Any) -> None:
     db.create_collection("files", "relational")
     db.set_schema("files", {}, primary_key=["path"])
     assert db.insert("relational", "files", {"path": DECOMPOSED}) == COMPOSED

@@ -41,7 +41,7 @@ def test_many_nodes_come_in_several_requests(themis_db: ThemisClient) -> None:
     assert graph.query("RETURN LENGTH(langchain_nodes)") == [450]
 
 
-def test_it_says_what_there_is(themis_db: ThemisClient) -> None:
+def test_it_reports_what_there_is(themis_db: ThemisClient) -> None:
     graph = ThemisGraph(client=themis_db)
     assert graph.get_structured_schema == {"node_props": {}, "rel_props": {}, "relationships": []}
     graph.add_graph_documents([FOUND])
@@ -55,7 +55,7 @@ def test_it_says_what_there_is(themis_db: ThemisClient) -> None:
     assert "person -WROTE_ABOUT-> machine" in graph.get_schema
 
 
-def test_a_chain_of_langchain_asks_it(themis_db: ThemisClient) -> None:
+def test_a_chain_of_langchain_queries_it(themis_db: ThemisClient) -> None:
     graph = ThemisGraph(client=themis_db)
     graph.add_graph_documents([FOUND])
     model = FakeListLLM(responses=['FOR n IN langchain_nodes FILTER n.type == "person" RETURN n.id', "It was Ada."])

@@ -93,12 +93,12 @@ def test_all_can_be_deleted(store: ThemisVectorStore) -> None:
     assert store.delete()
 
 
-def test_what_does_not_match_is_refused(store: ThemisVectorStore) -> None:
+def test_what_does_not_match_is_rejected(store: ThemisVectorStore) -> None:
     with pytest.raises(ValueError, match="there are 2 texts and 1 metadatas"):
         store.add_texts(["cat", "dog"], [{}])
 
 
-def test_what_is_stored_can_be_asked_for_in_aql(store: ThemisVectorStore, themis_db: ThemisClient) -> None:
+def test_what_is_stored_can_be_queried_in_aql(store: ThemisVectorStore, themis_db: ThemisClient) -> None:
     assert themis_db.query("FOR a IN animals FILTER a.metadata.legs == 4 SORT a._key RETURN a.text") == [
         "cat",
         "dog",

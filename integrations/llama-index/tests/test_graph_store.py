@@ -42,7 +42,7 @@ def shown(triplets: list[Triplet]) -> list[tuple[str, str, str]]:
     return sorted([(source.id, relation.label, target.id) for source, relation, target in triplets])
 
 
-def test_it_answers_what_the_store_in_memory_does(store: ThemisPropertyGraphStore) -> None:
+def test_it_returns_what_the_store_in_memory_does(store: ThemisPropertyGraphStore) -> None:
     other = SimplePropertyGraphStore()
     fill(other)
     for ids in (None, ["Ada", "Engine/1", "nobody"]):

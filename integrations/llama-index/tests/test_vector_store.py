@@ -116,7 +116,7 @@ async def test_the_same_for_event_loops(store: ThemisVectorStore) -> None:
     assert await store.aget_nodes() == []
 
 
-def test_what_cannot_be_done_is_said(store: ThemisVectorStore) -> None:
+def test_what_cannot_be_done_is_reported(store: ThemisVectorStore) -> None:
     with pytest.raises(ValueError, match="not in the mode 'hybrid'"):
         store.query(VectorStoreQuery(query_embedding=[1.0, 0.0], mode=VectorStoreQueryMode.HYBRID))
 

@@ -59,7 +59,7 @@ def test_a_file_becomes_what_its_preview_says(node: Node, db: ThemisClient) -> N
 
     SpecClient(node.port).call("getImport", import_id=file, expect=200)
     assert preview is not None
-    assert (preview.about, preview.rows, preview.faulty) == ("Windows-1252, parted by semicolons", 3, 1)
+    assert (preview.about, preview.rows, preview.faulty) == ("Windows-1252, separated by semicolons", 3, 1)
     assert [column.type for column in preview.columns] == ["text", "text", "date", "number"]
     assert (preview.columns[3].examples[0].written, preview.columns[3].examples[0].stored) == ("1.234,50", "1234.5")
     assert [row.row for row in preview.faulty_rows] == [6]

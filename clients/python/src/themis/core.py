@@ -119,7 +119,7 @@ class Reply(msgspec.Struct, frozen=True):
     def malformed(self, what: str) -> TransportError:
         """Return the error for a 2xx response that breaks the API contract. A write may have been applied."""
         return TransportError(
-            f"{self.endpoint.url} answered {self.response.status}, but {what}",
+            f"{self.endpoint.url} responded with {self.response.status}, but {what}",
             kind=FailureKind.PROTOCOL.value,
             endpoint=self.endpoint.url,
             attempts=self.attempts,

@@ -8,7 +8,7 @@
     ├── TransportError              no response: unreachable, connection lost, not HTTP
     ├── TimeoutError                also builtins.TimeoutError: the call's deadline passed
     ├── BatchError                  items of a batch failed (raise_for_errors)
-    └── ApiError                    the server answered with an error
+    └── ApiError                    the server responded with an error
         ├── BadRequest              400, 405, 408, 413, 414, 415, 431: the request is at fault
         │   ├── TooLarge            413: a limit, named in `limit`
         │   ├── SchemaViolation     422: the document violates the schema; see `violations`

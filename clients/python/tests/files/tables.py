@@ -1,7 +1,7 @@
-"""One table, saved as many programs in many countries save it.
+"""One table, saved as various programs and locales would save it.
 
-`Habits` are what programs differ in. `saved` writes a table with them, `PROGRAMS` has those of well-known programs, and
-`CHANGES` what people do to a file beside that: each is a single habit, or a change of the rows.
+`CsvStyle` holds the ways in which programs differ, and `saved` writes a table in a style. `PROGRAMS` has the styles of
+well-known programs, and `CHANGES` has manual edits, each a single style option or a change to the rows.
 """
 
 from __future__ import annotations
@@ -29,15 +29,15 @@ PEOPLE: Final[list[dict[str, Any]]] = [
 
 
 def documents(rows: list[dict[str, Any]] = PEOPLE) -> list[dict[str, Any]]:
-    """What a table becomes when it is read right."""
+    """The documents that a correct import produces."""
     return [
         {name: value.isoformat() if isinstance(value, date) else value for name, value in row.items()} for row in rows
     ]
 
 
 @dataclass(frozen=True)
-class Habits:
-    """What programs differ in when they save a table as text."""
+class CsvStyle:
+    """The ways in which programs differ when they save a table as text."""
 
     separator: str = ","
     encoding: str = "utf-8"
@@ -55,12 +55,12 @@ class Habits:
     behind: tuple[str, ...] = ()
 
 
-def cells(row: dict[str, Any], habits: Habits) -> list[str]:
+def cells(row: dict[str, Any], habits: CsvStyle) -> list[str]:
     """A row as text."""
     return [_cell(row.get(name), habits) for name in COLUMNS]
 
 
-def _cell(value: Any, habits: Habits) -> str:
+def _cell(value: Any, habits: CsvStyle) -> str:
     if value is None:
         return habits.empty
     if isinstance(value, bool):
@@ -73,7 +73,7 @@ def _cell(value: Any, habits: Habits) -> str:
     return str(value)
 
 
-def saved(habits: Habits, rows: list[list[str]] | None = None) -> bytes:
+def saved(habits: CsvStyle, rows: list[list[str]] | None = None) -> bytes:
     """The table as a file."""
     if rows is None:
         rows = [list(COLUMNS), *(cells(row, habits) for row in PEOPLE)]
@@ -91,7 +91,7 @@ def saved(habits: Habits, rows: list[list[str]] | None = None) -> bytes:
     return f"{around[0]}{out.getvalue()}{around[1]}".encode(habits.encoding)
 
 
-_WINDOWS: Final = Habits(encoding="cp1252")
+_WINDOWS: Final = CsvStyle(encoding="cp1252")
 _GERMAN: Final = replace(
     _WINDOWS, separator=";", decimal=",", date="{d.day:02}.{d.month:02}.{d.year}", yes="WAHR", no="FALSCH"
 )
@@ -113,34 +113,34 @@ PROGRAMS: Final = {
     "Excel, Spain": replace(_FRENCH, yes="VERDADERO", no="FALSO"),
     "Excel, Mac, of old": replace(_GERMAN, encoding="mac_roman", newline="\r", quoting=csv.QUOTE_ALL),
     "Excel, MS-DOS": replace(_GERMAN, encoding="cp850"),
-    "LibreOffice": Habits(newline="\n", quoting=csv.QUOTE_ALL, yes="TRUE", no="FALSE"),
+    "LibreOffice": CsvStyle(newline="\n", quoting=csv.QUOTE_ALL, yes="TRUE", no="FALSE"),
     "LibreOffice, Germany": replace(
         _GERMAN, encoding="utf-8", newline="\n", date="{d.day:02}.{d.month:02}.{d.year:02}"
     ),
     "Numbers, Germany": replace(_GERMAN, encoding="utf-8", date="{d.day}. {month} {d.year}"),
     "Numbers, United States": replace(_AMERICAN, encoding="utf-8", date="{month} {d.day}, {d.year}"),
     "Google Sheets": replace(_AMERICAN, encoding="utf-8"),
-    "pandas": Habits(newline="\n", yes="True", no="False"),
-    "R": Habits(newline="\n", yes="TRUE", no="FALSE", empty="NA"),
-    "PostgreSQL": Habits(newline="\n", yes="t", no="f"),
-    "MySQL": Habits(newline="\n", separator="\t", quoting=csv.QUOTE_ALL, escape="\\", empty="\\N"),
+    "pandas": CsvStyle(newline="\n", yes="True", no="False"),
+    "R": CsvStyle(newline="\n", yes="TRUE", no="FALSE", empty="NA"),
+    "PostgreSQL": CsvStyle(newline="\n", yes="t", no="f"),
+    "MySQL": CsvStyle(newline="\n", separator="\t", quoting=csv.QUOTE_ALL, escape="\\", empty="\\N"),
     "SAP": replace(_GERMAN, thousands=".", negative="{}-", encoding="utf-16"),
-    "SQL Server": Habits(encoding="utf-16", empty="NULL", date="{d.year}-{d.month:02}-{d.day:02} 00:00:00.000"),
+    "SQL Server": CsvStyle(encoding="utf-16", empty="NULL", date="{d.year}-{d.month:02}-{d.day:02} 00:00:00.000"),
 }
 
 Rows = list[list[Any]]
-Change = Callable[[Rows, Habits], Rows]
+Change = Callable[[Rows, CsvStyle], Rows]
 
 
 def _written(column: int, text: str) -> Change:
-    def change(rows: Rows, _: Habits) -> Rows:
+    def change(rows: Rows, _: CsvStyle) -> Rows:
         cells = [[text.format(cell) if at == column else cell for at, cell in enumerate(row)] for row in rows[1:]]
         return [rows[0], *cells]
 
     return change
 
 
-def _total(rows: Rows, habits: Habits) -> Rows:
+def _total(rows: Rows, habits: CsvStyle) -> Rows:
     sums = {name: sum(row.get(name, 0) for row in PEOPLE) for name in ("height", "balance")}
     return [*rows, ["Total", *(_cell(sums[name], habits) if name in sums else "" for name in COLUMNS[1:])]]
 

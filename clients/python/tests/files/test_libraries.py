@@ -1,4 +1,4 @@
-"""Files that libraries read: workbooks, Parquet, zstd; and the dumps of other databases."""
+"""Formats that need optional libraries (workbooks, Parquet, zstd), and dumps of other databases."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, Habits, Rows, cells, documents
+from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, CsvStyle, Rows, cells, documents
 from clients.python.tests.files.test_resaved import read, refuse
 from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.errors import AmbiguousInputError, FileError
@@ -46,7 +46,7 @@ TYPED: Rows = [list(COLUMNS), *([row.get(name) for name in COLUMNS] for row in P
 
 @pytest.mark.parametrize("change", [name for name in CHANGES if name not in ("units in cells", "currencies in cells")])
 def test_a_workbook_is_read_whatever_stands_around_its_table(change: str, tmp_path: Path) -> None:
-    rows = CHANGES[change](TYPED, Habits())
+    rows = CHANGES[change](TYPED, CsvStyle())
     if change == "blanks around cells":
         rows = [[f" {cell} " if isinstance(cell, str) else cell for cell in row] for row in TYPED]
     rows = [[None if cell == "" else cell for cell in row] for row in rows]
@@ -57,8 +57,8 @@ def test_a_workbook_is_read_whatever_stands_around_its_table(change: str, tmp_pa
     assert read(book({"Read me": notes, "People": rows}, tmp_path / "people.xlsx")) == expected
 
 
-def test_a_workbook_of_texts_is_read_as_csv_is(tmp_path: Path) -> None:
-    rows = [list(COLUMNS), *(cells(row, Habits(decimal=",", date="{d.day}.{d.month}.{d.year}")) for row in PEOPLE)]
+def test_a_workbook_of_text_is_read_as_csv_is(tmp_path: Path) -> None:
+    rows = [list(COLUMNS), *(cells(row, CsvStyle(decimal=",", date="{d.day}.{d.month}.{d.year}")) for row in PEOPLE)]
     assert read(book({"People": rows}, tmp_path / "people.xlsx")) == documents()
 
 
@@ -79,7 +79,7 @@ def test_a_cell_is_what_it_shows(tmp_path: Path) -> None:
     ]
 
 
-def test_a_workbook_that_does_not_tell_is_refused(tmp_path: Path) -> None:
+def test_a_workbook_that_is_ambiguous_is_rejected(tmp_path: Path) -> None:
     two = book({"2023": TYPED, "2024": TYPED}, tmp_path / "two.xlsx")
     with pytest.raises(AmbiguousInputError, match="--sheet 2024"):
         read(two)
@@ -144,7 +144,7 @@ def test_a_workbook_is_read_whichever_program_wrote_it(way: str, tmp_path: Path)
 
 
 @pytest.mark.parametrize("damage", [{"</sheetData>": ""}, {"<v>3</v>": "<v>9</v>"}, {'r="3"': 'r="9999999999"'}])
-def test_a_damaged_workbook_is_called_so(damage: dict[str, str], tmp_path: Path) -> None:
+def test_a_corrupt_workbook_is_called_so(damage: dict[str, str], tmp_path: Path) -> None:
     with pytest.raises(FileError, match="is a corrupt workbook"):
         read(package(damage, tmp_path / "t.xlsx"))
 
@@ -189,7 +189,7 @@ def test_int96_keeps_its_nanoseconds_and_its_distant_years(tmp_path: Path) -> No
     ]
 
 
-def test_parquet_decimals_that_are_rounded_are_told_and_can_be_kept(tmp_path: Path) -> None:
+def test_parquet_decimals_that_are_rounded_are_reported_and_can_be_kept(tmp_path: Path) -> None:
     long, path = "12345678901234567890.12", tmp_path / "t.parquet"
     parquet.write_table(pyarrow.table({"exact": [Decimal("0.10")], "long": [Decimal(long)]}), path)
     (note,) = open_reader(InputFile(path), ImportOptions(), refuse).notes
@@ -213,7 +213,7 @@ def test_parquet_has_types(tmp_path: Path) -> None:
     ]
 
 
-def test_zstd_is_unpacked(tmp_path: Path) -> None:
+def test_zstd_is_decompressed(tmp_path: Path) -> None:
     (tmp_path / "t.csv.zst").write_bytes(zstandard.compress(b"a\n1\n") + zstandard.compress(b"2\n"))
     assert read(tmp_path / "t.csv.zst") == [{"a": 1}, {"a": 2}]
 

@@ -1,4 +1,4 @@
-"""Loading piece by piece: what is done stays done."""
+"""The import loop: checkpoints, resuming and stable generated keys."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from themis.files.loading import ImportCounts, load
 from themis.files.reader import RejectedRow, RowChunk
 
 
-class Memory:
-    """Keeps what is put, and fails from the batch with a certain key on."""
+class FakeWriter:
+    """An in-memory batch writer that fails from the batch with a given key onward."""
 
     def __init__(self, fails_at: str | None = None) -> None:
         self.documents: dict[str, dict[str, Any]] = {}
@@ -32,32 +32,32 @@ class Memory:
         self._fails_at = None
 
 
-def pieces() -> Iterator[RowChunk]:
+def chunks() -> Iterator[RowChunk]:
     for first in range(0, 100, 10):
         rows = list(range(first + 2, first + 12))
         yield RowChunk(rows, [{"_key": str(row), "n": row} for row in rows], [RejectedRow(first + 2, "odd", {})])
 
 
-def run(memory: Memory, identity: str) -> tuple[ImportCounts, list[RejectedRow]]:
+def run(memory: FakeWriter, identity: str) -> tuple[ImportCounts, list[RejectedRow]]:
     rejects: list[RejectedRow] = []
     checkpoint = Checkpoint(identity)
     counts = load(
-        pieces(), KeyExtractor([], 100), None, cast(BatchWriter, memory), checkpoint, rejects.append, lambda _: None
+        chunks(), KeyExtractor([], 100), None, cast(BatchWriter, memory), checkpoint, rejects.append, lambda _: None
     )
     checkpoint.delete()
     return counts, rejects
 
 
-def test_an_import_that_was_broken_off_goes_on_where_it_was(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_import_that_was_interrupted_resumes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     with pytest.raises(ConnectionError):
-        run(Memory(fails_at="55"), "a")
-    again = Memory()
+        run(FakeWriter(fails_at="55"), "a")
+    again = FakeWriter()
     counts, rejects = run(again, "a")
     assert sorted(map(int, again.documents)) == list(range(52, 102))
     assert counts == ImportCounts(written=100, rejected=10)
     assert [reject.row for reject in rejects] == [52, 62, 72, 82, 92]
-    other = Memory()
+    other = FakeWriter()
     run(other, "another file")
     assert len(other.documents) == 100
 

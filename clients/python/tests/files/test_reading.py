@@ -1,4 +1,4 @@
-"""What single cells, columns and layouts mean, and what is asked where they may mean several things."""
+"""Type inference and layout detection, and the ambiguities that they report."""
 
 from __future__ import annotations
 
@@ -116,13 +116,13 @@ def test_a_date_is_read_in_each_order_that_it_can_have(text: str, found: list[st
         ("name\nDvoøák\nÈerný\n".encode("cp1252"), "--encoding cp1250"),
     ],
 )
-def test_what_can_be_read_in_two_ways_is_refused_with_the_option(text: str | bytes, option: str, csv: Any) -> None:
+def test_ambiguous_input_is_rejected_with_the_option(text: str | bytes, option: str, csv: Any) -> None:
     with pytest.raises(AmbiguousInputError) as refused:
         read(csv(text))
     assert option in str(refused.value)
 
 
-def test_other_columns_and_the_decimal_comma_tell_the_order_of_dates(csv: Any) -> None:
+def test_other_columns_and_the_decimal_comma_determine_the_order_of_dates(csv: Any) -> None:
     assert read(csv("a,b\n01/02/2024,31/12/2024\n"))[0]["a"] == "2024-02-01"
     assert read(csv("a,b\n01/02/2024,12/31/2024\n"))[0]["a"] == "2024-01-02"
     assert read(csv("a;b\n01/02/2024;1,5\n"))[0]["a"] == "2024-02-01"
@@ -133,7 +133,7 @@ def test_one_cell_decides_for_its_column(csv: Any) -> None:
     assert read(csv(f"zip,n\n{rows}007,7\n"))[0] == {"zip": "10", "n": 10}
 
 
-def test_postgresql_tells_an_empty_text_from_none(csv: Any) -> None:
+def test_postgresql_distinguishes_an_empty_string_from_null(csv: Any) -> None:
     text = 'id,a,b\n1,,x\n2,"",\n3,"say "","",""","two\n"",""\nlines"\n4,"",""\n'
     assert read(csv(text)) == [
         {"id": 1, "b": "x"},
@@ -164,7 +164,7 @@ def test_names_are_given_where_there_are_none_or_two(csv: Any) -> None:
         ("a,b\n1,2\n3,4,5\n6,7\n", "row 3 has more cells"),
     ],
 )
-def test_a_file_that_cannot_be_read_says_why(text: str, told: str, csv: Any) -> None:
+def test_a_file_that_cannot_be_read_reports_why(text: str, told: str, csv: Any) -> None:
     with pytest.raises(FileError, match=told):
         read(csv(text))
 
@@ -199,7 +199,7 @@ def test_json_values_may_follow_each_other_in_any_way(text: str, encoding: str, 
     assert read(csv(text.encode(encoding), "people")) == PEOPLE
 
 
-def test_records_are_found_in_a_wrapping(csv: Any) -> None:
+def test_records_are_found_in_a_wrapper_object(csv: Any) -> None:
     path = csv(json.dumps({"type": "x", "data": {"skip": [1, {"y": 2}], "items": PEOPLE}}), "a.json")
     assert read(path, wishes=ImportOptions(records="data.items")) == PEOPLE
     with pytest.raises(AmbiguousInputError, match="--records items"):
@@ -219,7 +219,7 @@ def test_records_longer_than_what_is_read_at_once(csv: Any) -> None:
     assert read(csv(json.dumps(rows, ensure_ascii=False), "long.json")) == rows
 
 
-def test_json_numbers_with_more_digits_than_are_kept_are_told(csv: Any) -> None:
+def test_json_numbers_with_more_digits_than_are_kept_are_reported(csv: Any) -> None:
     exact = '{"a": 0.10000000000000000000, "b": 1e-300, "c": "0.1234567890123456789", "d": 12345678901234567890}\n'
     rows = open_reader(InputFile(csv(exact * 1500)), ImportOptions(), refuse)
     assert sum(len(piece.documents) for piece in rows.chunks()) == 1500
@@ -279,7 +279,7 @@ def test_extended_json_of_mongodb_becomes_plain(csv: Any) -> None:
         {"$date": "2024-01-31T10:00:00Z", "zone": "CET"},
     ],
 )
-def test_an_object_that_says_more_than_a_type_of_mongodb_stays_whole(value: Any, csv: Any) -> None:
+def test_an_object_that_reports_more_than_a_type_of_mongodb_stays_whole(value: Any, csv: Any) -> None:
     assert read(csv(json.dumps({"_id": 1, "v": value}))) == [{"_id": 1, "v": value}]
 
 
@@ -296,7 +296,7 @@ def test_nothing_behind_a_json_array_is_dropped(csv: Any) -> None:
     assert read(csv('[{"a": 1}]\n[]\n[{"a": 2}]\n{"a": 3}', "a.json")) == [{"a": 1}, {"a": 2}, {"a": 3}]
 
 
-def test_a_type_that_json_does_not_have_is_refused(csv: Any) -> None:
+def test_a_type_that_json_does_not_have_is_rejected(csv: Any) -> None:
     path = csv('{"zip": 1067, "name": "Ann"}')
     assert read(path, wishes=ImportOptions(types={"name": "text"})) == [{"zip": 1067, "name": "Ann"}]
     with pytest.raises(FileError, match="zip has 1067, which is no text"):
@@ -310,7 +310,7 @@ def test_a_single_column_may_have_separators_in_its_values(mark: str, values: st
     assert read(csv("\n".join(["remark", *texts]))) == [{"remark": text} for text in texts]
 
 
-def test_a_single_column_is_told_from_a_table_below_titles(csv: Any) -> None:
+def test_a_single_column_is_distinguished_from_a_table_below_titles(csv: Any) -> None:
     assert read(csv("price\n1,5\n2,25\n")) == [{"price": 1.5}, {"price": 2.25}]
     assert read(csv("name\n" + "Ann\n" * 300 + "Lee, Bob\n"))[-1] == {"name": "Lee, Bob"}
     assert read(csv("Report\nby Ann\na;b\n1;2\n")) == [{"a": 1, "b": 2}]
@@ -325,7 +325,7 @@ def test_a_key_is_not_renamed_as_a_number(csv: Any) -> None:
     assert read(path, wishes=ImportOptions(key=("item",))) == [{"item": "1.1", "n": 1}, {"item": "1.10", "n": 2}]
 
 
-def test_packed_files_are_unpacked(tmp_path: Path) -> None:
+def test_compressed_files_are_decompressed(tmp_path: Path) -> None:
     text = b"a,b\n1,x\n"
     (tmp_path / "t.csv.gz").write_bytes(gzip.compress(text))
     with zipfile.ZipFile(tmp_path / "t.zip", "w") as archive:

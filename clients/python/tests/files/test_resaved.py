@@ -1,4 +1,4 @@
-"""A table that was saved by any program, in any country, and that people have worked on, is read as the first one."""
+"""A table is imported identically whichever program, locale or manual edit produced the file."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def read(path: Path, ask: AmbiguityResolver = refuse, wishes: ImportOptions | No
 
 @pytest.mark.parametrize("program", PROGRAMS)
 def test_no_file_is_misread(program: str, tmp_path: Path) -> None:
-    """What is refused names the option that helps; with it, the file is read right."""
+    """Each rejection names the option that resolves it; with that option, the file is read correctly."""
     habits, asked = PROGRAMS[program], set[str]()
 
     def answer(unclear: AmbiguousInputError) -> Choice:

@@ -1,4 +1,4 @@
-"""What a writer puts into a file the reader takes out unchanged, or the writer says what is lost."""
+"""Each export format imports back unchanged, or its writer reports what is lost."""
 
 from __future__ import annotations
 
@@ -133,12 +133,12 @@ def test_an_export_that_a_spreadsheet_has_saved_again_is_inferred_and_keeps_its_
 
 
 @pytest.mark.parametrize("form", ["csv", "xlsx"])
-def test_a_type_that_is_asked_for_wins_over_that_in_an_export(form: str) -> None:
+def test_a_type_that_is_specified_wins_over_that_in_an_export(form: str) -> None:
     content, _ = written([{"_key": "a", "n": "12"}], form)
     assert read_back(content, form, ImportOptions(types={"n": "number"})) == [{"_key": "a", "n": 12}]
 
 
-def test_rows_without_keys_are_told_what_an_import_would_change() -> None:
+def test_rows_without_keys_report_what_an_import_would_change() -> None:
     rows = [{"name": "Ann", "zip": "10115", "day": "2024-01-31", "mixed": 1}, {"name": "Bob", "mixed": "a"}]
     (loss,) = written(rows, "csv")[1]
     assert loss.startswith("zip, mixed: values may be imported with another type")

@@ -135,7 +135,7 @@ def test_series_keep_their_documents_however_many_reads_their_points_take(
     assert contents(db, copied(themis, "disk", "csv")) == contents(db, "disk")
 
 
-def test_a_faulty_point_costs_no_other(themis: Themis, db: ThemisClient) -> None:
+def test_a_invalid_point_costs_no_other(themis: Themis, db: ThemisClient) -> None:
     Path("p.csv").write_text("_time,tags.id,fields.time\n2026-01-01T00:00:01Z,7,1\n1000-01-01T00:00:00Z,7,2\n")
     assert "row 3" in themis("import", "p.csv", "-c", "p", status=1)
     (found,) = db.query_points("p", unit="s")

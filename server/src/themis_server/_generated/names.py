@@ -29,7 +29,7 @@ __all__ = [
 ]
 
 NAME_BYTES_MAX: Final = 254
-# A character decomposes into at most four, so longer text is no name in any form. Normalising it can be quadratic.
+# A character decomposes into at most four, so longer text is never a valid name. Normalizing it can be quadratic.
 _DECOMPOSED_CHARS_MAX: Final = 4 * NAME_BYTES_MAX
 _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35").bytes
 _UUID: Final = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}")

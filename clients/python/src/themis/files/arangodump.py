@@ -96,8 +96,8 @@ def _omission_notes(structure: _Structure) -> list[str]:
 class DumpReader:
     """A `RowReader` for one data file of a dump."""
 
-    def __init__(self, source: InputFile, ask: AmbiguityResolver) -> None:
-        self._rows = JsonReader(source, _UTF_8, ImportOptions(), ask, is_dump=True)
+    def __init__(self, source: InputFile, resolve: AmbiguityResolver) -> None:
+        self._rows = JsonReader(source, _UTF_8, ImportOptions(), resolve, is_dump=True)
         self.description, self.count, self.notes = "arangodump", self._rows.count, self._rows.notes
         self.columns: list[ColumnPreview] = [] if self._is_wrapped(self._rows.columns) else self._rows.columns
 

@@ -102,7 +102,7 @@ def _mark_empty_strings(text: Iterable[str], separator: str) -> Iterator[str]:
 def _format_csv_error(name: str, line: int, error: str) -> str:
     if "field limit" in error or "unexpected end" in error:
         return f"{name}: unterminated quoted cell in or before line {line}"
-    return f'{name}, line {line}: expected a separator after the closing quote; double quotes inside a cell ("")'
+    return f'{name}, line {line}: expected a separator after the closing quote; write a quote in a cell as ""'
 
 
 def _reader(text: Iterable[str], dialect: _Dialect) -> Reader:

@@ -122,7 +122,7 @@ def _records(
     for number, line in enumerate(lines, start=2):
         cells = dialect.split(line)
         if cells is None:
-            yield RejectedRow(number, 'misplaced quote; double quotes inside a cell ("")', line)
+            yield RejectedRow(number, 'misplaced quote; write a quote in a cell as ""', line)
         elif len(cells) == len(names) and any(cells):
             yield number, {name: _value(cell) for name, cell in zip(names, cells, strict=True) if cell}
         elif any(cells):

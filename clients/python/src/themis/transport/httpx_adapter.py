@@ -22,14 +22,14 @@ class HttpxTransport:
     def send(self, request: Request, timeout: float) -> Response:
         """Send one request; `timeout` bounds each phase separately, as in httpx."""
         try:
-            answer = self._inner.handle_request(_build(request, timeout))
+            response = self._inner.handle_request(_build(request, timeout))
             try:
-                body = answer.read()
+                body = response.read()
             finally:
-                answer.close()
+                response.close()
         except httpx.RequestError as error:
             raise _translate(error) from error
-        return _read(answer, body)
+        return _read(response, body)
 
     def close(self) -> None:
         """Close the inner transport."""
@@ -45,14 +45,14 @@ class AsyncHttpxTransport:
     async def asend(self, request: Request, timeout: float) -> Response:
         """Send one request; `timeout` bounds each phase separately, as in httpx."""
         try:
-            answer = await self._inner.handle_async_request(_build(request, timeout))
+            response = await self._inner.handle_async_request(_build(request, timeout))
             try:
-                body = await answer.aread()
+                body = await response.aread()
             finally:
-                await answer.aclose()
+                await response.aclose()
         except httpx.RequestError as error:
             raise _translate(error) from error
-        return _read(answer, body)
+        return _read(response, body)
 
     async def aclose(self) -> None:
         """Close the inner transport."""
@@ -77,10 +77,10 @@ def _build(request: Request, timeout: float) -> httpx.Request:
     )
 
 
-def _read(answer: httpx.Response, body: bytes) -> Response:
+def _read(response: httpx.Response, body: bytes) -> Response:
     # httpx has undone any content encoding; the headers that described it no longer apply.
-    headers = {name.lower(): value for name, value in answer.headers.items()}
-    return Response(answer.status_code, headers, body)
+    headers = {name.lower(): value for name, value in response.headers.items()}
+    return Response(response.status_code, headers, body)
 
 
 def _translate(error: httpx.RequestError) -> TransportFailure:

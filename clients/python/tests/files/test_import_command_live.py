@@ -113,7 +113,7 @@ def test_of_two_rows_with_one_key_the_last_one_replaces(run: Run, db: ThemisClie
     }
 
 
-def test_faulty_rows_go_to_a_file_with_the_reason(run: Run, db: ThemisClient, tmp_path: Path) -> None:
+def test_invalid_rows_go_to_a_file_with_the_reason(run: Run, db: ThemisClient, tmp_path: Path) -> None:
     text = "key,n\na/b,1\n,2\nfine,3\n"
     run("import", "-", "-c", "t", "--key", "key", "--rejects", "no.jsonl", stdin=text, status=1)
     rejected = [json.loads(line) for line in (tmp_path / "no.jsonl").read_text().splitlines()]
@@ -157,15 +157,13 @@ def _collections(db: ThemisClient) -> list[Any]:
     return db.list_collections() if db.namespace in namespaces else []
 
 
-def test_a_file_that_can_be_read_in_two_ways_is_refused_before_anything_is_written(run: Run, db: ThemisClient) -> None:
+def test_an_ambiguous_file_is_rejected_before_anything_is_written(run: Run, db: ThemisClient) -> None:
     refused = run("import", "-", "-c", "t", "--yes", stdin="born\n01/02/2024\n", status=2)
     assert "--dates day-first" in refused.stderr
     assert "t" not in [collection.name for collection in _collections(db)]
 
 
-def test_a_person_is_asked_where_a_file_can_be_read_in_two_ways(
-    endpoint: str, db: ThemisClient, tmp_path: Path
-) -> None:
+def test_an_ambiguous_file_prompts_the_user(endpoint: str, db: ThemisClient, tmp_path: Path) -> None:
     (tmp_path / "t.csv").write_text("born,price\n01/02/2024,1.234\n")
     line = [*THEMIS, "import", str(tmp_path / "t.csv"), "-c", "t", "--url", endpoint, "--namespace", db.namespace]
     with Terminal(line, environment={"XDG_STATE_HOME": str(tmp_path)}) as person:

@@ -1,4 +1,4 @@
-"""`themis export` on a real node: what it writes, `themis import` reads."""
+"""`themis export` against a real node, checked by importing its output."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from clients.python.tests.files.test_importing_live import Run, db, pytestmark, run, stored
+from clients.python.tests.files.test_import_command_live import Run, db, pytestmark, run, stored
 from themis import ThemisClient
 
 __all__ = ["db", "pytestmark", "run"]
