@@ -133,6 +133,7 @@ nav:
       - operate/upgrade.md
   - Reference:
       - AQL, operations and functions: reference/aql.md
+      - Optimizer rules: reference/optimizer-rules.md
       - HTTP API: reference/http-api.md
       - Errors: reference/errors.md
       - Limits: reference/limits.md

@@ -19,7 +19,7 @@ from robustness.model_based.families import FAMILIES
 from robustness.model_based.judge import Ranking, Rows
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.values import merged, order_key
-from themis_server.query.optimizer import switched_on
+from themis_server.query.optimizer import enabled_rules
 
 
 def test_the_model_imports_only_the_standard_library() -> None:
@@ -100,7 +100,7 @@ def test_the_same_seeds_give_the_same_query_and_other_values_the_same_text(name:
 
 
 def test_every_rule_of_the_optimizer_has_to_be_reached() -> None:
-    assert {path.evidence for path in PATHS if path.kind == "rule"} | OTHER_RULES == switched_on(())
+    assert {path.evidence for path in PATHS if path.kind == "rule"} | OTHER_RULES == enabled_rules(())
 
 
 def test_probes_and_faults_name_functions_of_the_server() -> None:

@@ -15,10 +15,10 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number
-from themis_server.query.execution.vector_search import RECALL
+from themis_server.query.execution.vector_search import DEFAULT_RECALL
 from themis_server.query.store import VectorQuery
 
-__all__ = ["RECALL", "Metric", "TextQuery", "VectorSearch"]
+__all__ = ["DEFAULT_RECALL", "Metric", "TextQuery", "VectorSearch"]
 
 Metric = Literal["cosine", "dot", "l2"]
 

@@ -1,16 +1,31 @@
-"""AQL: from the text of a question to its rows.
+"""The AQL query engine: from query text to result rows.
 
-Its one job: say what a query means, and carry it out over data that is handed in. Invariants: nothing that is not
-understood is ever ignored; the optimised plan gives the rows of the plain one. Must not know: where data lies, HTTP,
-asyncio, a clock of its own.
+The engine evaluates a query over a `Store` that the caller supplies. It knows nothing of data placement, HTTP, asyncio
+or the clock. Invariants: unsupported syntax is an error and never ignored; an optimized plan returns the same rows as
+the unoptimized one.
 
-    text -> tokens -> tree -> (checked) plan -> optimised plan -> generated Python -> rows
+    text -> tokens -> syntax tree -> plan -> optimized plan -> generated Python -> rows
 
-    tree              what a query says, as values
-    parser/           text -> tree: tokens, expressions, operations
-    values/           what AQL means by order, equality, truth and casts
-    functions/        what can be called, a family a file; arity and documentation come from the code
-    graph/            searches of graphs: traversals, and paths between two vertices
-    errors            error and warning numbers, and where in the text
-    run               one execution: its store, clock, randomness, warnings
+    engine              the entry points: execute and explain
+    planning            the pipeline from text to compiled plan, and the plan cache
+    parser/             text -> syntax tree
+    tree, walk          the syntax tree and its traversal
+    printer             syntax tree -> text
+    planner/            syntax tree -> plan
+    optimizer/          rewrite rules over plans
+    codegen/            plan -> Python function
+    execution/          the operators that generated code calls
+    write_executor      write queries: conflict retries and idempotency
+    explain             EXPLAIN output and row estimates
+    store               the data access protocol
+    run                 per-execution state: store, time, randomness, warnings
+    values/             ordering, equality, truthiness and casts
+    functions/          built-in functions, one family per file
+    aggregates/         aggregate functions for COLLECT and WINDOW
+    graph/              traversals and path searches
+    geometry/           geospatial predicates and measures
+    check_constraints   CHECK constraints written as AQL expressions
+    vector_check        errors for vector searches that cannot match
+    errors              error and warning numbers
+    reference           generates the AQL reference page
 """

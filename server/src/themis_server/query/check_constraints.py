@@ -1,7 +1,7 @@
-"""Conditions on one document, which calls itself NEW: what a collection asks of whatever is written to it.
+"""CHECK constraints: AQL conditions on the document being written, which they refer to as NEW.
 
-They are looked at with every write, between two other requests. So they may use only what takes no longer than to read
-the document: no subqueries, no patterns, and functions of the list below.
+They are evaluated on the event loop for every write, so their cost must be linear in the document's size. Subqueries
+and pattern matching are not allowed, and only the functions listed below.
 """
 
 from __future__ import annotations
@@ -10,10 +10,10 @@ from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, Final, cast
 
-from themis_server.query.codegen.compiler import compiled
+from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.parser import parse
-from themis_server.query.planner.builder import Builder
+from themis_server.query.planner.builder import PlanBuilder
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.run import Run
 from themis_server.query.store import Store
@@ -53,11 +53,11 @@ Check = Callable[[Mapping[str, Any]], bool]
 
 
 class InvalidCheck(ValueError):
-    """The text is no condition on a document; it says why."""
+    """The text is not a valid CHECK constraint; the message gives the reason."""
 
 
 class _NoStore:
-    """What a program finds in place of collections: it cannot ask for any."""
+    """A placeholder store: constraints cannot read collections."""
 
     namespace = ""
     fragment_count = 1
@@ -65,18 +65,18 @@ class _NoStore:
 
 
 def compile_check(text: str) -> Check:
-    """Return a condition as a function of a document; raises `InvalidCheck`."""
+    """Compile a constraint to a predicate on documents; raises `InvalidCheck`."""
     if len(text) > TEXT_MAX:
-        raise InvalidCheck(f"a check has at most {TEXT_MAX} characters")
+        raise InvalidCheck(f"a check is limited to {TEXT_MAX} characters")
     run = Run(cast(Store, _NoStore()), now_ms=0, random=Random(0), warnings_max=0)
     try:
         query = parse(f"RETURN ({text})")
         (operation,) = query.operations if len(query.operations) == 1 else (None,)
         if not isinstance(operation, Return) or operation.distinct:
-            raise InvalidCheck("a check is one condition, such as NEW.price > 0")
-        value = _checked(operation.value)
-        builder = Builder(Parameters({_DOCUMENT: {}}), run)
-        program = compiled(builder.block(map_children(query, lambda node: map_children(node, lambda _: value))))
+            raise InvalidCheck("a check must be a single condition, such as NEW.price > 0")
+        value = _validate(operation.value)
+        builder = PlanBuilder(Parameters({_DOCUMENT: {}}), run)
+        program = compile_plan(builder.block(map_children(query, lambda node: map_children(node, lambda _: value))))
         next(iter(program(run, {_DOCUMENT: {}})))
     except QueryError as error:
         raise InvalidCheck(error.detail) from None
@@ -90,25 +90,25 @@ def compile_check(text: str) -> Check:
     return check
 
 
-def _checked(node: Node) -> Node:
-    """Return an expression in which NEW stands for the document; raises `InvalidCheck`."""
+def _validate(node: Node) -> Node:
+    """Validate an expression and replace NEW with a bind parameter; raises `InvalidCheck`."""
     if isinstance(node, Name):
         if node.name != _DOCUMENT:
-            raise InvalidCheck(f"a check knows only {_DOCUMENT}, the document that is written, and not {node.name}")
+            raise InvalidCheck(f"a check can only refer to {_DOCUMENT}, the document being written, not to {node.name}")
         return Bind(name=_DOCUMENT, at=node.at)
     if isinstance(node, Binary):
         if node.operator in _SLOW_OPERATORS:
-            raise InvalidCheck(f"a check cannot use {node.operator}; a schema has pattern, minimum and the like")
+            raise InvalidCheck(f"a check cannot use {node.operator}; use schema keywords such as pattern or minimum")
     elif isinstance(node, Call):
         if node.name not in _FUNCTIONS:
-            raise InvalidCheck(f"a check cannot call {node.name}; it may call {', '.join(sorted(_FUNCTIONS))}")
+            raise InvalidCheck(f"a check cannot call {node.name}; allowed: {', '.join(sorted(_FUNCTIONS))}")
     elif not isinstance(node, _EXPRESSIONS):
-        raise InvalidCheck("a check compares values of one document: it has no queries, parameters and expansions")
-    return map_children(node, _checked)
+        raise InvalidCheck("a check cannot contain subqueries, bind parameters or array expansions")
+    return map_children(node, _validate)
 
 
 def referenced_attributes(text: str) -> list[str]:
-    """Return the attributes of the document that a condition names, the first one first."""
+    """Return the attributes that a constraint refers to, in order of appearance."""
     found: list[str] = []
     stack: list[Node] = [parse(f"RETURN ({text})")]
     while stack:

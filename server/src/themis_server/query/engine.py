@@ -1,4 +1,4 @@
-"""The door of the package: a question in, rows out."""
+"""Entry points of the query engine: execute or explain a statement against a store."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query
 
 
 class QueryExecution:
-    """A query that runs: its rows come as they are taken, each something that msgspec encodes as JSON.
+    """A running query. Rows are produced lazily, and msgspec can encode each as JSON.
 
-    `rows` raises `QueryError`; `run` has the warnings, `stats` what was done, and both grow until the rows have ended.
+    Iterating `rows` may raise `QueryError`. The warnings in `run` and the counters in `stats` grow until `rows` ends.
     """
 
     def __init__(
@@ -43,19 +43,19 @@ class QueryExecution:
         self.run = run
         self.stats = stats
         self.changes_data = changes_data
-        """Whether it writes: then the first row comes when everything is written."""
+        """Whether the query writes. If so, all writes complete before the first row."""
         self.can_inline = is_brief
-        """Whether it is done so soon that a node may run it itself, whatever the values of its parameters."""
+        """Whether it is cheap enough, for any parameter values, to run on the node's event loop."""
         self.reads = reads
-        """The ids of the collections that the rows follow from, and nothing else; None if they may differ next time."""
+        """Ids of the collections that fully determine the result; None if it is not deterministic."""
         self.explain = explain
-        """Returns the plan with what each step has done so far, if that is measured."""
+        """Returns the plan with each step's statistics so far. Set only when profiling."""
 
 
 class Explanation(msgspec.Struct):
-    """How a query is carried out: its steps as text and as values, the rules that made it, the collections it uses.
+    """The result of EXPLAIN: the plan as text and as steps, the rules applied, and the collections used.
 
-    `warnings` are numbers with texts.
+    `warnings` are (number, message) pairs.
     """
 
     text: str
@@ -66,26 +66,26 @@ class Explanation(msgspec.Struct):
     warnings: list[tuple[int, str]]
 
 
-def execute_query(question: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
-    """Plan a query and begin it; raises `QueryError`."""
-    run = _run_of(question, store, now_ms, random)
-    journal = _journal_of(question, run)
+def execute_query(statement: Statement, store: Store, *, now_ms: int, random: Random) -> QueryExecution:
+    """Plan a query and start it; raises `QueryError`."""
+    run = _new_run(statement, store, now_ms, random)
+    journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal.record.result, run), run, run.stats, changes_data=True)
-    plan = plan_query(question, run)
-    measures = Profiler(number_steps(plan.block)) if question.profile else None
-    program = partial(plan.program if measures is None else plan.profiled_program(measures), run, question.params)
+    plan = plan_query(statement, run)
+    profiler = Profiler(number_steps(plan.block)) if statement.profile else None
+    program = partial(plan.program if profiler is None else plan.profiled_program(profiler), run, statement.params)
     changes_data = bool(plan.writes.collections)
     if changes_data:
-        check_searches(run, plan.vector_searches, question.params)
-        rows = _written(plan, run, program, journal)
+        check_searches(run, plan.vector_searches, statement.params)
+        rows = _run_writes(plan, run, program, journal)
     elif plan.vector_searches:
-        rows = checked_rows(program, run, plan.vector_searches, question.params)
+        rows = checked_rows(program, run, plan.vector_searches, statement.params)
     else:
         rows = program()
-    if measures is not None:
-        told = partial(_explanation, plan, run, measures)
-        return QueryExecution(rows, run, run.stats, changes_data=changes_data, explain=told)
+    if profiler is not None:
+        explain_profile = partial(_explanation, plan, run, profiler)
+        return QueryExecution(rows, run, run.stats, changes_data=changes_data, explain=explain_profile)
     return QueryExecution(
         rows,
         run,
@@ -96,53 +96,51 @@ def execute_query(question: Statement, store: Store, *, now_ms: int, random: Ran
     )
 
 
-def _journal_of(question: Statement, run: Run) -> Journal | None:
-    """Return the journal of a question's idempotency key. Options may differ from one request to the next."""
-    if question.idempotency_key is None:
+def _open_journal(statement: Statement, run: Run) -> Journal | None:
+    """Return the journal for the statement's idempotency key. Options may differ between retries."""
+    if statement.idempotency_key is None:
         return None
     assert isinstance(run.store, WritingStore)
-    request = msgspec.json.encode([run.store.namespace, question.text, question.params], order="sorted")
+    request = msgspec.json.encode([run.store.namespace, statement.text, statement.params], order="sorted")
     seed = run.random.getrandbits(SEED_BITS)
-    return Journal(run.store, question.idempotency_key, request, seed=seed, now_ms=run.now_ms)
+    return Journal(run.store, statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
 
 
-def _written(plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None) -> Iterator[Any]:
+def _run_writes(plan: Plan, run: Run, program: Callable[[], Iterator[Any]], journal: Journal | None) -> Iterator[Any]:
     assert isinstance(run.store, WritingStore)
     yield from WriteExecutor(run, run.store, plan.writes, program, journal).rows()
 
 
-def explain(question: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
-    """Return how a query would be carried out; with `question.profile` it is, and its rows are counted.
+def explain(statement: Statement, store: Store, *, now_ms: int, random: Random) -> Explanation:
+    """Return the plan of a query. With `statement.profile`, also run it and count the rows of each step.
 
     Raises:
-        QueryError: it cannot be carried out, or it is to be measured and changes data.
+        QueryError: the query is invalid, or it is profiled and writes.
     """
-    run = _run_of(question, store, now_ms, random)
-    plan = plan_query(question, run)
-    if not question.profile:
+    run = _new_run(statement, store, now_ms, random)
+    plan = plan_query(statement, run)
+    if not statement.profile:
         return _explanation(plan, run, None)
     if plan.writes.collections:
-        raise QueryError(
-            Number.BAD_PARAMETER, "a query that changes data is not run to explain it: ask without profile"
-        )
-    measures = None if question.warm_up else Profiler(number_steps(plan.block))
-    program = plan.program if measures is None else plan.profiled_program(measures)
-    for _ in program(run, question.params):
+        raise QueryError(Number.BAD_PARAMETER, "cannot profile a query that writes; explain it without profile")
+    profiler = None if statement.warm_up else Profiler(number_steps(plan.block))
+    program = plan.program if profiler is None else plan.profiled_program(profiler)
+    for _ in program(run, statement.params):
         pass
-    return _explanation(plan, run, measures)
+    return _explanation(plan, run, profiler)
 
 
-def _run_of(question: Statement, store: Store, now_ms: int, random: Random) -> Run:
+def _new_run(statement: Statement, store: Store, now_ms: int, random: Random) -> Run:
     return Run(
         store,
         now_ms=now_ms,
         random=random,
-        fails_on_warning=question.fail_on_warning,
-        warnings_max=question.max_warning_count,
+        fails_on_warning=statement.fail_on_warning,
+        warnings_max=statement.max_warning_count,
     )
 
 
-def _explanation(plan: Plan, run: Run, measures: Profiler | None) -> Explanation:
-    steps = explain_steps(plan.block, run.store, measures)
+def _explanation(plan: Plan, run: Run, profiler: Profiler | None) -> Explanation:
+    steps = explain_steps(plan.block, run.store, profiler)
     warnings = [(int(number), detail) for number, detail in run.warnings]
     return Explanation(format_plan(steps), steps, plan.rules, plan.read, sorted(plan.writes.collections), warnings)

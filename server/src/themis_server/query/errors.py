@@ -1,6 +1,6 @@
-"""What can be wrong with a query: numbers that drivers of AQL know, and where in the text it is.
+"""Query errors and warnings: their numbers, exception classes and source positions.
 
-Errors end a query; warnings go with its answer, and what they are about becomes null.
+An error ends the query. A warning is returned with the result, and the offending expression evaluates to null.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 
 class Number(IntEnum):
-    """Error and warning numbers. Those of AQL's public error table, so that programs written for it understand them."""
+    """Error and warning numbers. They match AQL's public error table, so existing AQL clients understand them."""
 
     OUT_OF_MEMORY = 3
     INTERNAL = 4
@@ -75,9 +75,9 @@ class Number(IntEnum):
 
 
 class QueryError(Exception):
-    """The query cannot be carried out.
+    """The query is invalid or failed.
 
-    `at` is the offset in its text, in characters; None where no place is to blame.
+    `at` is the character offset in the query text, or None if the error has no position.
     """
 
     def __init__(self, number: Number, detail: str, at: int | None = None) -> None:
@@ -88,14 +88,14 @@ class QueryError(Exception):
 
 
 class UnsupportedError(QueryError):
-    """The query asks for something of AQL that is not there; the detail says what."""
+    """The query uses an AQL feature that is not implemented; the detail names it."""
 
     def __init__(self, detail: str, at: int | None = None) -> None:
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
 
 
 class ReplayedError(QueryError):
-    """The error of an earlier request with the same idempotency key, and how many writes that had made."""
+    """The recorded error of an earlier request with the same idempotency key, and its number of writes."""
 
     def __init__(self, number: Number, detail: str, at: int | None, written: int) -> None:
         super().__init__(number, detail, at)
@@ -103,7 +103,7 @@ class ReplayedError(QueryError):
 
 
 class TextPosition(NamedTuple):
-    """A place in a text for people: both counted from 1."""
+    """A line and column, both counted from 1."""
 
     line: int
     column: int

@@ -1,4 +1,4 @@
-"""A plan for people and machines: its steps, how each is done, and how many rows it is expected to give."""
+"""EXPLAIN: describes each step of a plan, its access method and its estimated number of rows."""
 
 from __future__ import annotations
 
@@ -41,21 +41,21 @@ from themis_server.query.tree import Array, Binary, Bind, Literal, Name, Node
 from themis_server.query.values.casts import to_number
 from themis_server.query.walk import children, map_children
 
-_KEPT: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
-"""Which part of the rows is expected to meet a comparison, while nothing is known of the values."""
-_KEPT_OTHERWISE: Final = 0.5
-_FOUND: Final = 0.01
-"""Which part of the documents is expected to have a value by which an index was made."""
+_SELECTIVITY: Final = {"==": 0.1, "IN": 0.1, "!=": 0.9, "<": 0.33, "<=": 0.33, ">": 0.33, ">=": 0.33}
+"""The assumed selectivity of each comparison. There are no value statistics."""
+_DEFAULT_SELECTIVITY: Final = 0.5
+_INDEX_SELECTIVITY: Final = 0.01
+"""The assumed selectivity of an equality on an indexed field."""
 _ROWS_MAX: Final = float(1 << 53)
-"""No estimate is greater: every client can read it as an integer."""
-_MEMBERS: Final = 10
-"""So many members is an array expected to have."""
-_SAME: Final = 10
-"""So many documents are expected to share a value."""
+"""The cap on estimates, so that every client can read them as integers."""
+_ARRAY_LENGTH: Final = 10
+"""The assumed length of an array."""
+_ROWS_PER_KEY: Final = 10
+"""The assumed number of documents per join key."""
 
 
 class ExplainedStep(msgspec.Struct):
-    """A step. `rows` and `time_s` are there if it was measured."""
+    """One line of EXPLAIN output. `rows` and `time_s` are set when the query was profiled."""
 
     id: int
     depth: int
@@ -69,53 +69,55 @@ class ExplainedStep(msgspec.Struct):
 
 
 def number_steps(block: Block) -> dict[int, int]:
-    """Return the number of each step, from its identity: those of subqueries before the step that uses them."""
-    return {id(step): number for number, (step, _) in enumerate(_in_order(block, 0), 1)}
+    """Map the `id()` of each step to its number. A subquery's steps precede the step that uses it."""
+    return {id(step): number for number, (step, _) in enumerate(_flatten(block, 0), 1)}
 
 
-def explain_steps(block: Block, store: Store, measures: Profiler | None = None) -> list[ExplainedStep]:
-    """Return the steps of a plan, one a line."""
-    return _Explainer(block, store, measures).steps()
+def explain_steps(block: Block, store: Store, profiler: Profiler | None = None) -> list[ExplainedStep]:
+    """Describe every step of a plan."""
+    return _Explainer(block, store, profiler).steps()
 
 
 def format_plan(steps: list[ExplainedStep]) -> str:
-    """Return a plan for people, a step a line, its notes and figures beside it."""
+    """Format a plan as text: one step per line, followed by its row counts and note."""
     lines = [f"{'  ' * step.depth}{step.operation} {step.text}".rstrip() for step in steps]
     width = min(max(map(len, lines), default=0), 72)
-    told = []
+    output = []
     for line, step in zip(lines, steps, strict=True):
-        figures = f"about {_many(step.rows_estimated, 'row')}"
+        counts = f"about {_plural(step.rows_estimated, 'row')}"
         if step.rows is not None:
-            figures = f"{_many(step.rows, 'row')} ({figures})"
+            counts = f"{_plural(step.rows, 'row')} ({counts})"
         if step.time_s is not None:
-            figures += f" in {step.time_s * 1000:,.1f} ms"
-        told.append(f"{line:<{width}}  {figures}{f'; {step.note}' if step.note else ''}")
-    return "\n".join(told) + "\n"
+            counts += f" in {step.time_s * 1000:,.1f} ms"
+        output.append(f"{line:<{width}}  {counts}{f'; {step.note}' if step.note else ''}")
+    return "\n".join(output) + "\n"
 
 
-def _many(count: int, noun: str) -> str:
+def _plural(count: int, noun: str) -> str:
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
-def _reads_all(step: Step) -> bool:
-    """Whether a step reads a whole collection, be it only once to have it in memory."""
+def _is_full_scan(step: Step) -> bool:
+    """Whether a step reads an entire collection, even if only once to build a hash table."""
     if isinstance(step, GraphSearch):
-        return any(along.from_index is None and along.to_index is None for along in step.edge_sources)
-    return isinstance(step, Scan) and all(way is None for way in (step.key, step.index_range, step.knn, step.fulltext))
+        return any(source.from_index is None and source.to_index is None for source in step.edge_sources)
+    return isinstance(step, Scan) and all(
+        method is None for method in (step.key, step.index_range, step.knn, step.fulltext)
+    )
 
 
-def _in_order(block: Block, depth: int) -> Iterator[tuple[Step, int]]:
-    """Yield the steps of a plan with how deep each is nested."""
+def _flatten(block: Block, depth: int) -> Iterator[tuple[Step, int]]:
+    """Yield the steps of a plan with their nesting depth."""
     for step in block.steps:
-        for inner in _inner(step):
-            yield from _in_order(inner, depth + 1)
+        for inner in _subqueries(step):
+            yield from _flatten(inner, depth + 1)
         yield step, depth
         if isinstance(step, Loop | Gather):
             depth += 1
 
 
-def _inner(step: Step) -> Iterator[Block]:
-    """Yield the subqueries right inside a step, not those inside them."""
+def _subqueries(step: Step) -> Iterator[Block]:
+    """Yield a step's direct subqueries."""
     stack: list[Node] = [step]
     while stack:
         node = stack.pop(0)
@@ -126,139 +128,148 @@ def _inner(step: Step) -> Iterator[Block]:
 
 
 class _Explainer:
-    def __init__(self, block: Block, store: Store, measures: Profiler | None) -> None:
+    def __init__(self, block: Block, store: Store, profiler: Profiler | None) -> None:
         self._block = block
         self._store = store
-        self._measures = measures
-        self._needs = projections_of(variable_uses(block, answers=True))
+        self._profiler = profiler
+        self._projections = projections_of(variable_uses(block, is_output=True))
         self._gathered_rows = 0.0
-        self._met: set[int] = set()
-        """What an index was asked for: conditions with these keep all that it has found."""
+        self._enforced: set[int] = set()
+        """The `id()` of expressions that an access method already enforces: filters on them drop no rows."""
 
     def steps(self) -> list[ExplainedStep]:
         found: list[ExplainedStep] = []
         self._explain(self._block, 0, 1.0, found)
         for number, step in enumerate(found, 1):
             step.id = number
-            if self._measures is not None:
-                done = self._measures.of(number)
-                step.rows, step.time_s = done.rows, done.time_s
+            if self._profiler is not None:
+                profile = self._profiler.of(number)
+                step.rows, step.time_s = profile.rows, profile.time_s
         return found
 
     def _explain(self, block: Block, depth: int, rows: float, found: list[ExplainedStep]) -> float:
         for step in block.steps:
-            for inner in _inner(step):
+            for inner in _subqueries(step):
                 self._gathered_rows = self._explain(inner, depth + 1, 1.0, found)
             rows, note = self._estimate(step, rows)
             rows = min(rows, _ROWS_MAX)
-            operation, text = self._said(step)
+            operation, text = self._describe(step)
             found.append(
-                ExplainedStep(0, depth, operation, text, note, max(round(rows), 0), full_scan=_reads_all(step))
+                ExplainedStep(0, depth, operation, text, note, max(round(rows), 0), full_scan=_is_full_scan(step))
             )
             if isinstance(step, Loop | Gather):
                 depth += 1
         return rows
 
     def _estimate(self, step: Step, rows: float) -> tuple[float, str]:
-        """Return how many rows a step is expected to give for so many, and how it is done."""
+        """Return a step's estimated output rows, given its input rows, and a note on its method."""
         match step:
             case Scan():
-                return self._reading(step, rows)
+                return self._estimate_scan(step, rows)
             case Gather():
-                return self._gathered_rows, "rows of the steps above, which run next to the data"
+                return self._gathered_rows, "rows of the fragment above, which runs on the data nodes"
             case Unnest(source=source):
-                return rows * _members_of(source), ""
+                return rows * _estimate_length(source), ""
             case GraphSearch():
-                return rows * _MEMBERS, self._searching(step)
+                return rows * _ARRAY_LENGTH, self._graph_note(step)
             case Filter(condition):
-                if id(condition) in self._met:
-                    return rows, "in memory, before it is joined"
-                kept = _KEPT_OTHERWISE
+                if id(condition) in self._enforced:
+                    return rows, "applied while building the hash table"
+                selectivity = _DEFAULT_SELECTIVITY
                 if isinstance(condition, Binary):
-                    if not self._met.isdisjoint((id(condition.left), id(condition.right))):
+                    if not self._enforced.isdisjoint((id(condition.left), id(condition.right))):
                         return rows, ""
-                    kept = _KEPT.get(condition.operator, _KEPT_OTHERWISE)
-                return rows * kept, ""
+                    selectivity = _SELECTIVITY.get(condition.operator, _DEFAULT_SELECTIVITY)
+                return rows * selectivity, ""
             case Limit(offset, count):
                 left = max(rows - offset, 0)
                 return left if count is None else min(left, count), ""
             case Sort(limit=limit) if limit is not None:
-                return min(rows, limit), "keeps the first row" if limit == 1 else f"keeps the first {limit:,} rows"
+                return min(rows, limit), f"top-k sort, k = {limit:,}"
             case Collect(groups):
                 return (min(rows, max(rows**0.5, 1)) if groups else 1), ""
             case Modify():
-                return rows, "after all rows were read"
+                return rows, "after reading all input rows"
         return rows, ""
 
-    def _reading(self, step: Scan, rows: float) -> tuple[float, str]:
+    def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
         count = self._store.count(step.collection)
-        needs = self._needs.get(step.variable.id, Projection())
-        of = (
-            "" if needs.whole or needs.text or not needs.attributes else f", only {', '.join(sorted(needs.attributes))}"
+        projection = self._projections.get(step.variable.id, Projection())
+        columns = (
+            ""
+            if projection.whole or projection.text or not projection.attributes
+            else f", only {', '.join(sorted(projection.attributes))}"
         )
         if step.key is not None:
-            return rows * min(_members_of(step.key) if isinstance(step.key, Array) else 1, count), "by key"
+            return rows * min(_estimate_length(step.key) if isinstance(step.key, Array) else 1, count), "key lookup"
         if isinstance(step.index_range, GeoRange):
             index, first = step.index_range.index, step.index_range.limit
-            by = f"by the index {index.name} over {', '.join(index.fields)}{of}"
+            note = f"index scan using {index.name} ({', '.join(index.fields)}){columns}"
             if first is None:
-                return rows * count * _FOUND, by
-            return rows * min(count, first), f"the nearest first, {by}"
+                return rows * count * _INDEX_SELECTIVITY, f"geo {note}"
+            return rows * min(count, first), f"geo {note}, nearest first"
         if step.index_range is not None:
-            self._met |= {
+            self._enforced |= {
                 id(node) for node in (*step.index_range.equal, step.index_range.low, step.index_range.high) if node
             }
-            index, told = step.index_range.index, len(step.index_range.equal)
+            index, equalities = step.index_range.index, len(step.index_range.equal)
             if step.index_range.limit is not None:
-                return rows * min(count, step.index_range.limit), f"in the order of the index {index.name}{of}"
-            part = _FOUND**told * (_KEPT["<"] if step.index_range.low or step.index_range.high else 1)
-            by = f"by the index {index.name} over {', '.join(index.fields)}{of}"
-            if of and not needs.entity and index.covers(needs.fields):
-                by += ", from its stored values"
-            if rivals := " or ".join([rival.index.name for rival in step.index_range.alternatives]):
-                by += f"; or by {rivals}, if that leads to far fewer"
-            return rows * max(count * part, min(count, 1)), by
+                return rows * min(count, step.index_range.limit), f"ordered index scan using {index.name}{columns}"
+            selectivity = _INDEX_SELECTIVITY**equalities * (
+                _SELECTIVITY["<"] if step.index_range.low or step.index_range.high else 1
+            )
+            note = f"index range scan using {index.name} ({', '.join(index.fields)}){columns}"
+            if columns and not projection.entity and index.covers(projection.fields):
+                note += ", covering index"
+            if alternatives := " or ".join([rival.index.name for rival in step.index_range.alternatives]):
+                note += f"; or using {alternatives} if far more selective"
+            return rows * max(count * selectivity, min(count, 1)), note
         if step.knn is not None:
-            return rows * min(count, step.knn.limit), f"the nearest by {step.knn.attribute} first{of}"
+            return rows * min(count, step.knn.limit), f"vector search on {step.knn.attribute}{columns}"
         if step.fulltext is not None:
-            best = "best first, " if step.fulltext.formula is not None else ""
-            return rows * count * _FOUND, f"{best}by the words of {', '.join(step.fulltext.attributes)}{of}"
+            ranked = "ranked " if step.fulltext.formula is not None else ""
+            return (
+                rows * count * _INDEX_SELECTIVITY,
+                f"{ranked}full-text search on {', '.join(step.fulltext.attributes)}{columns}",
+            )
         if step.build_keys:
-            self._met |= {id(node) for node in step.build_filters}
-            by = " and ".join([self._text(value) for value in step.build_keys])
-            return rows * min(count, _SAME), f"by {by}, found in memory{of}{self._matched(step)}"
-        whole = "its only document" if count == 1 else f"all {count:,} documents"
-        return rows * count, f"{whole}{of}{self._matched(step)}{_unused(step)}"
+            self._enforced |= {id(node) for node in step.build_filters}
+            note = " and ".join([self._text(value) for value in step.build_keys])
+            return rows * min(count, _ROWS_PER_KEY), f"hash join on {note}{columns}{self._semi_joins(step)}"
+        return (
+            rows * count,
+            f"full scan of {_plural(count, 'document')}{columns}{self._semi_joins(step)}{_unused_index_notes(step)}",
+        )
 
-    def _matched(self, step: Scan) -> str:
-        """Say what has to match what is joined later, for a document to be read on."""
-        names = [name for matched in step.semi_joins for name in matched.attributes]
-        return f", if {' and '.join(dict.fromkeys(names))} will be joined" if names else ""
+    def _semi_joins(self, step: Scan) -> str:
+        """Describe the semi-join filters of a scan."""
+        names = [name for semi_join in step.semi_joins for name in semi_join.attributes]
+        return f", semi-join filter on {' and '.join(dict.fromkeys(names))}" if names else ""
 
-    def _searching(self, step: GraphSearch) -> str:
-        """Return which edges a search has to know."""
+    def _graph_note(self, step: GraphSearch) -> str:
+        """Describe how a graph search reads its edges."""
         edges = sum([self._store.count(along.collection) for along in step.edge_sources])
         names = dict.fromkeys(
-            [index.name for one in step.edge_sources for index in (one.from_index, one.to_index) if index]
+            [index.name for source in step.edge_sources for index in (source.from_index, source.to_index) if index]
         )
-        how = f"by the index {' and '.join(names)} while it meets few" if names else "read once"
-        return f"finds its way among {_many(edges, 'edge')}, {how}"
+        how = f"using index {' and '.join(names)} for small searches" if names else "loaded once"
+        return f"graph search over {_plural(edges, 'edge')}, {how}"
 
-    def _said(self, step: Step) -> tuple[str, str]:
-        """Return a step in the words of AQL."""
+    def _describe(self, step: Step) -> tuple[str, str]:
+        """Return a step's AQL keyword and the rest of its text."""
         match step:
             case Scan(variable, collection):
-                return "FOR", f"{_shown(variable)} IN {collection.name}"
+                return "FOR", f"{variable.name} IN {collection.name}"
             case Gather(variables):
                 return "GATHER", ", ".join([variable.name for variable in variables])
             case Unnest(variable, source):
-                return "FOR", f"{_shown(variable)} IN {self._text(source)}"
+                return "FOR", f"{variable.name} IN {self._text(source)}"
             case GraphSearch():
                 return "FOR", self._search(step)
             case Filter(condition):
                 return "FILTER", self._text(condition)
             case Compute(variable, value):
-                return "LET", f"{_shown(variable)} = {self._text(value)}"
+                return "LET", f"{variable.name} = {self._text(value)}"
             case Sort(keys):
                 return "SORT", ", ".join([self._text(key.value) + (" DESC" if key.descending else "") for key in keys])
             case Limit(offset, count):
@@ -268,55 +279,51 @@ class _Explainer:
             case Window():
                 of = "" if step.of is None else f"{self._text(step.of)} WITH "
                 bounds = f"{{preceding: {step.preceding}, following: {step.following}}}"
-                return "WINDOW", f"{of}{bounds} AGGREGATE {self._totals(step.aggregates)}"
+                return "WINDOW", f"{of}{bounds} AGGREGATE {self._aggregates(step.aggregates)}"
             case Result(value, distinct):
                 return "RETURN DISTINCT" if distinct else "RETURN", self._text(value)
             case Modify():
                 return step.kind.upper(), f"IN {step.collection.name}"
-        raise AssertionError(f"{type(step).__name__} is no step")
+        raise AssertionError(f"unknown step {type(step).__name__}")
 
     def _search(self, step: GraphSearch) -> str:
         start, low, high = [self._text(node) for node in (step.start, step.low, step.high)]
         names = ", ".join([variable.name for variable in step.variables])
-        way = step.edge_sources[0].direction if step.edge_sources else "ANY"
+        method = step.edge_sources[0].direction if step.edge_sources else "ANY"
         edges = ", ".join(
             [
-                one.collection.name if one.direction == way else f"{one.direction} {one.collection.name}"
-                for one in step.edge_sources
+                source.collection.name if source.direction == method else f"{source.direction} {source.collection.name}"
+                for source in step.edge_sources
             ]
         )
         if isinstance(step, PathSearch):
             depth = f"{low}..{high} " if step.kind == "K_PATHS" else ""
-            return f"{names} IN {depth}{way} {step.kind} {start} TO {self._text(step.end)} {edges}"
+            return f"{names} IN {depth}{method} {step.kind} {start} TO {self._text(step.end)} {edges}"
         prune = step.prune if isinstance(step, Traversal) else None
         pruned = "" if prune is None else f" PRUNE {self._text(prune)}"
-        return f"{names} IN {low}..{high} {way} {start} {edges}{pruned}"
+        return f"{names} IN {low}..{high} {method} {start} {edges}{pruned}"
 
     def _collect(self, step: Collect) -> str:
-        parts = [", ".join([f"{_shown(group.variable)} = {self._text(group.value)}" for group in step.groups])]
+        parts = [", ".join([f"{group.variable.name} = {self._text(group.value)}" for group in step.groups])]
         if step.aggregates:
-            parts.append(f"AGGREGATE {self._totals(step.aggregates)}")
+            parts.append(f"AGGREGATE {self._aggregates(step.aggregates)}")
         if step.into is not None:
-            parts.append(f"INTO {_shown(step.into)}")
+            parts.append(f"INTO {step.into.name}")
         return " ".join([part for part in parts if part])
 
-    def _totals(self, totals: tuple[AggregateCall, ...]) -> str:
-        told = []
-        for total in totals:
-            value = "" if total.value is None else self._text(total.value)
-            told.append(f"{_shown(total.variable)} = {total.aggregate}({value})")
-        return ", ".join(told)
+    def _aggregates(self, aggregates: tuple[AggregateCall, ...]) -> str:
+        parts = []
+        for aggregate in aggregates:
+            value = "" if aggregate.value is None else self._text(aggregate.value)
+            parts.append(f"{aggregate.variable.name} = {aggregate.aggregate}({value})")
+        return ", ".join(parts)
 
     def _text(self, node: Node) -> str:
         return to_aql(_as_tree(node))
 
 
-def _shown(variable: Variable) -> str:
-    return variable.name
-
-
 def _as_tree(node: Node) -> Node:
-    """Put names back in place of what a plan has found for them; subqueries stand in lines of their own."""
+    """Convert a plan expression back to a syntax tree. Subqueries are listed on their own lines."""
     match node:
         case Variable(name=name):
             return Name(name=name)
@@ -329,24 +336,24 @@ def _as_tree(node: Node) -> Node:
     return map_children(node, _as_tree)
 
 
-def _members_of(source: Node) -> float:
+def _estimate_length(source: Node) -> float:
     if isinstance(source, Array):
         return len(source.items)
     if isinstance(source, Binary) and source.operator == "..":
         low, high = source.left, source.right
         if isinstance(low, Literal) and isinstance(high, Literal):
             return abs(float(to_number(high.value)) - float(to_number(low.value))) + 1
-    return _MEMBERS
+    return _ARRAY_LENGTH
 
 
-def _unused(step: Scan) -> str:
-    """Say what it would take for each index of a collection that is read as a whole."""
-    return "".join([f"; the index {index.name} needs {_needed(index)}" for index in step.collection.indexes])
+def _unused_index_notes(step: Scan) -> str:
+    """For a full scan, list the predicate that each unused index would need."""
+    return "".join([f"; index {index.name} needs {_required_predicate(index)}" for index in step.collection.indexes])
 
 
-def _needed(index: Index) -> str:
+def _required_predicate(index: Index) -> str:
     if index.is_geo:
-        return f"a distance or a shape for {', '.join(index.fields)}"
-    # Documents with an empty array have no entry, so each array has to be asked for a member.
+        return f"a distance or shape predicate on {', '.join(index.fields)}"
+    # Documents with an empty array have no index entry, so every array field needs a predicate.
     fields = dict.fromkeys([index.fields[0], *[field for field in index.fields if parse_field(field).each]])
-    return f"a value or a range for {' and '.join(fields)}"
+    return f"an equality or range predicate on {' and '.join(fields)}"

@@ -1,6 +1,6 @@
-"""A tree as text again, with no more parentheses than it needs: explain shows it, and `parse` reads the same tree.
+"""Prints a syntax tree as AQL with minimal parentheses. EXPLAIN shows the text, and it parses to the same tree.
 
-Nothing here calls itself: a node is taken apart into pieces, and pieces that are nodes wait on a stack for their turn.
+The printer uses an explicit stack instead of recursion: each node expands to pieces, which may be further nodes.
 """
 
 from __future__ import annotations
@@ -65,24 +65,24 @@ _INDENT: Final = "  "
 
 
 class _Part(NamedTuple):
-    """A node that is still to be written."""
+    """A node that has yet to be printed."""
 
     node: Node
     power: int = 0
-    """What binds less tightly than this gets parentheses."""
+    """Operators with a lower binding power are parenthesized."""
     before_in: bool = False
-    """Whether an IN of the operation follows, so that one of the expression needs parentheses."""
+    """Whether the operation's IN keyword follows, so that an IN operator needs parentheses."""
 
 
 class _Break(Enum):
-    """A new line if the text is to be indented, else the value."""
+    """A line break in indented output; otherwise the member's value."""
 
     LINE = " "
     FOLD = ""
 
 
 _Piece = str | _Part | _Break | int
-"""An int makes the lines that follow so much deeper."""
+"""An int changes the indentation level of the following lines."""
 
 
 def to_aql(tree: Node, *, indented: bool = False) -> str:
@@ -94,13 +94,13 @@ def to_aql(tree: Node, *, indented: bool = False) -> str:
     """
     text: list[str] = []
     depth = 0
-    waiting: list[_Piece] = [_Part(tree)]
-    while waiting:
-        piece = waiting.pop()
+    stack: list[_Piece] = [_Part(tree)]
+    while stack:
+        piece = stack.pop()
         if isinstance(piece, str):
             text.append(piece)
         elif isinstance(piece, _Part):
-            waiting.extend(reversed(_pieces(piece)))
+            stack.extend(reversed(_pieces(piece)))
         elif isinstance(piece, int):
             depth += piece
         else:
@@ -122,7 +122,7 @@ def _power(node: Node) -> int:
         return QUANTIFIED
     if isinstance(node, Ternary):
         return 0
-    # Nothing is reached within a literal, and what follows an expansion would be about its members.
+    # A literal takes no accessors, and an accessor after an expansion would apply to its elements.
     return PREFIX if isinstance(node, (Unary, Literal, Expansion)) else ACCESS
 
 
@@ -131,14 +131,14 @@ def _name(name: str) -> str:
         _PLAIN_NAME.fullmatch(name) and name.upper() not in RESERVED_WORDS and name not in CURRENTS
     ):
         return name
-    return "`" + _text(name)[1:-1].replace("`", "\\`") + "`"
+    return "`" + _quote(name)[1:-1].replace("`", "\\`") + "`"
 
 
-def _text(text: str) -> str:
+def _quote(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)
 
 
-def _listed(parts: Iterable[_Piece]) -> list[_Piece]:
+def _comma_separated(parts: Iterable[_Piece]) -> list[_Piece]:
     """Put commas between parts."""
     pieces: list[_Piece] = []
     for part in parts:
@@ -146,8 +146,8 @@ def _listed(parts: Iterable[_Piece]) -> list[_Piece]:
     return pieces
 
 
-def _clause(word: str, value: Node | None) -> tuple[_Piece, ...]:
-    return () if value is None else (f" {word} ", _Part(value))
+def _clause(keyword: str, value: Node | None) -> tuple[_Piece, ...]:
+    return () if value is None else (f" {keyword} ", _Part(value))
 
 
 # Expressions
@@ -156,14 +156,14 @@ def _clause(word: str, value: Node | None) -> tuple[_Piece, ...]:
 def _literal(node: Literal, _: bool) -> Sequence[_Piece]:
     value = node.value
     if isinstance(value, str):
-        return (_text(value),)
+        return (_quote(value),)
     if isinstance(value, float) and math.isinf(value):
         return ("1e999" if value > 0 else "-1e999",)
     return (str(value) if isinstance(value, float) else json.dumps(value),)
 
 
 def _object(node: Object, _: bool) -> Sequence[_Piece]:
-    return ("{", *_listed(_Part(member) for member in node.members), "}")
+    return ("{", *_comma_separated(_Part(member) for member in node.members), "}")
 
 
 def _member(node: Member, _: bool) -> Sequence[_Piece]:
@@ -173,7 +173,7 @@ def _member(node: Member, _: bool) -> Sequence[_Piece]:
     if not isinstance(key, Literal) or not isinstance(key.value, str):
         return ("[", _Part(key), "]: ", _Part(value))
     if _name(key.value) != key.value or key.value.startswith(HIDDEN):
-        return (f"{_text(key.value)}: ", _Part(value))
+        return (f"{_quote(key.value)}: ", _Part(value))
     return (key.value,) if isinstance(value, Name) and value.name == key.value else (f"{key.value}: ", _Part(value))
 
 
@@ -186,7 +186,7 @@ def _index(node: Index, _: bool) -> Sequence[_Piece]:
 def _call(node: Call, _: bool) -> Sequence[_Piece]:
     if len(node.arguments) == 1 and isinstance(node.arguments[0], Subquery):
         return (node.name, *_subquery(node.arguments[0], False))
-    return (f"{node.name}(", *_listed(_Part(argument) for argument in node.arguments), ")")
+    return (f"{node.name}(", *_comma_separated(_Part(argument) for argument in node.arguments), ")")
 
 
 def _binary(node: Binary, before_in: bool) -> Sequence[_Piece]:
@@ -207,7 +207,7 @@ def _ternary(node: Ternary, before_in: bool) -> Sequence[_Piece]:
 
 
 def _expansion(node: Expansion, _: bool) -> Sequence[_Piece]:
-    # One star behind an expansion is about its members, more are about the whole.
+    # After an expansion, a single star applies to its elements and several stars to the entire array.
     of = _Part(node.of, 0 if node.levels > 1 and isinstance(node.of, Expansion) else ACCESS)
     limit = () if node.count is None else (" LIMIT ", *_limits(node.offset, node.count))
     where, returns = _clause("FILTER", node.where), _clause("RETURN", node.returns)
@@ -237,7 +237,7 @@ def _subquery(node: Subquery, _: bool) -> Sequence[_Piece]:
 def _query(node: Query, _: bool) -> Sequence[_Piece]:
     pieces: list[_Piece] = []
     if node.collections:
-        pieces = ["WITH ", *_listed(_Part(one) for one in node.collections), _Break.LINE]
+        pieces = ["WITH ", *_comma_separated(_Part(item) for item in node.collections), _Break.LINE]
     index = loops = 0
     while index < len(node.operations):
         operation = node.operations[index]
@@ -256,7 +256,7 @@ def _query(node: Query, _: bool) -> Sequence[_Piece]:
 
 
 def _target(variable: str, operations: Sequence[Operation], index: int) -> tuple[str, int]:
-    """Write a variable, or the pattern that was made into a hidden one; return where the operations go on after it."""
+    """Print a variable or its destructuring pattern. Also return the index of the next operation."""
     if not variable.startswith(HIDDEN):
         return _name(variable), index
     parts: list[str] = []
@@ -304,7 +304,11 @@ def _direction(node: Traverse | Paths) -> Sequence[_Piece]:
 
 
 def _graph(node: Traverse | Paths) -> Sequence[_Piece]:
-    return (" ", *_listed(_Part(one) for one in node.edges)) if node.graph is None else _clause("GRAPH", node.graph)
+    return (
+        (" ", *_comma_separated(_Part(item) for item in node.edges))
+        if node.graph is None
+        else _clause("GRAPH", node.graph)
+    )
 
 
 def _edges(node: Edges, _: bool) -> Sequence[_Piece]:
@@ -312,7 +316,7 @@ def _edges(node: Edges, _: bool) -> Sequence[_Piece]:
 
 
 def _span(low: Expression | None, high: Expression | None) -> Sequence[_Piece]:
-    """Write `low..high`, or the one number that both are."""
+    """Print `low..high`, or a single number if they are the same node."""
     if low is None or high is None:
         return ()
     if low is high and not (isinstance(low, Binary) and low.operator == ".."):
@@ -333,26 +337,26 @@ def _sort_key(node: SortKey, _: bool) -> Sequence[_Piece]:
 def _collect(node: Collect, _: bool) -> Sequence[_Piece]:
     pieces: list[_Piece] = ["COLLECT"]
     if node.groups:
-        pieces += (" ", *_listed(_Part(group) for group in node.groups))
+        pieces += (" ", *_comma_separated(_Part(group) for group in node.groups))
     if node.aggregates:
-        pieces += (" AGGREGATE ", *_listed(_Part(aggregate) for aggregate in node.aggregates))
+        pieces += (" AGGREGATE ", *_comma_separated(_Part(aggregate) for aggregate in node.aggregates))
     if node.counted is not None:
         pieces.append(f" WITH COUNT INTO {_name(node.counted)}")
     if node.into is not None:
         pieces += (f" INTO {_name(node.into)}", *_clause("=", node.projection))
     if node.keep is not None:
-        pieces += (" KEEP ", *_listed(_Part(name) for name in node.keep))
+        pieces += (" KEEP ", *_comma_separated(_Part(name) for name in node.keep))
     return (*pieces, *_clause("OPTIONS", node.options))
 
 
 def _window(node: Window, _: bool) -> Sequence[_Piece]:
     of = () if node.of is None else (_Part(node.of), " WITH ")
-    aggregates = _listed(_Part(aggregate) for aggregate in node.aggregates)
+    aggregates = _comma_separated(_Part(aggregate) for aggregate in node.aggregates)
     return ("WINDOW ", *of, _Part(node.bounds), " AGGREGATE ", *aggregates)
 
 
-def _into(word: str, node: Insert | Update | Remove | Upsert) -> Sequence[_Piece]:
-    return (f" {word} ", _Part(node.collection), *_clause("OPTIONS", node.options))
+def _into(keyword: str, node: Insert | Update | Remove | Upsert) -> Sequence[_Piece]:
+    return (f" {keyword} ", _Part(node.collection), *_clause("OPTIONS", node.options))
 
 
 def _update(node: Update, _: bool) -> Sequence[_Piece]:
@@ -371,7 +375,7 @@ _WRITERS: Final[dict[type[Node], Callable[[Any, bool], Sequence[_Piece]]]] = {
     Name: lambda node, _: (_name(node.name),),
     Bind: lambda node, _: (f"@{node.name}",),
     BindCollection: lambda node, _: (f"@@{node.name}",),
-    Array: lambda node, _: ("[", *_listed(_Part(item) for item in node.items), "]"),
+    Array: lambda node, _: ("[", *_comma_separated(_Part(item) for item in node.items), "]"),
     Object: _object,
     Member: _member,
     Spread: lambda node, _: ("...", _Part(node.value)),
@@ -394,7 +398,7 @@ _WRITERS: Final[dict[type[Node], Callable[[Any, bool], Sequence[_Piece]]]] = {
     Edges: _edges,
     Filter: lambda node, _: ("FILTER ", _Part(node.condition)),
     Let: lambda node, _: _let(node, _name(node.variable)),
-    Sort: lambda node, _: ("SORT ", *_listed(_Part(key) for key in node.keys)),
+    Sort: lambda node, _: ("SORT ", *_comma_separated(_Part(key) for key in node.keys)),
     SortKey: _sort_key,
     Limit: lambda node, _: ("LIMIT ", *_limits(node.offset, node.count)),
     Assign: lambda node, _: (f"{_name(node.variable)} = ", _Part(node.value)),

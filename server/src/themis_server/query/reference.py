@@ -1,6 +1,6 @@
-"""The reference of the language, written from the code: operations here, functions where they are made.
+"""Generates the AQL reference page. Operations are documented here, functions at their definitions.
 
-Every example is run by a test.
+A test runs every example.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from themis_server.query.functions.registry import FUNCTIONS, Example, Function
 
 
 class Operation(NamedTuple):
-    """An operation: how it is written, what it does, and a query with its rows."""
+    """The reference entry of an operation: its syntax, description and example."""
 
     word: str
     syntax: tuple[str, ...]
@@ -26,10 +26,9 @@ OPERATIONS: Final = (
     Operation(
         "FOR",
         ("FOR variable IN collection | array | low..high | (subquery) [OPTIONS {...}]",),
-        "Goes through the documents of a collection or the members of an array. A second `FOR` behind it does so "
-        "for each "
-        "row of the first. Documents come in no particular order. Instead of a variable, `[a, b]` or `{a, b: c}` takes "
-        "members apart, here and in `LET`.",
+        "Iterates over the documents of a collection or the elements of an array. A second `FOR` runs for each row "
+        "of the first. Documents come in no particular order. In place of a variable, `[a, b]` or `{a, b: c}` "
+        "destructures each element, here and in `LET`.",
         Example("FOR a IN [1, 2] FOR b IN 1..a RETURN [a, b]", "[[1, 1], [2, 1], [2, 2]]"),
     ),
     Operation(
@@ -38,10 +37,10 @@ OPERATIONS: Final = (
             "FOR vertex[, edge[, path]] IN [low..high] OUTBOUND | INBOUND | ANY start GRAPH graph | edges, ... "
             "[PRUNE [variable =] condition] [OPTIONS {...}]",
         ),
-        "Follows edges from a document (its `_id`, its URN or itself), and gives a row for each path of `low` to "
-        "`high` edges, one by default: what it leads to, its last edge, and the path with its `vertices` and `edges`. "
-        "`edges` are collections of model graph, each with a direction of its own if it needs one. Where the "
-        "condition of `PRUNE` is true, a path ends. Options are `order` (`dfs`, `bfs`, `weighted`), `uniqueVertices` "
+        "Traverses a graph from a start vertex (its `_id`, its URN or the document). Each path of `low` to `high` "
+        "edges, one by default, gives a row: the vertex reached, the last edge, and the path with its `vertices` and "
+        "`edges`. `edges` are collections of model graph; each may have its own direction. A path is not extended "
+        "where the `PRUNE` condition is true. Options are `order` (`dfs`, `bfs`, `weighted`), `uniqueVertices` "
         "(`none`, `path`, `global`), `uniqueEdges` (`path`, `none`), `weightAttribute`, `defaultWeight`, "
         "`edgeCollections` and `vertexCollections`.",
         Example(
@@ -58,10 +57,10 @@ OPERATIONS: Final = (
             "FOR path IN direction K_SHORTEST_PATHS start TO end ... [OPTIONS {weightAttribute, defaultWeight}]",
             "FOR path IN [low..high] direction K_PATHS start TO end ...",
         ),
-        "Finds ways from one document to another. `SHORTEST_PATH` gives the vertices and edges of one, a row each; the "
-        "others give a path a row: all that are as short as the shortest, all with the best first and their `weight` "
-        "(a `LIMIT` ends the search), or all of `low` to `high` edges. With `weightAttribute` that path is best whose "
-        "edges have the least sum of it.",
+        "Finds paths between two vertices. `SHORTEST_PATH` returns one row per vertex of a shortest path. The others "
+        "return one row per path: all shortest paths; all paths in order of `weight` (a `LIMIT` ends the search); or "
+        "all paths of `low` to `high` edges. With `weightAttribute`, a path's length is the sum of that attribute "
+        "over its edges.",
         Example(
             'FOR p IN OUTBOUND SHORTEST_PATH "people/alice" TO "people/cem" knows RETURN p._key',
             '["alice", "bob", "cem"]',
@@ -70,11 +69,11 @@ OPERATIONS: Final = (
     Operation(
         "SEARCH",
         ("FOR variable IN collection SEARCH condition [OPTIONS {...}]",),
-        "Lets pass the documents whose texts meet a condition. `ANALYZER(condition, name)` says how texts "
-        'become words: `ANALYZER(d.body == "fox", "text_en")` finds those with this word, `d.body IN words` '
-        "and `words ALL IN d.body` those with one or all of several. `PHRASE`, `STARTS_WITH`, `LIKE`, "
-        "`EXISTS` and `MIN_MATCH` may be used, and `BOOST(condition, factor)` has a part count more. Behind "
-        "it `BM25(variable)` says how well a document matches.",
+        "Full-text search. `ANALYZER(condition, name)` selects how strings are split into terms: "
+        '`ANALYZER(d.body == "fox", "text_en")` matches documents with this term, `d.body IN words` those with any '
+        "of several, and `words ALL IN d.body` those with all. `PHRASE`, `STARTS_WITH`, `LIKE`, `EXISTS` and "
+        "`MIN_MATCH` may be used, and `BOOST(condition, factor)` weights a clause. In later operations, "
+        "`BM25(variable)` is the document's relevance score.",
         Example(
             'FOR p IN people SEARCH ANALYZER(p.name IN TOKENS("alice, bob", "text_en"), "text_en") '
             "SORT p._key RETURN p._key",
@@ -84,29 +83,28 @@ OPERATIONS: Final = (
     Operation(
         "FILTER",
         ("FILTER condition",),
-        "Lets pass the rows that meet a condition. An attribute that a document does not have is null, and null is "
-        "less "
-        "than any number: `FILTER d.age < 18` finds documents without an age, too.",
+        "Keeps the rows that satisfy a condition. A missing attribute is null, and null is less than any number: "
+        "`FILTER d.age < 18` also matches documents without an age.",
         Example("FOR n IN 1..9 FILTER n % 2 == 0 && n > 3 RETURN n", "[4, 6, 8]"),
     ),
     Operation(
         "LET",
         ("LET variable = expression",),
-        "Gives a value a name. A subquery in parentheses is the array of its rows.",
+        "Assigns a value to a variable. A subquery in parentheses evaluates to the array of its rows.",
         Example("LET squares = (FOR n IN 1..3 RETURN n * n) RETURN SUM(squares)", "[14]"),
     ),
     Operation(
         "SORT",
         ("SORT expression [ASC | DESC], ...",),
-        "Puts rows in order: null, false, true, numbers, texts by code point, arrays, objects. "
-        '`SORT COLLATION_KEY(d.name, "sv")` orders texts as a language does. A bind parameter may give the direction: '
-        '`"ASC"` or true, `"DESC"` or false.',
+        "Sorts rows in this order: null, false, true, numbers, strings by code point, arrays, objects. "
+        '`SORT COLLATION_KEY(d.name, "sv")` sorts strings by the rules of a language. A bind parameter may give the '
+        'direction: `"ASC"` or true, `"DESC"` or false.',
         Example('FOR v IN ["b", 2, null, "a"] SORT v DESC RETURN v', '["b", "a", 2, null]'),
     ),
     Operation(
         "LIMIT",
         ("LIMIT count", "LIMIT offset, count"),
-        "Leaves out the first `offset` rows and lets `count` pass. Changes of data that stand before it are all made.",
+        "Skips `offset` rows and keeps the next `count`. Writes that precede it are applied for all rows.",
         Example("FOR n IN 1..9 LIMIT 2, 3 RETURN n", "[3, 4, 5]"),
     ),
     Operation(
@@ -117,10 +115,9 @@ OPERATIONS: Final = (
             "COLLECT variable = expression, ... WITH COUNT INTO variable",
             "COLLECT AGGREGATE variable = FUNCTION(expression), ...",
         ),
-        "Puts rows with equal values together; groups come in the order of their values. Behind it there are only the "
-        "variables that it makes. `INTO groups` keeps the rows of each group, as objects with a member for each "
-        "variable; "
-        "`KEEP` says which variables.",
+        "Groups rows by equal values and returns the groups sorted by those values. Only the variables it defines are "
+        "visible afterwards. `INTO groups` collects each group's rows as objects with one attribute per variable; "
+        "`KEEP` selects the variables.",
         Example(
             'FOR p IN [{c: "Bonn", age: 31}, {c: "Ulm", age: 20}, {c: "Bonn", age: 47}] '
             "COLLECT city = p.c AGGREGATE oldest = MAX(p.age), n = COUNT() RETURN {city, oldest, n}",
@@ -133,10 +130,9 @@ OPERATIONS: Final = (
             "WINDOW {preceding: rows, following: rows} AGGREGATE variable = FUNCTION(expression), ...",
             "WINDOW expression WITH {preceding: distance, following: distance} AGGREGATE ...",
         ),
-        "Adds to each row aggregates over its neighbours: so many rows before and behind it, or those whose value "
-        "is so "
-        'near. Distances are numbers, or durations such as `"PT30M"` if the values are dates; `"unbounded"` has no '
-        "end.",
+        "Adds aggregates over a sliding window to each row: a number of preceding and following rows, or the rows "
+        'whose value is within a distance. Distances are numbers, or durations such as `"PT30M"` for dates; '
+        '`"unbounded"` sets no limit.',
         Example(
             "FOR n IN [1, 2, 4, 8] WINDOW {preceding: 1} AGGREGATE sum = SUM(n) RETURN [n, sum]",
             "[[1, 1], [2, 3], [4, 6], [8, 12]]",
@@ -145,35 +141,33 @@ OPERATIONS: Final = (
     Operation(
         "RETURN",
         ("RETURN [DISTINCT] expression",),
-        "Says what a row becomes. Every query ends with it, or with a change of data.",
+        "Defines the result value of each row. Every query ends with `RETURN` or with a write.",
         Example("FOR n IN [1, 2, 1] RETURN DISTINCT n", "[1, 2]"),
     ),
     Operation(
         "INSERT",
         ('INSERT document INTO collection [OPTIONS {overwriteMode: "ignore" | "update" | "replace"}]',),
-        "Creates a document for each row, under its `_key` or a new uuid. Behind it `NEW` is what was written, and "
-        "`OLD` "
-        "what was there.",
+        "Inserts a document for each row, under its `_key` or a new uuid. Afterwards `NEW` is the written document "
+        "and `OLD` the one it overwrote.",
         Example('INSERT {_key: "ann", age: 3} INTO people RETURN NEW.age', "[3]"),
     ),
     Operation(
         "UPDATE",
         ("UPDATE key WITH changes IN collection", "UPDATE document IN collection"),
-        "Changes attributes of a document and leaves the others; objects in it are merged, too. `OPTIONS "
-        "{keepNull: false}` "
-        "removes attributes that are set to null, `mergeObjects: false` replaces objects.",
+        "Updates the given attributes and keeps the others; nested objects are merged. `OPTIONS {keepNull: false}` "
+        "removes attributes that are set to null, and `mergeObjects: false` replaces nested objects.",
         Example('UPDATE "bob" WITH {age: 25} IN people RETURN [OLD.age, NEW.age, NEW.name]', '[[24, 25, "Bob"]]'),
     ),
     Operation(
         "REPLACE",
         ("REPLACE key WITH document IN collection", "REPLACE document IN collection"),
-        "Puts another document in place of one.",
+        "Replaces an entire document.",
         Example('REPLACE "bob" WITH {age: 25} IN people RETURN [NEW.age, NEW.name]', "[[25, null]]"),
     ),
     Operation(
         "REMOVE",
         ("REMOVE key | document IN collection",),
-        "Deletes a document; `OLD` is what it was.",
+        "Deletes a document; `OLD` is the deleted document.",
         Example("FOR p IN people FILTER p.age > 40 REMOVE p IN people RETURN OLD.name", '["Cem"]'),
     ),
     Operation(
@@ -182,8 +176,8 @@ OPERATIONS: Final = (
             "UPSERT {attribute: value, ...} INSERT document UPDATE | REPLACE changes IN collection",
             "UPSERT FILTER condition on CURRENT INSERT document UPDATE | REPLACE changes IN collection",
         ),
-        "Changes the first document that is like the example; if there is none, creates one. `OLD` can be used in the "
-        "changes, and is null behind it where a document was created. Concurrent UPSERTs on an attribute other than "
+        "Updates the first document that matches the example, or inserts one if none matches. `OLD` can be used in the "
+        "changes; afterwards it is null if a document was inserted. Concurrent UPSERTs on an attribute other than "
         "the key can insert twice.",
         Example(
             'FOR w IN ["a", "b", "a"] UPSERT {word: w} INSERT {word: w, n: 1} UPDATE {n: OLD.n + 1} IN words '
@@ -198,33 +192,33 @@ _HEAD: Final = """\
 
 <!-- Written by `python -m tools.docgen` from server/src/themis_server/query: edit it there. -->
 
-[AQL in ten minutes](../develop/aql.md) introduces the language. A query is a row of operations: rows pass from one to
-the next, and `RETURN` says what they become. Keywords may be written in lower case; names are what they are. Names with
-other characters than letters, digits and `_`, and those that are keywords, stand in backticks. `// ...` and `/* ... */`
+[AQL in ten minutes](../develop/aql.md) introduces the language. A query is a pipeline of operations: rows pass from one
+to the next, and `RETURN` defines the result. Keywords are case-insensitive; names are case-sensitive. Put a name in
+backticks if it is a keyword or has characters other than letters, digits and `_`. `// ...` and `/* ... */`
 are comments.
 
-`@name` stands for a value that is sent with the query, `@@name` for the name of a collection.
+`@name` is a bind parameter for a value, `@@name` for a collection name.
 
-[Writing in AQL](../develop/aql-writes.md) has the isolation and the options of the operations that write.
+[Writing in AQL](../develop/aql-writes.md) describes the isolation and options of write operations.
 """
 
 _OPERATORS: Final = """\
 ## Operators
 
-From the strongest to the weakest; those of a line are equally strong.
+From highest to lowest precedence; operators in one row have equal precedence.
 
 | | |
 |---|---|
-| `a.b` `a["b"]` `a[0]` `a[-1]` `a[*]` `f(x)` | attributes, members (from the end, if negative), every member, calls |
+| `a.b` `a["b"]` `a[0]` `a[-1]` `a[*]` `f(x)` | attributes, elements (from the end, if negative), expansion, calls |
 | `!a` `NOT a` `-a` `+a` | |
 | `a * b` `a / b` `a % b` | `/` gives fractions; by zero it gives null and a warning |
-| `a + b` `a - b` | `+` joins texts: `"a" + 1` is `"a1"` |
+| `a + b` `a - b` | `+` concatenates strings: `"a" + 1` is `"a1"` |
 | `a .. b` | the integers from `a` to `b` |
-| `a < b` `<=` `>` `>=` | any two values can be compared: null < false < true < numbers < texts < arrays < objects |
-| `a IN b` `NOT IN` | whether an array has a member |
-| `a == b` `!=` `LIKE` `NOT LIKE` `=~` `!~` | `LIKE` knows `%` and `_`, `=~` regular expressions; case matters |
-| `a ALL == b` `ANY` `NONE` `AT LEAST (n)` | comparisons with the members of an array |
-| `a && b` `AND`, then `a \\|\\| b` `OR` | give one of their sides, and look at the second only if need be |
+| `a < b` `<=` `>` `>=` | all types are ordered: null < false < true < numbers < strings < arrays < objects |
+| `a IN b` `NOT IN` | array membership |
+| `a == b` `!=` `LIKE` `NOT LIKE` `=~` `!~` | `LIKE` takes `%` and `_`, `=~` a regular expression; case-sensitive |
+| `a ALL == b` `ANY` `NONE` `AT LEAST (n)` | comparisons with the elements of an array |
+| `a && b` `AND`, then `a \\|\\| b` `OR` | short-circuit, and return one of their operands |
 | `a ? b : c` `a ?: b` | |
 
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
@@ -234,8 +228,8 @@ comparison or a `SORT`, gets a warning: use `TO_NUMBER`, or store numbers.
 
 Integers are exact from -2^63 to 2^64-1, as in documents; beyond that they are floats.
 
-`a[* FILTER CURRENT > 1 LIMIT 2 RETURN CURRENT * 10]` makes an array of another; `a[**]` opens the arrays in it.
-`a[? ALL FILTER CURRENT > 1]` says whether members meet a condition.
+`a[* FILTER CURRENT > 1 LIMIT 2 RETURN CURRENT * 10]` filters and maps an array; `a[**]` flattens it by one level.
+`a[? ALL FILTER CURRENT > 1]` tests whether the elements satisfy a condition.
 """
 
 
@@ -261,13 +255,12 @@ def _operations() -> Iterator[str]:
 
 def _functions() -> Iterator[str]:
     yield (
-        "Their names may be written in any case. A `?` marks arguments that may be left out, `...` any number of "
-        "them. What a "
-        "function cannot work with gives null and a warning; `fail_on_warning` makes that an error.\n"
+        "Function names are case-insensitive. `?` marks an optional argument and `...` any number of arguments. An "
+        "invalid argument gives null and a warning; `fail_on_warning` makes that an error.\n"
     )
     for family, members in groupby(functions(), attrgetter("family")):
         yield f"### {family}\n"
-        yield "| function | what it does | for example |\n|---|---|---|"
+        yield "| function | description | example |\n|---|---|---|"
         yield from [_row(function) for function in members]
         yield ""
 
@@ -288,5 +281,5 @@ def _cell(text: str) -> str:
 
 
 def examples() -> Iterable[Example]:
-    """Return the examples of operations: a query, and its rows as an expression."""
+    """Return the example of each operation: a query and its expected rows."""
     return [operation.example for operation in OPERATIONS]

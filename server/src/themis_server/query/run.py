@@ -1,4 +1,4 @@
-"""One execution of a query: what functions and operations are given of the world."""
+"""The execution context of a query, which is passed to every function and operator."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from themis_server.query.store import Store
 T = TypeVar("T")
 
 WARNINGS_MAX: Final = 10
-"""So many warnings go with an answer unless the query asks for another number; more are only counted."""
+"""The default number of warnings returned with a result. Further ones are only counted."""
 
 
 class Stats(msgspec.Struct, array_like=True):
-    """What a query has done so far."""
+    """Execution counters of a query."""
 
     writes_executed: int = 0
     writes_ignored: int = 0
@@ -53,46 +53,46 @@ class Run:
         fails_on_warning: bool = False,
         warnings_max: int = WARNINGS_MAX,
     ) -> None:
-        """Begin.
+        """Create the context.
 
         Args:
             store: where collections are read and written.
-            now_ms: Unix time in milliseconds: one moment for the whole query.
+            now_ms: Unix time in milliseconds, fixed for the entire query.
             random: the source of randomness.
             fails_on_warning: whether the first warning ends the query.
-            warnings_max: how many warnings are kept.
+            warnings_max: how many warnings are retained.
         """
         self.store = store
         self.now_ms = now_ms
         self.random = random
         self.key_random = random
-        """For generated keys. It goes on where a query is evaluated again, while `random` begins anew."""
+        """Generates keys. Unlike `random`, it is not reseeded when the query is re-evaluated."""
         self.is_replay = False
-        """Whether the answer is that of an earlier request with the same idempotency key."""
+        """Whether the result is replayed from an earlier request with the same idempotency key."""
         self.fails_on_warning = fails_on_warning
         self.warnings_max = warnings_max
         self.stats = Stats()
         self.warnings: list[tuple[Number, str]] = []
         self.warning_count = 0
-        """How many warnings there were."""
+        """The number of warnings, including those not retained."""
         self._shared: dict[Hashable, Any] = {}
 
     def shared(self, key: Hashable, make: Callable[[], T]) -> T:
-        """Return what several operations of this execution use together; it is made for the first that asks."""
+        """Return a value shared by the operators of this execution, creating it on first use."""
         if key not in self._shared:
             self._shared[key] = make()
         found: T = self._shared[key]
         return found
 
     def clear_shared(self) -> None:
-        """Forget what operations use together: the data has changed that it was made of."""
+        """Drop the shared values, because the data they were derived from has changed."""
         self._shared.clear()
 
     def warn(self, number: Number, detail: str) -> Any:
-        """Note a warning; returns None, which is what the value in question becomes.
+        """Record a warning. Returns None, the value of the offending expression.
 
         Raises:
-            QueryError: this query is to fail on warnings.
+            QueryError: `fails_on_warning` is set.
         """
         if self.fails_on_warning:
             raise QueryError(number, detail)

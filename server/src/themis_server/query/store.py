@@ -1,4 +1,7 @@
-"""What a query asks of the data: handed in, so that the same plan runs in a node, in a worker and in a test."""
+"""The `Store` protocol, through which the query engine reads and writes data, and its value types.
+
+The caller supplies the store, so the same plan runs in a node, in a worker process and in a test.
+"""
 
 from __future__ import annotations
 
@@ -20,22 +23,22 @@ T = TypeVar("T")
 
 
 class Collection(msgspec.Struct, frozen=True):
-    """A collection as a query knows it."""
+    """The catalog entry of a collection, as the query engine needs it."""
 
     id: int
-    """0: there is none of this name yet, and the first write makes it, where that is allowed."""
+    """0 if it does not exist yet; the first write creates it, where that is allowed."""
     name: str
     namespace: str
     model: str
     indexes: tuple[Index, ...] = ()
     primary_key: tuple[str, ...] = ()
-    """The attributes that the keys of new documents are made of."""
+    """The attributes from which the keys of new documents are derived."""
     row_key: tuple[str, ...] = ()
-    """The attributes that the keys of all documents are made of."""
+    """The attributes from which the keys of all documents, old and new, are derived."""
 
 
 class Graph(msgspec.Struct, frozen=True):
-    """A named graph as a query knows it: the names of its collections."""
+    """A named graph: the names of its edge and vertex collections."""
 
     name: str
     edges: tuple[str, ...]
@@ -43,9 +46,10 @@ class Graph(msgspec.Struct, frozen=True):
 
 
 class Mutation(msgspec.Struct, frozen=True, array_like=True):
-    """One entity to write; a `document` of None deletes it.
+    """A write of one entity; a `document` of None deletes it.
 
-    `versions`: it must have one of these now (0: it must not exist); None: whatever it has.
+    `versions` is the precondition: the current version must be one of these (0: it must not exist). None:
+    unconditional.
     """
 
     uuid: bytes
@@ -55,43 +59,43 @@ class Mutation(msgspec.Struct, frozen=True, array_like=True):
 
 
 class WriteStatus(IntEnum):
-    """How a change ended."""
+    """The status of a mutation."""
 
     WRITTEN = 0
     CONFLICT = 1
-    """It has another version; `version` says which, 0 for none."""
+    """The precondition failed; `version` is the current version, 0 if there is none."""
     MISSING = 2
     """There was nothing to delete."""
     TOO_LARGE = 3
     UNDONE = 4
-    """It could have been made, but another one of the same shard could not."""
+    """Not applied, because another mutation in the same atomic shard batch failed."""
 
 
 class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
-    """The end of a change, and the entity's version after it."""
+    """The status of a mutation, and the entity's version afterwards."""
 
     status: WriteStatus
     version: int
     document: bytes = b""
-    """What was written, if more than was given: collections may fill in what is missing."""
+    """The stored document, if it differs from the submitted one: a schema may add defaults."""
 
 
 class StepProfile(msgspec.Struct, frozen=True):
-    """How many rows a step gave, and in how many seconds; None: that is not known."""
+    """A step's output rows and elapsed seconds; None if unknown."""
 
     rows: int | None = None
     time_s: float | None = None
 
 
 class FragmentRows(msgspec.Struct, frozen=True, array_like=True):
-    """Rows from one place: a JSON array of them. With the last ones comes what that place has to say."""
+    """A batch of rows from one fragment, as a JSON array. Its last batch carries the warnings and counters."""
 
     rows: bytes
     warnings: tuple[tuple[int, str], ...] = ()
     documents_scanned: int = 0
     source: str = ""
     steps: tuple[StepProfile, ...] = ()
-    """What each step has done in that place so far, if it measures them."""
+    """The fragment's statistics per step so far, when profiling."""
 
 
 ReadStored: TypeAlias = Callable[[Iterable[bytes]], Iterable[tuple[Any, ...]]]
@@ -99,48 +103,48 @@ Predicate: TypeAlias = Callable[[Any], Any]
 
 
 class ColumnBatch(NamedTuple):
-    """Attributes of some entities: for each name the values, in the order of the entities."""
+    """A batch of entities in columnar form: one list of values per attribute."""
 
     scanned: int
-    """How many entities were looked at."""
+    """The number of entities scanned, including those filtered out."""
     columns: Sequence[Sequence[Any]]
 
 
 class DictionaryColumn(NamedTuple):
-    """An attribute of entities: the number that the value of each has, and the values by their numbers."""
+    """A dictionary-encoded attribute: one code per entity, and the value of each code."""
 
     numbers: npt.NDArray[np.integer[Any]]
     values: npt.NDArray[np.object_]
 
 
 class EndpointColumn(NamedTuple):
-    """`_from` or `_to` of edges: the number that the value of each has, and the values as references."""
+    """Dictionary-encoded `_from` or `_to`: one code per edge, and the packed reference of each code."""
 
     numbers: npt.NDArray[np.integer[Any]]
     references: PackedReferences
 
 
 class ColumnDelta(NamedTuple):
-    """What was written since columns were made, with their entities in the order of a scan."""
+    """The writes since a column snapshot was built, in scan order."""
 
     replaced: npt.NDArray[np.int64]
-    """Numbers of entities that are not there any more, or not like that."""
+    """Row numbers of the entities that were since deleted or updated."""
     orders: npt.NDArray[np.int64]
-    """Where the others stand that are there now: 2 * n + 1 in the place of entity n, 2 * n before it."""
+    """Positions of the new versions: 2 * n + 1 in place of row n, 2 * n before it."""
     uuids: Sequence[bytes]
     rows: Sequence[tuple[Any, ...]]
     """Their attributes."""
 
 
 class Columns(Protocol):
-    """Attributes of a whole collection that need not be read from documents."""
+    """A columnar snapshot of some attributes of a collection, which avoids decoding documents."""
 
     def derived(self, key: Hashable, make: Callable[[], T]) -> T:
         """Return what is made of `coded` and `ends` alone: once, for all queries that have the same columns."""
         ...
 
     def dictionary_column(self, name: str) -> DictionaryColumn:
-        """Return an attribute of the entities as they were when the columns were made."""
+        """Return an attribute as of the snapshot."""
         ...
 
     def endpoint_column(self, name: str) -> EndpointColumn:
@@ -148,38 +152,38 @@ class Columns(Protocol):
         ...
 
     def uuids(self, numbers: Sequence[int]) -> Sequence[bytes]:
-        """Return the uuids of some of these entities."""
+        """Return the uuids of the given rows."""
         ...
 
     def delta(self, read: ReadStored) -> ColumnDelta:
-        """Return what was written since then; `read` reads the attributes from stored forms."""
+        """Return the writes since the snapshot; `read` extracts the attributes from stored values."""
         ...
 
     def batches(self, read: ReadStored, tests: Sequence[tuple[int, Predicate]]) -> Iterator[ColumnBatch]:
-        """Yield the attributes of all entities, many at a time and as a scan would.
+        """Yield the current attributes of all entities in batches, in scan order.
 
         Args:
-            read: reads them from stored forms.
-            tests: numbers of attributes, each with a function of its value; what fails one may be left out.
+            read: extracts the attributes from stored values.
+            tests: (attribute position, predicate) pairs; rows that fail one may be omitted.
         """
         ...
 
 
 class TermStatistics(Protocol):
-    """Which words the texts in an attribute of a collection have, as an analyzer compares them."""
+    """Corpus statistics of one attribute under one analyzer, for relevance scoring."""
 
     document_count: int
-    """How many documents have any."""
+    """The number of documents with at least one term."""
     token_count: int
-    """How many words they have together."""
+    """The total number of term occurrences."""
 
     def document_frequency(self, word: str) -> int:
-        """Return how many documents have a word."""
+        """Return the number of documents that contain a term."""
         ...
 
 
 class TermMatch(NamedTuple):
-    """A text has at least so many of some words."""
+    """Matches if an attribute contains at least `min_matches` of the terms."""
 
     attribute: str
     analyzer: str
@@ -188,23 +192,23 @@ class TermMatch(NamedTuple):
 
 
 class AllOf(NamedTuple):
-    """Several conditions are met."""
+    """A conjunction of full-text queries."""
 
     of: Sequence[TextQuery]
 
 
 class AnyOf(NamedTuple):
-    """One of several conditions is met."""
+    """A disjunction of full-text queries."""
 
     of: Sequence[TextQuery]
 
 
 TextQuery: TypeAlias = TermMatch | AllOf | AnyOf
-"""What texts must have."""
+"""A boolean query against the inverted index."""
 
 
 class TermWeight(NamedTuple):
-    """What a word adds to the score of a text that has it."""
+    """A query term and its boost in the relevance score."""
 
     attribute: str
     analyzer: str
@@ -213,24 +217,24 @@ class TermWeight(NamedTuple):
 
 
 class VectorQuery(NamedTuple):
-    """Which entities are wanted by a vector."""
+    """A k-nearest-neighbor query."""
 
     attribute: str
-    """Has their vectors."""
+    """The attribute that holds the vectors."""
     target: Sequence[float]
-    """The vector to compare with."""
+    """The query vector."""
     metric: str
     """cosine, product or distance."""
     limit: int
-    """How many of the nearest are wanted."""
+    """The number of neighbors, k."""
     recall: float = 1.0
-    """Which part of them has to be found: below 1 some may be missed."""
+    """The required recall; below 1 the search may be approximate."""
     predicates: Sequence[tuple[str, Predicate]] = ()
-    """Attributes, each with a function of its value: whoever fails one may be left out."""
+    """(attribute, predicate) pairs; entities that fail one may be omitted."""
 
 
 class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
-    """Which points of time series are asked for; times are in nanoseconds. With aggregates, what they come to."""
+    """A time series query: raw points, or their aggregates. Times are in nanoseconds."""
 
     tags: dict[str, tuple[str, ...]]
     start: int
@@ -256,17 +260,17 @@ class SeriesPoints(msgspec.Struct, frozen=True):
 
 
 class Store(Protocol):
-    """Collections to read. What it raises of its own ends the query."""
+    """Read access to collections. Any exception it raises ends the query."""
 
     namespace: str
-    """The namespace in which names of collections are looked for."""
+    """The namespace in which collection names are resolved."""
     fragment_count: int
-    """In how many places the part of a query that works next to the data would run: with 1, nothing is split."""
+    """The number of nodes that would run a query fragment. With 1, plans are not split."""
     has_all_data: bool
-    """Whether all data is also here."""
+    """Whether this node has a replica of every shard."""
 
     def gather(self) -> Iterator[FragmentRows]:
-        """Have every place run its part of the very question that this store serves, and yield rows as they come."""
+        """Run the current statement's fragment on every data node, and yield rows as they arrive."""
         ...
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
@@ -282,77 +286,77 @@ class Store(Protocol):
         ...
 
     def scan(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Read a collection piece by piece: pairs of uuid and stored form (see storage.values)."""
+        """Scan a collection in pages of (uuid, stored value) pairs; see storage.values."""
         ...
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
-        """Read a collection piece by piece: the stored forms alone."""
+        """Scan a collection in pages of stored values only."""
         ...
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
-        """Return attributes of a collection that are known already; None if it has to be scanned."""
+        """Return a columnar snapshot of the attributes; None if the collection must be scanned."""
         ...
 
     def index_scan(
         self, collection: Collection, index: int, spans: Sequence[Span], part_max: float, *, covered: bool = False
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities that have entries in some spans of an index.
+        """Read the entities that have entries in the given spans of a secondary index.
 
-        They come in the order of a scan, or in that of their uuids where not all data is here (`has_all`). None if that
-        cannot be said, or not cheaply: the index is not complete, or they are more than `part_max` of the collection.
-        `covered`: the excerpts that the entries carry may stand for the entities.
+        They come in scan order, or in uuid order without `has_all_data`. Returns None if the index is incomplete or
+        more than the fraction `part_max` of the collection matches. With `covered`, the values stored in the index may
+        be returned in place of the entities.
         """
         ...
 
     def index_lookup(
         self, collection: Collection, index: int, entry: Span
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
-        """Read the entities that have one and the same entry in an index, however many: a few at a time, as taken.
+        """Lazily read all entities that share one index entry, in scan order.
 
-        They come in the order of a scan. None if that cannot be said.
+        Returns None if the index cannot be used.
         """
         ...
 
     def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
     ) -> Iterator[Iterable[tuple[bytes, bytes]] | None] | None:
-        """Read the entities of a span of an index in the order of their entries.
+        """Read the entities in a span of an index, in index order.
 
-        Those whose entries have the same `ordering_prefix` behind `fixed_bytes` come together, equal ones in the order
-        of a scan; if they are too many for that, the last piece is None. None at once if that cannot be said.
+        Entries with the same `ordering_prefix` after `fixed_bytes` form one batch, with ties in scan order. If a batch
+        would be too large, None is yielded and the scan ends. Returns None if the index cannot be used.
         """
         ...
 
     def vector_search(
         self, collection: Collection, near: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read entities in the order of how near their vectors are to one, the nearest first.
+        """Read entities in order of vector similarity, nearest first.
 
-        Pieces end where the order is certain. Entities without such a vector come last.
-        None if that cannot be said cheaply.
+        Order is guaranteed between batches. Entities without a comparable vector come last. Returns None if there is no
+        cheap way to do this.
         """
         ...
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
-        """Return which words an attribute has; None if that is not known without reading the collection."""
+        """Return the term statistics of an attribute; None if they would require a scan."""
         ...
 
     def fulltext_search(
         self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities whose texts have some words. There may be others among them.
+        """Read the entities that match a full-text query, possibly with false positives.
 
-        With a formula the best come first, and pieces end where that is certain; without one they come in the order of
-        a scan. None if it is cheaper to read the collection.
+        With a formula they come by descending score, with order guaranteed between batches; otherwise in scan order.
+        Returns None if a full scan is cheaper.
         """
         ...
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Read entities by their uuids: stored forms, None where there is none."""
+        """Read stored values by uuid; None for each that does not exist."""
         ...
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Do as `fetch` for one to whom the state that scans see will do, which may take less time."""
+        """Like `fetch`, but may read from the snapshot that scans use, which can be faster."""
         ...
 
     def count(self, collection: Collection) -> int:
@@ -371,27 +375,27 @@ class WritingStore(Store, Protocol):
     def write(
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
     ) -> Sequence[WriteOutcome]:
-        """Make changes, in order; with `atomic` all of those in one shard or none of them.
+        """Apply mutations in order; with `atomic`, all or none within each shard.
 
-        Under an idempotency `key` they are made at most once, and have the same ends each time.
+        With an idempotency `key` they are applied at most once, and a retry returns the same outcomes.
         """
         ...
 
     def back_off(self) -> bool:
-        """Wait a while after a conflict, and show the latest data from then on; False if the time is nearly up."""
+        """Wait after a conflict, then switch to the latest data. Returns False if the deadline is near."""
         ...
 
     def swap_record(self, key: str, fingerprint: bytes, expected: bytes | None, wanted: bytes) -> bytes:
-        """Set the record of an idempotency key if it has the expected value (None: only read it).
+        """Compare-and-swap the record of an idempotency key; with `expected` None, only read it.
 
-        Returns its value afterwards, which is empty if there is none. A record with another fingerprint ends the query.
+        Returns the resulting value, empty if there is none. A record with a different fingerprint fails the query.
         """
         ...
 
     def lock(self, collections: Sequence[str]) -> None:
-        """Wait until no other query holds these collections, hold them, and show the latest data from then on."""
+        """Acquire exclusive query locks on the collections, then switch to the latest data."""
         ...
 
     def unlock(self) -> None:
-        """Release them. The end of the query does that, too."""
+        """Release the locks. They are also released when the query ends."""
         ...

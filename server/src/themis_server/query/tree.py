@@ -1,7 +1,7 @@
-"""The syntax tree of AQL: what a query says, before anybody has asked whether it makes sense.
+"""The abstract syntax tree of AQL, before name resolution and validation.
 
-Every node is a value and knows the character of the text at which it begins (`at`), for messages. Destructuring is gone
-here: the parser turns it into LETs of hidden variables, whose names begin with `#`.
+Nodes are immutable and record their source offset (`at`) for error messages. The parser desugars destructuring into
+LETs of hidden variables, whose names begin with `#`.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import msgspec
 
 
 class Node(msgspec.Struct, frozen=True, tag=True, kw_only=True):
-    """Anything in the tree. `at` is an offset into the text, in characters."""
+    """Base class of all nodes. `at` is a character offset into the query text."""
 
     at: int = 0
 
@@ -27,19 +27,19 @@ class Literal(Node, frozen=True):
 
 
 class Name(Node, frozen=True):
-    """A name that stands alone: a variable, or a collection where one may stand."""
+    """An unresolved name: a variable or a collection."""
 
     name: str
 
 
 class Bind(Node, frozen=True):
-    """`@name`: a value given with the query."""
+    """`@name`: a bind parameter."""
 
     name: str
 
 
 class BindCollection(Node, frozen=True):
-    """`@@name`: a collection whose name is given with the query, under the key `@name`."""
+    """`@@name`: a collection bind parameter, supplied under the key `@name`."""
 
     name: str
 
@@ -51,7 +51,7 @@ class Array(Node, frozen=True):
 
 
 class Member(Node, frozen=True):
-    """A member of an object literal: its key is a text (Literal), a bind parameter, or computed."""
+    """A member of an object literal. Its key is a string literal, a bind parameter or a computed expression."""
 
     key: Expression
     value: Expression
@@ -77,7 +77,7 @@ class Attribute(Node, frozen=True):
 
 
 class Index(Node, frozen=True):
-    """`of[key]`, and `of.@key`, where an array of texts is a path."""
+    """`of[key]`, or `of.@key`, where an array of strings is an attribute path."""
 
     of: Expression
     key: Expression
@@ -85,7 +85,7 @@ class Index(Node, frozen=True):
 
 
 class Call(Node, frozen=True):
-    """`NAME(arguments)`; the name in upper case, with `::` if it is a user's function."""
+    """`NAME(arguments)`. The name is upper-cased; that of a user-defined function contains `::`."""
 
     name: str
     arguments: tuple[Expression, ...]
@@ -99,7 +99,7 @@ class Unary(Node, frozen=True):
 
 
 class Binary(Node, frozen=True):
-    """`left operator right`. `&&` and `||` evaluate the right side only if it decides."""
+    """`left operator right`. `&&` and `||` short-circuit."""
 
     operator: OneOf[
         "&&", "||", "==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~",
@@ -128,11 +128,11 @@ class Ternary(Node, frozen=True):
 
 
 class Current(Node, frozen=True):
-    """`CURRENT`: the member that the nearest enclosing expansion or match looks at."""
+    """`CURRENT`: the element of the innermost enclosing expansion or match."""
 
 
 class Element(Node, frozen=True):
-    """What stands before the accessors that follow an expansion: each member of its result, one after the other."""
+    """The implicit operand of the accessors that follow an expansion: each element of its result."""
 
 
 class Expansion(Node, frozen=True):
@@ -152,9 +152,9 @@ class Expansion(Node, frozen=True):
 
 
 class Match(Node, frozen=True):
-    """`of[? quantifier FILTER where]`: whether so many members of an array meet a condition.
+    """`of[? quantifier FILTER where]`: whether enough elements of an array satisfy a condition.
 
-    ANY, ALL and NONE; AT LEAST has `low`; RANGE has `low` and `high`, which are equal for a single number.
+    AT LEAST sets `low`. RANGE sets `low` and `high`, which are equal for a single number.
     """
 
     of: Expression
@@ -184,7 +184,7 @@ class For(Node, frozen=True):
     source: Expression
     options: Expression | None = None
     search: Expression | None = None
-    """The condition of `SEARCH`, which only views take."""
+    """The condition of `SEARCH`."""
 
 
 class Edges(Node, frozen=True):
@@ -210,7 +210,7 @@ class Traverse(Node, frozen=True):
 
 
 class Paths(Node, frozen=True):
-    """`FOR ... IN direction SHORTEST_PATH start TO end ...` and its kin."""
+    """`FOR ... IN direction SHORTEST_PATH start TO end ...`, or another kind of path search."""
 
     kind: OneOf["SHORTEST_PATH", "ALL_SHORTEST_PATHS", "K_SHORTEST_PATHS", "K_PATHS"]
     variables: tuple[str, ...]
@@ -335,9 +335,9 @@ Operation = (
 
 
 class Query(Node, frozen=True):
-    """A query or subquery: its operations in the order in which they stand.
+    """A query or subquery: its operations in source order.
 
-    `collections` are those named by a WITH at its head.
+    `collections` are those named by a leading WITH.
     """
 
     operations: tuple[Operation, ...]

@@ -1,4 +1,4 @@
-"""A search for a vector that no document can be compared with is an error, not an empty or arbitrary result."""
+"""Reports an error, not an empty or arbitrary result, when no stored vector is comparable to the query vector."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from themis_server.query.values.arrays import NUMBERS
 def checked_rows(
     program: Callable[[], Iterator[Any]], run: Run, searches: Sequence[VectorSearch], params: Mapping[str, Any]
 ) -> Iterator[Any]:
-    """Yield the rows of a query. Only if it has none or warns, which such a search must, are documents looked at."""
+    """Yield the rows of a query. Its searches are validated only if it warns or is empty, as a failed one must."""
     rows = program()
     first = list(islice(rows, 1))
     if run.warning_count or not first:
@@ -28,34 +28,34 @@ def checked_rows(
 
 
 def check_searches(run: Run, searches: Sequence[VectorSearch], params: Mapping[str, Any]) -> None:
-    """Raise `QueryError` if a collection has documents, but none with a vector that a search could find."""
+    """Raise `QueryError` if a searched collection has documents, but no comparable vector."""
     for search in searches:
         if search.collection.id and (problem := _problem(run, search, _dimension_of(search.to, params))):
             raise QueryError(Number.VECTOR_SEARCH_NOT_APPLIED, f"{search.call.name}: {problem}", search.call.at)
 
 
-def _problem(run: Run, search: VectorSearch, wanted: int | None) -> str | None:
+def _problem(run: Run, search: VectorSearch, expected: int | None) -> str | None:
     read, other, has_documents = FieldReader(search.path[:1]), 0, False
     for page in run.store.scan(search.collection):
         for (value,) in read(page):
             has_documents = True
-            dimension = _dimension(_inside(value, search.path[1:]))
-            if dimension and wanted in (None, dimension):
+            dimension = _dimension(_value_at(value, search.path[1:]))
+            if dimension and expected in (None, dimension):
                 return None
             other = dimension or other
     attribute = ".".join(search.path)
     if other:
-        given = f"has {wanted} dimensions" if wanted else "is no array of numbers"
-        return f"the vector to search for {given}, those in {attribute!r} have {other}: use the model that made them"
+        given = f"has {expected} dimensions" if expected else "is not an array of numbers"
+        return f"the query vector {given}, but those in {attribute!r} have {other}: use the same embedding model"
     if has_documents:
         return (
             f"no document of {search.collection.name!r} has a vector in {attribute!r}: "
-            "name an attribute that has an array of numbers"
+            "use an attribute that holds an array of numbers"
         )
     return None
 
 
-def _inside(value: Any, path: Sequence[str]) -> Any:
+def _value_at(value: Any, path: Sequence[str]) -> Any:
     for name in path:
         value = value.get(name) if isinstance(value, dict) else None
     return value

@@ -1,4 +1,4 @@
-"""Going through a tree of nodes: what is in a node, and a node with something else in it."""
+"""Generic traversal and rewriting of syntax trees and plans."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ NodeT = TypeVar("NodeT", bound=Node)
 
 
 def children(node: Node) -> Iterator[Node]:
-    """Yield the nodes right inside a node, in the order of its text."""
+    """Yield the direct children of a node, in source order."""
     for name in node.__struct_fields__:
         value = getattr(node, name)
         if isinstance(value, Node):
@@ -25,7 +25,7 @@ def children(node: Node) -> Iterator[Node]:
 
 
 def nodes(node: Node) -> Iterator[Node]:
-    """Yield a node and all nodes inside it, outer ones first."""
+    """Yield a node and all its descendants, in pre-order."""
     stack = [node]
     while stack:
         found = stack.pop()
@@ -34,7 +34,7 @@ def nodes(node: Node) -> Iterator[Node]:
 
 
 def map_children(node: NodeT, change: Callable[[Node], Node]) -> NodeT:
-    """Return a node with each node right inside it changed; the same object if none was."""
+    """Return a node with `change` applied to each direct child; the same object if none changed."""
     changes: dict[str, object] = {}
     for name in node.__struct_fields__:
         value = getattr(node, name)

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.asking import ask, people, rows
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.execution.operators import within
+from themis_server.query.execution.operators import is_in
 from themis_server.query.values.order import equal
 
 _VALUES = st.sampled_from([None, True, False, 0, 1, 1.0, 2, "a", "b", "", [1], [True], {"a": 1}]) | st.integers(0, 40)
@@ -19,7 +19,7 @@ _VALUES = st.sampled_from([None, True, False, 0, 1, 1.0, 2, "a", "b", "", [1], [
 @given(st.lists(_VALUES, min_size=1, max_size=40), st.lists(_VALUES, min_size=1, max_size=12))
 def test_a_long_array_has_the_same_members_whenever_it_is_asked(array: list[Any], values: list[Any]) -> None:
     for value in values:
-        assert within(value, array) == any(equal(value, member) for member in array)
+        assert is_in(value, array) == any(equal(value, member) for member in array)
 
 
 @pytest.mark.parametrize(

@@ -338,10 +338,10 @@ def test_versions_are_remembered_when_they_are_packed(monkeypatch: pytest.Monkey
     monkeypatch.setattr(read_set, "_RECENT_MAX", 2)
     read, uuids = read_set.ReadSet(), [bytes([number]) * 16 for number in range(6)]
     for version, uuid in enumerate(uuids[:5], 1):
-        read.read([uuid], [version])
-    read.read(uuids[:1], [9])
+        read.record_reads([uuid], [version])
+    read.record_reads(uuids[:1], [9])
     assert read.outdated(uuids, [9, 2, 7, 0, 5, 6]) == {uuids[0], uuids[2], uuids[3]}
-    read.complete()
+    read.mark_complete()
     assert read.outdated(uuids[4:], [5, 6]) == {uuids[5]}
 
 

@@ -72,7 +72,7 @@ def test_every_kind_of_limit_is_counted(limit: str, full_count: bool, rows: list
 def test_a_step_that_some_place_has_not_measured_has_no_rows() -> None:
     measures = Profiler({})
     assert measures.of(1) == StepProfile(None, None)
-    measures.parts = {"a": [StepProfile(2, 0.5)], "b": [StepProfile(3, 0.25)]}
+    measures.fragments = {"a": [StepProfile(2, 0.5)], "b": [StepProfile(3, 0.25)]}
     assert measures.of(1) == StepProfile(5, 0.5)
-    measures.parts["older"] = []
+    measures.fragments["older"] = []
     assert measures.of(1) == StepProfile(None, None)

@@ -13,7 +13,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.coordinator.vector_search import RECALL, TextQuery, VectorSearch
+from themis_server.coordinator.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
 
 _NAMESPACE: Final = "default"
 _ATTRIBUTE: Final = "embedding"
@@ -60,7 +60,7 @@ class VectorHandlers:
             collection=None if body.collection is msgspec.UNSET else body.collection,
             attribute=_ATTRIBUTE if body.attribute is msgspec.UNSET else body.attribute,
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,
-            recall=RECALL if body.recall is msgspec.UNSET else body.recall,
+            recall=DEFAULT_RECALL if body.recall is msgspec.UNSET else body.recall,
             words=_text_query(body),
         )
         results = [

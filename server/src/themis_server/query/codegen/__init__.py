@@ -1,9 +1,15 @@
-"""From a plan to a Python program: one function through which rows run, compiled once, called for each execution.
+"""The code generator: compiles a plan to one Python function, which is called for each execution.
 
-python        a Python function while it is being written
-uses          what a plan needs of each document: some attributes, all of it, or only its text
-variables     what stands for a variable in the program
-expressions   expressions -> Python expressions (with comparisons, and expansions of arrays)
-blocks        steps -> loops
-programs      the whole program, compiled
+compiler        assembles and compiles the program
+blocks          steps -> nested loops
+expressions     expressions -> Python expressions
+comparisons     binary operators, with fast paths for common types
+arrays          array expansions and matches
+aggregation     the aggregates of a COLLECT
+joins           hash joins and semi-join filters
+graph           traversals and path searches
+modifications   write operations
+projection      which parts of each document a plan uses
+bindings        the Python names that hold a variable
+function        a builder for the source of a Python function
 """

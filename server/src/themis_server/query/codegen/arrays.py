@@ -1,32 +1,32 @@
-"""Expansions of arrays, `[*]`, and matches, `[?]`: each is a function with a loop."""
+"""Generates code for array expansions, `[*]`, and matches, `[?]`. Each becomes a function with a loop."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from themis_server.query.codegen.function import Function
+from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.tree import Expansion, Match
 
 if TYPE_CHECKING:
-    from themis_server.query.codegen.expressions import Expressions
+    from themis_server.query.codegen.expressions import ExpressionWriter
 
 
-def expansion(write: Expressions, node: Expansion) -> str:
-    """Return the Python expression of an array with each member changed."""
+def emit_expansion(write: ExpressionWriter, node: Expansion) -> str:
+    """Return the Python expression for an array expansion."""
     of = write.value(node.of)
     members = f"members({of})" if node.levels == 1 else f"flattened({of}, {node.levels - 1})"
     if node.where is None and node.returns is None and node.each is None and node.count is None:
         return members
-    outer, function = write.function, Function(write.name("x"), "items")
+    outer, function = write.function, FunctionBuilder(write.name("x"), "items")
     write.function = function
     current = write.name("c")
-    function.first("found = []")
-    function.first("passed = 0")
+    function.prologue("found = []")
+    function.prologue("passed = 0")
     offset = "0"
     if node.count is not None:
         offset = "0" if node.offset is None else f"to_number({write.value(node.offset)})"
-        function.first(f"offset = {offset}")
-        function.first(f"end = offset + to_number({write.value(node.count)})")
+        function.prologue(f"offset = {offset}")
+        function.prologue(f"end = offset + to_number({write.value(node.count)})")
     function.loop(f"for {current} in items")
     write.currents.append(current)
     if node.where is not None:
@@ -43,22 +43,22 @@ def expansion(write: Expressions, node: Expansion) -> str:
         value = write.value(node.each)
         write.elements.pop()
     function.line(f"found.append({value})")
-    function.leave()
+    function.close_loops()
     function.line("return found")
     write.function = outer
     outer.functions.append(function)
     return f"{function.name}({members})"
 
 
-def matching(write: Expressions, node: Match) -> str:
-    """Return the Python expression of whether enough members of an array meet a condition."""
+def emit_match(write: ExpressionWriter, node: Match) -> str:
+    """Return the Python expression for an array match."""
     of = write.value(node.of)
     low = "None" if node.low is None else write.value(node.low)
     high = "None" if node.high is None else write.value(node.high)
     if node.where is None:
         items = write.name("t")
         return f"matches({node.quantifier!r}, {low}, {high}, len({items} := members({of})), len({items}))"
-    outer, function = write.function, Function(write.name("x"), "items")
+    outer, function = write.function, FunctionBuilder(write.name("x"), "items")
     write.function = function
     current = write.name("c")
     write.currents.append(current)

@@ -1,4 +1,4 @@
-"""What stands for a variable in the program: one Python name, or for a document several, as far as it was read."""
+"""Maps plan variables to Python names: one name for a value, several for a lazily decoded document."""
 
 from __future__ import annotations
 
@@ -10,31 +10,31 @@ from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 
 
 class Binding(Protocol):
-    """A variable in the program."""
+    """The representation of a variable in generated code."""
 
     def value(self) -> str:
         """Return the expression of its value."""
         ...
 
     def attribute(self, name: str) -> str | None:
-        """Return the expression of an attribute, if that is had more cheaply than from the value."""
+        """Return the expression for an attribute, if there is a cheaper one than a lookup in the value."""
         ...
 
     def text(self) -> str:
-        """Return the expression of its value for an answer."""
+        """Return the expression for its value in the query result."""
         ...
 
-    def names(self, needs: Projection) -> list[str]:
-        """Return the Python names that what is needed of it is made of."""
+    def names(self, projection: Projection) -> list[str]:
+        """Return the Python names that a projection of it needs."""
         ...
 
-    def passed(self, names: frozenset[str]) -> None:
-        """Note that only these Python names go on."""
+    def retain(self, names: frozenset[str]) -> None:
+        """Record that only these Python names stay live."""
         ...
 
 
-class Local:
-    """A variable that is a Python name."""
+class LocalBinding:
+    """A variable held in a single Python local."""
 
     def __init__(self, name: str) -> None:
         self._name = name
@@ -51,43 +51,43 @@ class Local:
         """Return the name."""
         return self._name
 
-    def names(self, needs: Projection) -> list[str]:
+    def names(self, projection: Projection) -> list[str]:
         """Return the name."""
         return [self._name]
 
-    def passed(self, names: frozenset[str]) -> None:
-        """Do nothing: it goes on, or nobody needs it."""
+    def retain(self, names: frozenset[str]) -> None:
+        """Do nothing: the name is either live or never used again."""
 
 
-class Entity:
-    """A document of a collection: its uuid and its stored form, and once needed what was read from it.
+class DocumentBinding:
+    """A scanned document: its uuid and stored value, and whatever has been decoded from them so far.
 
-    Where nothing but some attributes is needed, these are all that ever comes.
+    If only some attributes are needed, the scan yields just those.
     """
 
     def __init__(
-        self, number: int, documents: str, positions: Mapping[str, int] | None, *, comes_read: bool = False
+        self, number: int, documents: str, positions: Mapping[str, int] | None, *, is_projected: bool = False
     ) -> None:
-        """Begin.
+        """Create the binding.
 
         Args:
-            number: tells its Python names from those of others.
-            documents: the Python name of what reads documents of its collection.
-            positions: from the attributes that are read to where they stand; None if the document is read as a whole.
-            comes_read: whether only these attributes come.
+            number: makes its Python names unique.
+            documents: the Python name of the collection's `DocumentReader`.
+            positions: the position of each projected attribute; None if the entire document is decoded.
+            is_projected: whether the scan yields only the decoded attributes.
         """
         self._number = number
         self.uuid, self.stored, self.document = f"u{number}", f"s{number}", f"d{number}"
         self._fields = {name: f"p{number}_{at}" for name, at in (positions or {}).items()}
         self.documents = documents
         self.positions = positions
-        self.comes_read = comes_read
-        self.has_fields = comes_read
+        self.is_projected = is_projected
+        self.has_fields = is_projected
         self.has_document = False
 
-    def twin(self) -> Entity:
-        """Return the same document where nothing of it was read yet."""
-        return Entity(self._number, self.documents, self.positions, comes_read=self.comes_read)
+    def fresh_copy(self) -> DocumentBinding:
+        """Return a binding of the same document with nothing decoded yet."""
+        return DocumentBinding(self._number, self.documents, self.positions, is_projected=self.is_projected)
 
     @property
     def fields(self) -> str:
@@ -96,43 +96,43 @@ class Entity:
 
     def target(self) -> str:
         """Return the Python names that a loop over documents sets."""
-        return self.fields if self.comes_read else f"{self.uuid}, {self.stored}"
+        return self.fields if self.is_projected else f"{self.uuid}, {self.stored}"
 
     def value(self) -> str:
         """Return the whole document."""
         return self.document
 
     def attribute(self, name: str) -> str | None:
-        """Return an attribute from wherever it is."""
+        """Return the expression for an attribute, from whichever form is available."""
         if name in SYSTEM_ATTRIBUTES:
             return f"{self.documents}.{name[1:]}({self.uuid}, {self.stored})"
         if self.has_document:
             return f"{self.document}.get({name!r})"
         return self._fields[name]
 
-    def wants_document(self, needs: Projection) -> bool:
-        """Whether what is needed takes the whole document."""
-        return needs.whole or (self.positions is None and bool(needs.fields))
+    def needs_document(self, projection: Projection) -> bool:
+        """Whether a projection needs the entire document decoded."""
+        return projection.whole or (self.positions is None and bool(projection.fields))
 
     def text(self) -> str:
-        """Return the document as text."""
+        """Return the expression for the document's raw JSON."""
         return f"{self.documents}.text({self.uuid}, {self.stored})"
 
-    def names(self, needs: Projection) -> list[str]:
-        """Return the Python names that what is needed later is made of."""
+    def names(self, projection: Projection) -> list[str]:
+        """Return the Python names that a projection of it needs."""
         found: set[str] = set()
-        if self.wants_document(needs):
+        if self.needs_document(projection):
             found |= {self.document} if self.has_document else {self.uuid, self.stored}
-        elif needs.fields:
+        elif projection.fields:
             if self.has_fields:
-                found |= {self._fields[name] for name in needs.fields}
+                found |= {self._fields[name] for name in projection.fields}
             else:
                 found |= {self.document} if self.has_document else {self.uuid, self.stored}
-        if needs.entity:
+        if projection.entity:
             found |= {self.uuid, self.stored}
         return sorted(found)
 
-    def passed(self, names: frozenset[str]) -> None:
-        """Forget what does not go on."""
+    def retain(self, names: frozenset[str]) -> None:
+        """Forget the decoded forms whose names are no longer live."""
         self.has_fields = self.has_fields and not names.isdisjoint(self._fields.values())
         self.has_document = self.has_document and self.document in names

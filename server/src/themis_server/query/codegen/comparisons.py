@@ -1,4 +1,4 @@
-"""Operators with two sides. With a constant on one side Python's own comparison does most of the work."""
+"""Generates code for binary operators, using Python's own operators where the operand types allow it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from themis_server.query.values.arrays import PLAIN
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 
 if TYPE_CHECKING:
-    from themis_server.query.codegen.expressions import Expressions
+    from themis_server.query.codegen.expressions import ExpressionWriter
 
 _FUNCTIONS: Final = {
     "==": "equal",
@@ -20,8 +20,8 @@ _FUNCTIONS: Final = {
     "<=": "less_equal",
     ">": "greater",
     ">=": "greater_equal",
-    "IN": "within",
-    "NOT IN": "not_within",
+    "IN": "is_in",
+    "NOT IN": "is_not_in",
     "LIKE": "is_like",
     "NOT LIKE": "is_not_like",
     "=~": "is_matched",
@@ -38,15 +38,15 @@ _MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">="
 _KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
 _PLAIN: Final = frozenset({"+", "-", "*"})
 _SHORT: Final = re.compile(r"\d{1,15}(\.\d{1,15})?")
-"""A number that means the same in any place of an expression."""
+"""A numeric literal that can be inlined anywhere without parentheses."""
 _SIMPLE: Final = re.compile(r"[a-z]\w*(\.a\d+)?")
 
 
-def binary(write: Expressions, node: Binary) -> str:
-    """Return the Python expression of an operator with two sides."""
+def emit_binary(write: ExpressionWriter, node: Binary) -> str:
+    """Return the Python expression for a binary operator."""
     operator, left, right = node.operator, node.left, node.right
     if operator in ("&&", "||"):
-        return _choice(write, operator, left, right)
+        return _short_circuit(write, operator, left, right)
     if operator in _MIRRORED and (_constant_kind(left) is None or _constant_kind(right) is None):
         if _constant_kind(right) is not None:
             return _with_constant(write, operator, left, right)
@@ -55,26 +55,26 @@ def binary(write: Expressions, node: Binary) -> str:
     if operator in ("IN", "NOT IN") and isinstance(right, Array):
         literals = [item.value for item in right.items if isinstance(item, Literal)]
         if len(literals) == len(right.items):
-            return _among(write, operator, left, literals)
+            return _in_literals(write, operator, left, literals)
     if operator in _PLAIN:
         return _arithmetic(write, operator, left, right)
     if operator in _MIRRORED:
-        (one, again), (other, too) = _named(write, write.value(left)), _named(write, write.value(right))
-        # Not `and`: both have to get their names.
+        (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
+        # Not `and`: short-circuiting would skip the second assignment.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        return f"({again} {operator} {too} if {is_plain} else {_call(operator, again, too)})"
+        return f"({again} {operator} {other_again} if {is_plain} else {_call(operator, again, other_again)})"
     return _call(operator, write.value(left), write.value(right))
 
 
 def _call(operator: str, left: str, right: str) -> str:
-    """Return the call of the function that carries out an operator for values of any type."""
+    """Return a call of the generic implementation of an operator."""
     return f"{_FUNCTIONS[operator]}({'run, ' if operator in _WITH_RUN else ''}{left}, {right})"
 
 
-def _among(write: Expressions, operator: str, node: Node, literals: list[Any]) -> str:
-    """Look for a value among constants."""
+def _in_literals(write: ExpressionWriter, operator: str, node: Node, literals: list[Any]) -> str:
+    """Generate a membership test against a list of literals."""
     if not PLAIN.issuperset(map(type, literals)):
-        members = write.constant(write.constants["Members"](literals))
+        members = write.constant(write.constants["ValueSet"](literals))
         return f"({write.value(node)} {operator.lower()} {members})"
     value, again = _named(write, write.value(node))
     members = write.constant(frozenset(literals))
@@ -83,17 +83,17 @@ def _among(write: Expressions, operator: str, node: Node, literals: list[Any]) -
     return f"({value}.__class__ not in PLAIN or {again} not in {members})"
 
 
-def quantified(write: Expressions, node: Quantified) -> str:
+def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
     """Return the Python expression of a comparison with ALL, ANY, NONE or AT LEAST."""
     count = "None" if node.count is None else write.value(node.count)
-    holds = _FUNCTIONS[node.operator]
+    compare = _FUNCTIONS[node.operator]
     if node.operator in _WITH_RUN:
-        holds = f"partial({holds}, run)"
-    return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {holds})"
+        compare = f"partial({compare}, run)"
+    return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {compare})"
 
 
-def _arithmetic(write: Expressions, operator: str, left: Node, right: Node) -> str:
-    """Calculate with two numbers right here; all that is rare is left to a function."""
+def _arithmetic(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
+    """Generate inline arithmetic for two numbers, with the generic function as the fallback."""
     names, kinds = [], []
     for node in (left, right):
         value = write.value(node)
@@ -106,22 +106,22 @@ def _arithmetic(write: Expressions, operator: str, left: Node, right: Node) -> s
     one, other = names
     if not kinds:
         return f"{_FUNCTIONS[operator]}(run, {one}, {other})"
-    made = write.name("t")
-    # Not `and`: both have to get their names.
-    test = f"{' & '.join(kinds)} and {INTEGER_MIN} <= ({made} := {one} {operator} {other}) <= {INTEGER_MAX}"
-    return f"({made} if {test} else {_FUNCTIONS[operator]}(run, {one}, {other}))"
+    result = write.name("t")
+    # Not `and`: short-circuiting would skip the second assignment.
+    test = f"{' & '.join(kinds)} and {INTEGER_MIN} <= ({result} := {one} {operator} {other}) <= {INTEGER_MAX}"
+    return f"({result} if {test} else {_FUNCTIONS[operator]}(run, {one}, {other}))"
 
 
-def _choice(write: Expressions, operator: str, left: Node, right: Node) -> str:
-    """`&&` and `||` give one of their sides; the right one is looked at only if it is the one."""
+def _short_circuit(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
+    """Generate `&&` or `||`, which short-circuit and return one of their operands."""
     name = write.name("t")
     first = f"to_bool({name} := {write.value(left)})"
     second = write.value(right)
     return f"({second} if {first} else {name})" if operator == "&&" else f"({name} if {first} else {second})"
 
 
-def _named(write: Expressions, value: str) -> tuple[str, str]:
-    """Return how to write a value for the first time, and again: it costs nothing, or gets a name."""
+def _named(write: ExpressionWriter, value: str) -> tuple[str, str]:
+    """Return expressions for a value's first and later uses, assigning it to a name unless it is trivial."""
     if _SIMPLE.fullmatch(value):
         return value, value
     again = write.name("t")
@@ -129,13 +129,13 @@ def _named(write: Expressions, value: str) -> tuple[str, str]:
 
 
 def _constant_kind(node: Node) -> str | None:
-    """Return what kind of scalar a node always is, null and bools included; None if that is not known."""
+    """Return the scalar type of a literal or parameter; None for any other node."""
     if isinstance(node, Literal):
         return _KINDS[type(node.value).__name__]
     return _KINDS.get(node.kind) if isinstance(node, Parameter) else None
 
 
-def _with_constant(write: Expressions, operator: str, node: Node, constant: Node) -> str:
+def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant: Node) -> str:
     kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
     if operator in ("==", "!="):
         negation = "not " if operator == "!=" else ""
@@ -153,7 +153,7 @@ def _with_constant(write: Expressions, operator: str, node: Node, constant: Node
     if operator == "!=":
         return f"({value} != {other} or {again}.__class__ is bool)"
     same, mismatching = ("in NUMBERS", "is str") if kind == "number" else ("is str", "in NUMBERS")
-    others = "BELOW_NUMBERS" if operator[0] == "<" else "ABOVE_TEXTS"
+    others = "BELOW_NUMBERS" if operator[0] == "<" else "ABOVE_STRINGS"
     return (
         f"({again} {operator} {other} if {value}.__class__ {same} "
         f"else {_call(operator, again, other)} if {again}.__class__ {mismatching} else {again}.__class__ in {others})"

@@ -1,4 +1,4 @@
-"""A whole plan as a compiled Python program."""
+"""Generates the Python source of a plan and compiles it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.codegen.blocks import BlockWriter
-from themis_server.query.codegen.expressions import Expressions
+from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import (
@@ -36,10 +36,10 @@ from themis_server.query.run import Run
 from themis_server.query.values import arrays, casts, order
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
-"""Carries a plan out: from the run and the values of the parameters to the rows."""
+"""A compiled plan: takes the run and the bind parameters, and returns the rows."""
 
 _TOO_MANY_NESTED: Final = "too many nested parentheses"
-"""How Python refuses more than 200 of them."""
+"""Python's error for more than 200 levels."""
 
 _MODULES: Final = (
     access,
@@ -70,47 +70,47 @@ _GLOBALS: Final[dict[str, Any]] = {
         if getattr(value, "__module__", None) == module.__name__ and not name.startswith("_")
     },
     "ONCE": rows.ONCE,
-    "SPARE": rows.SPARE,
+    "TOP_K_SLACK": rows.TOP_K_SLACK,
     "AGGREGATES": AGGREGATES,
     "partial": partial,
     "PLAIN": arrays.PLAIN,
     "ORDERED": frozenset({int, float, str}),
     "NUMBERS": frozenset({int, float}),
     "BELOW_NUMBERS": frozenset({NoneType, bool}),
-    "ABOVE_TEXTS": frozenset({list, dict}),
+    "ABOVE_STRINGS": frozenset({list, dict}),
 }
 
 
-def program_text(
-    block: Block, *, reads_used_attributes: bool = True, measures: Profiler | None = None
+def generate_source(
+    block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None
 ) -> tuple[str, dict[str, Any]]:
-    """Return the text of the program of a plan, and what it finds under names that it does not define."""
-    constants: dict[str, Any] = {**_GLOBALS, "measures": measures}
-    needs = projections_of(variable_uses(block, answers=True))
+    """Return the Python source of a plan, and its globals."""
+    constants: dict[str, Any] = {**_GLOBALS, "profiler": profiler}
+    projections = projections_of(variable_uses(block, is_output=True))
 
-    def write_block(inner: Block, answers: bool) -> str:
-        function = BlockWriter(write, needs, inner, answers=answers, measures=measures).function()
+    def write_block(inner: Block, is_output: bool) -> str:
+        function = BlockWriter(write, projections, inner, is_output=is_output, profiler=profiler).function()
         write.function.functions.append(function)
         return function.name
 
-    write = Expressions(constants, write_block, reads_used_attributes=reads_used_attributes)
+    write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes)
     write.program.line(f"return {write_block(block, True)}()")
     return "\n".join(write.program.text()), constants
 
 
-def compiled(block: Block, *, reads_used_attributes: bool = True, measures: Profiler | None = None) -> Program:
-    """Return the program of a plan; with `measures` one that tells them what each step does.
+def compile_plan(block: Block, *, reads_used_attributes: bool = True, profiler: Profiler | None = None) -> Program:
+    """Compile a plan; with `profiler`, instrument each step.
 
     Raises:
-        QueryError: it nests deeper than Python lets programs do.
+        QueryError: the query exceeds Python's nesting limit.
     """
-    text, names = program_text(block, reads_used_attributes=reads_used_attributes, measures=measures)
+    text, names = generate_source(block, reads_used_attributes=reads_used_attributes, profiler=profiler)
     try:
         code = compile(text, "<query>", "exec")
     except SyntaxError as error:
         if not str(error.msg).startswith(_TOO_MANY_NESTED):
             raise
-        detail = "the query nests too deeply: name inner parts by LET"
+        detail = "the query is nested too deeply; assign inner expressions to variables with LET"
         raise QueryError(Number.TOO_MUCH_NESTING, detail) from error
     exec(code, names)
     program: Program = names["program"]

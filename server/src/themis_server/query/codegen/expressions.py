@@ -1,4 +1,4 @@
-"""Expressions of a plan as Python expressions."""
+"""Generates Python expressions for plan expressions."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ from collections.abc import Callable
 from math import inf
 from typing import Any, Final
 
-from themis_server.query.codegen.arrays import expansion, matching
+from themis_server.query.codegen.arrays import emit_expansion, emit_match
 from themis_server.query.codegen.bindings import Binding
-from themis_server.query.codegen.comparisons import binary, quantified
-from themis_server.query.codegen.function import Function
+from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
+from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.steps import Block, CollectionName, Parameter, Subplan, Variable
 from themis_server.query.tree import (
@@ -34,44 +34,44 @@ from themis_server.query.tree import (
 
 _BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
 _DEPTH_MAX: Final = 30
-"""What is nested deeper becomes a function of its own: Python takes so many brackets inside each other and no more."""
+"""Deeper expressions are moved into functions, because Python limits the nesting of parentheses."""
 
 
-class Expressions:
-    """Writes expressions into the function at hand."""
+class ExpressionWriter:
+    """Generates expressions in the context of the current function."""
 
     def __init__(
         self, constants: dict[str, Any], block: Callable[[Block, bool], str], *, reads_used_attributes: bool
     ) -> None:
-        """Prepare.
+        """Create the writer.
 
         Args:
-            constants: what the program finds under its names.
-            block: writes a subquery, and returns the name of its function.
-            reads_used_attributes: whether of a document only the attributes that the query uses are read.
+            constants: the globals of the generated program.
+            block: generates a subquery and returns its function's name.
+            reads_used_attributes: whether projection pushdown is enabled.
         """
         self.reads_used_attributes = reads_used_attributes
         self.constants = constants
         self.bindings: dict[int, Binding] = {}
-        self.program = Function("program", "run, b")
-        """The outermost function: what it does first happens once for each execution."""
+        self.program = FunctionBuilder("program", "run, b")
+        """The outermost function. Its prologue runs once per execution."""
         self.program.repeats = False
         self.function = self.program
         self.currents: list[str] = []
-        """What CURRENT stands for, by the expansions around."""
+        """The name of CURRENT in each enclosing expansion."""
         self.elements: list[str] = []
-        """What the accessors behind an expansion stand on."""
+        """The name of `Element` in each enclosing expansion."""
         self._block = block
         self._names = 0
         self._depth = 0
 
     def name(self, kind: str) -> str:
-        """Return a Python name that nothing has yet."""
+        """Return a fresh Python name."""
         self._names += 1
         return f"{kind}{self._names}"
 
     def constant(self, value: Any, kind: str = "k") -> str:
-        """Return the name under which the program finds a value."""
+        """Add a value to the program's globals and return its name."""
         name = self.name(kind)
         self.constants[name] = value
         return name
@@ -82,13 +82,13 @@ class Expressions:
         try:
             if self._depth % _DEPTH_MAX:
                 return self._value(node)
-            return self.apart(lambda: self._value(node))
+            return self.outline(lambda: self._value(node))
         finally:
             self._depth -= 1
 
-    def apart(self, write: Callable[[], str], parameters: str = "") -> str:
-        """Write an expression as a function of its own; return a call of it, or its name if it has parameters."""
-        outer, function = self.function, Function(self.name("e"), parameters)
+    def outline(self, write: Callable[[], str], parameters: str = "") -> str:
+        """Move an expression into its own function. Return a call of it, or its name if it has parameters."""
+        outer, function = self.function, FunctionBuilder(self.name("e"), parameters)
         self.function = function
         function.line(f"return {write()}")
         self.function = outer
@@ -96,7 +96,7 @@ class Expressions:
         return function.name if parameters else f"{function.name}()"
 
     def truth(self, node: Node) -> str:
-        """Return a Python expression that is true for Python if a value is true for AQL."""
+        """Return a Python expression with the AQL truthiness of a value."""
         match node:
             case Binary("&&" | "||" as operator):
                 word = " and " if operator == "&&" else " or "
@@ -110,47 +110,47 @@ class Expressions:
         return f"to_bool({self.value(node)})"
 
     def key(self, value: str) -> str:
-        """Return the Python expression of what is equal, and hashes alike, for values that are equal to AQL."""
+        """Return the Python expression for a hash key that follows AQL equality."""
         name = value if value.isidentifier() else self.name("t")
         again = value if name == value else f"({name} := {value})"
         return f"({name} if {again}.__class__ in PLAIN else key_of({name}))"
 
-    def answer(self, node: Node) -> str:
-        """Return the Python expression of a value that goes into the answer: documents only as text."""
+    def output(self, node: Node) -> str:
+        """Return the Python expression for a result value, in which documents stay raw JSON."""
         match node:
             case Variable(id=variable):
                 return self.bindings[variable].text()
             case Object(members) if not any(isinstance(member, Spread) for member in members):
-                return self._object(node, self.answer)
+                return self._object(node, self.output)
             case Array(items) if not any(isinstance(item, Spread) for item in items):
-                return f"[{', '.join([self.answer(item) for item in items])}]"
+                return f"[{', '.join([self.output(item) for item in items])}]"
             case Subplan():
-                return self._all_rows(node, answers=True)
+                return self._all_rows(node, is_output=True)
         return self.value(node)
 
-    def _all_rows(self, node: Subplan, *, answers: bool = False) -> str:
-        rows = self.rows(node, answers=answers)
-        return rows if node.once else f"[*{rows}]"  # those that are asked for once are an array already
+    def _all_rows(self, node: Subplan, *, is_output: bool = False) -> str:
+        rows = self.rows(node, is_output=is_output)
+        return rows if node.once else f"[*{rows}]"  # cached rows are already a list
 
-    def rows(self, node: Subplan, *, answers: bool = False) -> str:
-        """Return what gives the rows of a subquery; `answers`: as they go into the answer."""
+    def rows(self, node: Subplan, *, is_output: bool = False) -> str:
+        """Return an expression that iterates over a subquery; `is_output`: its rows are result values."""
         if not node.once:
-            return f"{self._block(node.block, answers)}()"
+            return f"{self._block(node.block, is_output)}()"
         outer, self.function = self.function, self.program
-        name = self.once(f"Once({self._block(node.block, answers)})")
+        name = self.once(f"CachedSubquery({self._block(node.block, is_output)})")
         self.function = outer
         return f"{name}()"
 
-    def once(self, making: str) -> str:
-        """Have something made once for each execution, and return its name."""
+    def once(self, expression: str) -> str:
+        """Evaluate an expression once per execution, and return the name that holds it."""
         name = self.name("o")
-        self.program.first(f"{name} = {making}")
+        self.program.prologue(f"{name} = {expression}")
         return name
 
     def _value(self, node: Node) -> str:
         match node:
             case Literal(value):
-                # A number that is too large for its type is read as infinite.
+                # A literal beyond the float range is parsed as infinity.
                 return "too_large(run)" if value in (inf, -inf) else repr(value)
             case Parameter(name):
                 return f"b[{name!r}]"
@@ -176,9 +176,9 @@ class Expressions:
             case Unary(_, operand):
                 return f"positive(run, {self.value(operand)})"
             case Binary():
-                return binary(self, node)
+                return emit_binary(self, node)
             case Quantified():
-                return quantified(self, node)
+                return emit_quantified(self, node)
             case Ternary(condition, then, otherwise):
                 return self._ternary(condition, then, otherwise)
             case Current():
@@ -186,12 +186,12 @@ class Expressions:
             case Element():
                 return self.elements[-1]
             case Expansion():
-                return expansion(self, node)
+                return emit_expansion(self, node)
             case Match():
-                return matching(self, node)
+                return emit_match(self, node)
             case Subplan():
                 return self._all_rows(node)
-        raise AssertionError(f"{type(node).__name__} is no expression")
+        raise AssertionError(f"unknown expression {type(node).__name__}")
 
     def _attribute(self, of: Node, name: str) -> str:
         if isinstance(of, Variable):
@@ -206,11 +206,11 @@ class Expressions:
                 f"(True, {self.value(item.value)})" if isinstance(item, Spread) else f"(False, {self.value(item)})"
                 for item in items
             ]
-            return f"joined(run, [{', '.join(parts)}])"
+            return f"spread_arrays(run, [{', '.join(parts)}])"
         return f"[{', '.join([self.value(item) for item in items])}]"
 
     def _object(self, node: Object, value: Callable[[Node], str]) -> str:
-        """Write an object literal; of two attributes of a name the later one stays, as in Python."""
+        """Generate an object literal. Of duplicate keys the last wins, as in Python."""
         parts: list[str] = []
         spreads: list[str] = []
         for member in node.members:
@@ -220,7 +220,7 @@ class Expressions:
             else:
                 parts.append(f"{self._key(member)}: {value(member.value)}")
         own = f"{{{', '.join(parts)}}}"
-        return f"merged(run, [{', '.join([*spreads, own])}])" if spreads else own
+        return f"spread_objects(run, [{', '.join([*spreads, own])}])" if spreads else own
 
     def _key(self, member: Member) -> str:
         if isinstance(member.key, Literal) and isinstance(member.key.value, str):
@@ -235,7 +235,7 @@ class Expressions:
 
 
 def _operands(node: Node, operator: str) -> list[Node]:
-    """Return what a chain such as `a || b || c` joins: it may be longer than Python nests brackets."""
+    """Flatten a chain such as `a || b || c`, which may exceed Python's nesting limit."""
     found: list[Node] = []
     while isinstance(node, Binary) and node.operator == operator:
         found.append(node.right)

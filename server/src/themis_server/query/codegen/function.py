@@ -1,4 +1,4 @@
-"""A Python function while it is being written."""
+"""A builder for the source code of a Python function."""
 
 from __future__ import annotations
 
@@ -6,26 +6,26 @@ from collections.abc import Iterator
 from typing import Final
 
 ONCE: Final = "for _ in ONCE"
-"""The head of a loop that is none."""
+"""The header of a single-iteration loop."""
 
 
-class Function:
-    """A function: other functions that it defines, what it does first, and its loops, one inside the other."""
+class FunctionBuilder:
+    """Accumulates a function's nested functions, its prologue, and a body of nested loops."""
 
     def __init__(self, name: str, parameters: str = "") -> None:
         self.name = name
         self._head = f"def {name}({parameters}):"
-        self.functions: list[Function] = []
+        self.functions: list[FunctionBuilder] = []
         self._first: list[str] = []
         self._body: list[str] = []
         self._level = 0
         self.loops = 0
         """How many loops are open."""
         self.repeats = True
-        """Whether what is written next may run several times in one execution."""
+        """Whether the next line may run more than once per execution."""
 
-    def first(self, line: str) -> None:
-        """Write a line that runs before all loops."""
+    def prologue(self, line: str) -> None:
+        """Append a line to the prologue, which runs before all loops."""
         self._first.append(line)
 
     def line(self, line: str) -> None:
@@ -39,7 +39,7 @@ class Function:
         self.loops += 1
         self.repeats = self.repeats or head != ONCE
 
-    def leave(self) -> None:
+    def close_loops(self) -> None:
         """Close all loops."""
         self._level = self.loops = 0
 

@@ -1,12 +1,12 @@
-"""Collections that are in memory to be joined: a function puts their documents where rows look for them."""
+"""Generates code for hash joins: the function that builds the table, the probe, and semi-join filters."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from themis_server.query.codegen.expressions import Expressions
-from themis_server.query.codegen.function import Function
+from themis_server.query.codegen.expressions import ExpressionWriter
+from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.planner.steps import Scan, Step
 from themis_server.query.tree import Node
 
@@ -14,54 +14,54 @@ if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
 
 
-def joined(blocks: BlockWriter, step: Scan) -> str:
-    """Return the expression of the documents that belong to the row at hand."""
-    write, table = blocks.write, _table(blocks, step)
+def emit_probe(blocks: BlockWriter, step: Scan) -> str:
+    """Return the expression that probes the hash table for the current row."""
+    write, table = blocks.write, _hash_table(blocks, step)
     blocks.read(*step.probe_keys)
     key = _key(write, step.probe_keys)
-    if step.index_range is not None:  # all of them are only read if the index does not help
+    if step.index_range is not None:  # build the table only if the index is not used
         return f"{table}().get({key}, ())"
     find = write.name("j")
-    write.function.first(f"{find} = None")
+    write.function.prologue(f"{find} = None")
     write.function.line(f"if {find} is None: {find} = {table}().get")
     return f"{find}({key}, ())"
 
 
-def matches(blocks: BlockWriter, step: Scan) -> str:
-    """Return what documents need a match in, as an argument of what reads them: numbers of attributes, with tables."""
+def emit_semi_joins(blocks: BlockWriter, step: Scan) -> str:
+    """Return the scan argument with its semi-join filters: attribute positions and hash tables."""
     entity, _ = blocks.entity(step)
-    if not step.semi_joins or not entity.comes_read or entity.positions is None:
+    if not step.semi_joins or not entity.is_projected or entity.positions is None:
         return ""
     found = []
-    for matched in step.semi_joins:
-        later = next((scan for scan in blocks.steps if _is_of(scan, matched.variable)), None)
+    for semi_join in step.semi_joins:
+        later = next((scan for scan in blocks.steps if _is_scan_of(scan, semi_join.variable)), None)
         if isinstance(later, Scan):
-            places = "".join([f"{entity.positions[name]}, " for name in matched.attributes])
-            found.append(f"(({places}), {_table(blocks, later)}), ")
-    return f", matched=({''.join(found)})" if found else ""
+            positions = "".join([f"{entity.positions[name]}, " for name in semi_join.attributes])
+            found.append(f"(({positions}), {_hash_table(blocks, later)}), ")
+    return f", semi_joins=({''.join(found)})" if found else ""
 
 
-def _is_of(step: Step, variable: int) -> bool:
+def _is_scan_of(step: Step, variable: int) -> bool:
     return isinstance(step, Scan) and step.variable.id == variable
 
 
-def _table(blocks: BlockWriter, step: Scan) -> str:
-    """Return the name of what has the documents of a collection by the values that they are joined by."""
-    name = blocks.tables.get(step.variable.id)
+def _hash_table(blocks: BlockWriter, step: Scan) -> str:
+    """Return the Python name of a scan's hash table, declaring it on first use."""
+    name = blocks.hash_tables.get(step.variable.id)
     if name is None:
         write, (_, read) = blocks.write, blocks.entity(step)
-        more = blocks.tests(step) + matches(blocks, step)
-        making = f"Joined(run, {write.constant(step.collection)}, {read}, {_filling(blocks, step)}{more})"
-        name = blocks.tables[step.variable.id] = write.once(making)
+        more = blocks.pushed_predicates(step) + emit_semi_joins(blocks, step)
+        expression = f"HashTable(run, {write.constant(step.collection)}, {read}, {_build_function(blocks, step)}{more})"
+        name = blocks.hash_tables[step.variable.id] = write.once(expression)
     return name
 
 
-def _filling(blocks: BlockWriter, step: Scan) -> str:
-    """Write the function that puts documents under their keys, without those that fail a condition."""
+def _build_function(blocks: BlockWriter, step: Scan) -> str:
+    """Generate the function that builds the hash table and applies the build-side filters."""
     write, (entity, _) = blocks.write, blocks.entity(step)
     before = write.bindings.get(step.variable.id)
-    write.bindings[step.variable.id] = entity.twin()
-    outer, function = write.function, Function(write.name("e"), "found, entities")
+    write.bindings[step.variable.id] = entity.fresh_copy()
+    outer, function = write.function, FunctionBuilder(write.name("e"), "found, entities")
     write.function = function
     function.loop("for entity in entities")
     function.line(f"{entity.target()} = entity")
@@ -69,10 +69,10 @@ def _filling(blocks: BlockWriter, step: Scan) -> str:
         blocks.read(condition, in_loop=False)
         function.line(f"if not {write.truth(condition)}: continue")
     blocks.read(*step.build_keys, in_loop=False)
-    key, same = write.name("t"), write.name("t")
-    function.line(f"{same} = found.get({key} := {_key(write, step.build_keys)})")
-    function.line(f"if {same} is None: found[{key}] = [entity]")
-    function.line(f"else: {same}.append(entity)")
+    key, bucket = write.name("t"), write.name("t")
+    function.line(f"{bucket} = found.get({key} := {_key(write, step.build_keys)})")
+    function.line(f"if {bucket} is None: found[{key}] = [entity]")
+    function.line(f"else: {bucket}.append(entity)")
     write.function = outer
     write.program.functions.append(function)
     if before is not None:
@@ -80,7 +80,7 @@ def _filling(blocks: BlockWriter, step: Scan) -> str:
     return function.name
 
 
-def _key(write: Expressions, values: Sequence[Node]) -> str:
-    """Return the expression of what is the same for equal values, one or several together."""
+def _key(write: ExpressionWriter, values: Sequence[Node]) -> str:
+    """Return the expression for the hash key of one or more values."""
     keys = [write.key(write.value(value)) for value in values]
     return keys[0] if len(keys) == 1 else f"({', '.join(keys)})"

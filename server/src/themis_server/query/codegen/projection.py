@@ -1,4 +1,18 @@
-"""What a plan needs of each document: some attributes, all of it, or only its text."""
+"""Projection pushdown (the rule `read-used-attributes`): decode only the parts of documents that a plan uses.
+
+A document that is only returned is never parsed; its stored JSON is copied to the result. The rule changes the
+generated code and not the steps, so EXPLAIN shows the same projection with the rule disabled:
+
+Query:
+    FOR u IN users FILTER u.age > 30 RETURN u.name
+
+Plan:
+    FOR u IN users       about 100 rows; full scan of 100 documents, only age, name
+      FILTER u.age > 30  about 33 rows
+      RETURN u.name      about 33 rows
+
+Does not apply to a variable that is used as a whole, for example as a function argument.
+"""
 
 from __future__ import annotations
 
@@ -6,14 +20,14 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
-from themis_server.query.planner.analysis import made_by
+from themis_server.query.planner.analysis import defined_variables
 from themis_server.query.planner.steps import Block, GraphSearch, PathSearch, Result, Step, Subplan, Traversal, Variable
 from themis_server.query.tree import Array, Attribute, Member, Node, Object
 from themis_server.query.walk import children
 
 
 class Use(NamedTuple):
-    """A use of a variable: of an `attribute` of it, of the `text` for an answer, or of the whole value (neither)."""
+    """A use of a variable: of one `attribute`, of its raw JSON in the result (`is_text`), or of the entire value."""
 
     variable: int
     attribute: str | None = None
@@ -21,7 +35,7 @@ class Use(NamedTuple):
 
 
 class Projection:
-    """All that is needed of one variable."""
+    """The parts of one variable that are used: attributes, its raw JSON (`text`), or the `whole` value."""
 
     __slots__ = ("attributes", "text", "whole")
 
@@ -32,62 +46,62 @@ class Projection:
 
     @property
     def entity(self) -> bool:
-        """Whether the stored entity itself is needed: for its text, its key or its version."""
+        """Whether the stored entity is needed, for its raw JSON, key or version."""
         return self.text or not self.attributes.isdisjoint(SYSTEM_ATTRIBUTES)
 
     @property
     def fields(self) -> set[str]:
-        """The attributes that have to be read from what was stored."""
+        """The attributes to decode from the stored JSON."""
         return self.attributes.difference(SYSTEM_ATTRIBUTES)
 
 
-def variable_uses(node: Node, *, answers: bool = False) -> Iterator[Use]:
-    """Yield the uses of variables in an expression or block; `answers`: its value goes into the answer as it is."""
+def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
+    """Yield the variable uses in an expression or block; `is_output`: its value goes into the result unchanged."""
     match node:
         case Attribute(Variable(id=variable), name):
             yield Use(variable, name)
         case Variable(id=variable):
-            yield Use(variable, is_text=answers)
-        case Array() | Object() if answers:
+            yield Use(variable, is_text=is_output)
+        case Array() | Object() if is_output:
             for child in children(node):
-                yield from variable_uses(child, answers=True)
-        case Member(key, value) if answers:
+                yield from variable_uses(child, is_output=True)
+        case Member(key, value) if is_output:
             yield from variable_uses(key)
-            yield from variable_uses(value, answers=True)
+            yield from variable_uses(value, is_output=True)
         case Subplan(block):
-            yield from variable_uses(block, answers=answers)
+            yield from variable_uses(block, is_output=is_output)
         case Block(steps):
             for step in steps:
-                yield from variable_uses(step, answers=answers)
+                yield from variable_uses(step, is_output=is_output)
         case Result(value, distinct):
-            yield from variable_uses(value, answers=answers and not distinct)
+            yield from variable_uses(value, is_output=is_output and not distinct)
         case GraphSearch(start=start, low=low, high=high):
-            # PRUNE uses what the step itself finds.
+            # PRUNE uses the step's own variables.
             more = node.prune if isinstance(node, Traversal) else node.end if isinstance(node, PathSearch) else None
             for part in (start, low, high, more):
                 if part is not None:
                     yield from variable_uses(part)
         case Step():
-            # The variables that a step makes stand in it, too.
-            made = made_by(node)
+            # A step also contains the variables that it defines, which are not uses.
+            defined = defined_variables(node)
             for child in children(node):
-                yield from (use for use in variable_uses(child) if use.attribute or use.variable not in made)
+                yield from (use for use in variable_uses(child) if use.attribute or use.variable not in defined)
         case _:
             for child in children(node):
                 yield from variable_uses(child)
 
 
 def projections_of(uses: Iterable[Use]) -> dict[int, Projection]:
-    """Put uses together by variable."""
+    """Combine uses into a projection per variable."""
     found: dict[int, Projection] = {}
     for variable, attribute, is_text in uses:
-        needs = found.get(variable)
-        if needs is None:
-            needs = found[variable] = Projection()
+        projection = found.get(variable)
+        if projection is None:
+            projection = found[variable] = Projection()
         if attribute is not None:
-            needs.attributes.add(attribute)
+            projection.attributes.add(attribute)
         elif is_text:
-            needs.text = True
+            projection.text = True
         else:
-            needs.whole = True
+            projection.whole = True
     return found

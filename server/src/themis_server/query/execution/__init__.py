@@ -1,11 +1,25 @@
-"""What generated code calls while rows pass: operators, documents, sorting, groups, windows, changes of data.
+"""The runtime library that generated code calls: scans, operators, sorting, aggregation and writes.
 
-operators    arithmetic and comparisons of any two values
-access       attributes and members of any value
-documents    stored entities as documents, whole or in part
-reading      collections: all of them, by key, joined
-placed       documents by where they are on the earth
-rows         arrays to go through, rows in order, rows once
-windows      aggregates over neighbours
-changing     documents written for rows
+scan              full scans and key lookups
+index_scan        secondary index scans
+geo_search        geospatial index scans
+vector_search     nearest-neighbor scans
+fulltext_search   inverted index scans
+hash_join         hash tables for joins
+gather            rows from the fragments of a distributed query
+documents         decodes stored entities, entirely or in part
+references        resolves `_id` values and URNs
+operators         arithmetic and comparison operators
+access            attribute and element access
+numeric_strings   the warning for numbers stored as strings
+rows              sorting and subquery caching
+aggregation       batched aggregation for COLLECT
+windows           WINDOW
+profiling         rows and time per step
+writer, upsert    write operations
+tracking_store    the store of a write query, which tracks its reads
+read_set          the versions that a write query has read
+write_log         the writes that it has committed
+remainder         the writes that are left after a conflict
+journal           the replicated record of its idempotency key
 """

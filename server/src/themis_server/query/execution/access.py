@@ -1,4 +1,4 @@
-"""What is inside a value: attributes, members, paths. What is not there is null, at any depth."""
+"""Attribute and element access on any value. Anything missing is null, at any depth."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def attribute(value: Any, name: str) -> Any:
 
 
 def member(value: Any, key: Any) -> Any:
-    """`value[key]`: an attribute by its name, or a member by its position, from the end if that is negative."""
+    """`value[key]`: an attribute by name, or an element by index, counted from the end if negative."""
     if value.__class__ is dict:
         return value.get(key if key.__class__ is str else to_string(key))
     if value.__class__ is not list:
@@ -28,26 +28,26 @@ def member(value: Any, key: Any) -> Any:
 
 
 def members(value: Any) -> list[Any]:
-    """Return the members of an array that an expansion goes through; of anything else none."""
+    """Return the elements of an array; an empty list for any other value."""
     return value if value.__class__ is list else []
 
 
 def flattened(value: Any, levels: int) -> list[Any]:
-    """Return the members of an array, with arrays inside it opened so many levels deep."""
+    """Return the elements of an array, flattened by the given number of levels."""
     found = members(value)
     for _ in range(levels):
-        opened: list[Any] = []
-        for one in found:
-            if one.__class__ is list:
-                opened += one
+        flat: list[Any] = []
+        for element in found:
+            if element.__class__ is list:
+                flat += element
             else:
-                opened.append(one)
-        found = opened
+                flat.append(element)
+        found = flat
     return found
 
 
-def joined(run: Run, arrays: list[tuple[bool, Any]]) -> list[Any]:
-    """Return an array literal with spread arrays in it: (is spread, value) one after the other."""
+def spread_arrays(run: Run, arrays: list[tuple[bool, Any]]) -> list[Any]:
+    """Build an array literal with spreads from (is spread, value) pairs."""
     found: list[Any] = []
     for is_spread, value in arrays:
         if not is_spread:
@@ -55,16 +55,16 @@ def joined(run: Run, arrays: list[tuple[bool, Any]]) -> list[Any]:
         elif value.__class__ is list:
             found += value
         else:
-            run.warn(Number.ARRAY_EXPECTED, "... needs an array in an array")
+            run.warn(Number.ARRAY_EXPECTED, "the spread operator ... in an array requires an array")
     return found
 
 
-def merged(run: Run, objects: list[Any]) -> dict[str, Any]:
-    """Return an object literal with spread objects in it; of two attributes of a name the later one stays."""
+def spread_objects(run: Run, objects: list[Any]) -> dict[str, Any]:
+    """Build an object literal with spreads. Of duplicate keys the last wins."""
     found: dict[str, Any] = {}
     for value in objects:
         if value.__class__ is dict:
             found.update(value)
         else:
-            run.warn(Number.OBJECT_EXPECTED, "... needs an object in an object")
+            run.warn(Number.OBJECT_EXPECTED, "the spread operator ... in an object requires an object")
     return found

@@ -1,4 +1,4 @@
-"""Aggregates over groups: the values of rows wait, and are taken many at a time."""
+"""Batched aggregation: input values are buffered per group and passed to the accumulators in bulk."""
 
 from __future__ import annotations
 
@@ -11,71 +11,73 @@ from themis_server.query.aggregates.protocols import BatchAggregate
 from themis_server.query.run import Run
 
 _ROWS_MAX: Final = 200_000
-"""About so many rows may wait in all groups together."""
-_WAITING_MIN: Final = 32
-_WAITING_MOST: Final = 1000
+"""The approximate limit on buffered rows over all groups."""
+_BUFFER_MIN: Final = 32
+_BUFFER_MAX: Final = 1000
 
 
-class Totals:
-    """Several aggregates of each group. A group is a list: at a place rows wait, and behind it is what is known."""
+class BatchAggregator:
+    """The aggregates of a COLLECT. A group is a list with its buffer at `buffer_at`, then its accumulators."""
 
-    __slots__ = ("_groups", "_makes", "_place", "_quick", "_run", "_takes_many", "waiting_max")
+    __slots__ = ("_buffer_at", "_factories", "_groups", "_quick", "_run", "_takes_many", "buffer_max")
 
-    def __init__(self, run: Run, names: Sequence[str], place: int) -> None:
-        """Prepare; a row is the value of the aggregate, or a tuple if there are several."""
+    def __init__(self, run: Run, names: Sequence[str], buffer_at: int) -> None:
+        """A buffered row is the input value, or a tuple of them if there are several aggregates."""
         self._run = run
-        self._place = place
-        self._makes = [AGGREGATES[name] for name in names]
+        self._buffer_at = buffer_at
+        self._factories = [AGGREGATES[name] for name in names]
         self._quick = [FAST_PATHS.get(name) for name in names]
-        self._takes_many = [isinstance(make(), BatchAggregate) for make in self._makes]
+        self._takes_many = [isinstance(make(), BatchAggregate) for make in self._factories]
         self._groups = 0
-        self.waiting_max = _WAITING_MIN
-        """A group in which more rows wait is to be settled."""
+        self.buffer_max = _BUFFER_MIN
+        """A group with more buffered rows must be flushed."""
 
-    def begin(self) -> list[Any]:
-        """Return where the rows of another group wait."""
+    def new_buffer(self) -> list[Any]:
+        """Return the buffer for a new group."""
         self._groups += 1
-        self.waiting_max = max(min(_ROWS_MAX // self._groups, _WAITING_MOST), _WAITING_MIN)
+        self.buffer_max = max(min(_ROWS_MAX // self._groups, _BUFFER_MAX), _BUFFER_MIN)
         return []
 
-    def settle(self, group: list[Any]) -> None:
-        """Take the rows that wait."""
-        place, run = self._place, self._run
-        if group[place + 1] is None:
-            group[place + 1] = [make() for make in self._makes]
-        for aggregate, takes_many, values in zip(group[place + 1], self._takes_many, self._columns(group), strict=True):
+    def flush(self, group: list[Any]) -> None:
+        """Pass a group's buffered rows to its accumulators."""
+        buffer_at, run = self._buffer_at, self._run
+        if group[buffer_at + 1] is None:
+            group[buffer_at + 1] = [make() for make in self._factories]
+        for aggregate, takes_many, values in zip(
+            group[buffer_at + 1], self._takes_many, self._columns(group), strict=True
+        ):
             if takes_many:
                 aggregate.add_all(values)
             else:
                 for value in values:
                     aggregate.add(run, value)
-        group[place].clear()
+        group[buffer_at].clear()
 
     def results(self, group: list[Any]) -> list[Any]:
         """Return the aggregates of a group."""
-        if group[self._place + 1] is None:
+        if group[self._buffer_at + 1] is None:
             found = [
                 None if quick is None else quick(values)
                 for quick, values in zip(self._quick, self._columns(group), strict=True)
             ]
             if None not in found:
                 return found
-        if group[self._place]:
-            self.settle(group)
-        return [aggregate.result(self._run) for aggregate in group[self._place + 1] or self._empty()]
+        if group[self._buffer_at]:
+            self.flush(group)
+        return [aggregate.result(self._run) for aggregate in group[self._buffer_at + 1] or self._empty()]
 
     def partials(self, group: list[Any]) -> list[Any]:
-        """Return what is known of a group, for another place."""
-        if group[self._place]:
-            self.settle(group)
-        return [aggregate.partial() for aggregate in group[self._place + 1] or self._empty()]
+        """Return a group's partial aggregates, for the final stage to merge."""
+        if group[self._buffer_at]:
+            self.flush(group)
+        return [aggregate.partial() for aggregate in group[self._buffer_at + 1] or self._empty()]
 
     def _empty(self) -> list[Any]:
-        return [make() for make in self._makes]
+        return [make() for make in self._factories]
 
     def _columns(self, group: list[Any]) -> list[Sequence[Any]]:
-        """Return the values of the rows that wait, for each aggregate."""
-        rows = group[self._place]
-        if len(self._makes) == 1:
+        """Return a group's buffered values, as one column per aggregate."""
+        rows = group[self._buffer_at]
+        if len(self._factories) == 1:
             return [rows]
-        return list(zip(*rows, strict=True)) or [() for _ in self._makes]
+        return list(zip(*rows, strict=True)) or [() for _ in self._factories]

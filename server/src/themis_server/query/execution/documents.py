@@ -1,7 +1,7 @@
-"""Stored entities as documents: whole, as text, or only the attributes that a query names.
+"""Decodes stored entities as documents: entirely, as raw JSON, or only the projected attributes.
 
-A document has three attributes that are not in what was stored: `_key`, the name of the entity or else its uuid; `_id`,
-the key behind its collection; `_rev`, the version.
+Three system attributes are not part of the stored JSON: `_key`, the entity's name or else its uuid; `_id`, which is
+`collection/key`; and `_rev`, the version.
 """
 
 from __future__ import annotations
@@ -18,16 +18,16 @@ from themis_server.storage.pages import Pair
 
 SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
-"""Not orjson's, which ends the process where memory is refused to it."""
+"""Not orjson, which aborts the process when an allocation fails."""
 
 
 class DocumentReader:
     """Reads the stored entities of one collection."""
 
-    __slots__ = ("_before_key", "_writer")
+    __slots__ = ("_id_prefix", "_writer")
 
     def __init__(self, collection: Collection) -> None:
-        self._before_key = f"{collection.name}/"
+        self._id_prefix = f"{collection.name}/"
         self._writer = attributes.writer(collection.name)
 
     @staticmethod
@@ -37,7 +37,7 @@ class DocumentReader:
 
     def id(self, uuid: bytes, stored: bytes) -> str:
         """Return the `_id` of an entity."""
-        return self._before_key + self.key(uuid, stored)
+        return self._id_prefix + self.key(uuid, stored)
 
     @staticmethod
     def rev(uuid: bytes, stored: bytes) -> str:
@@ -49,23 +49,23 @@ class DocumentReader:
         key = self.key(uuid, stored)
         return {
             "_key": key,
-            "_id": self._before_key + key,
+            "_id": self._id_prefix + key,
             "_rev": str(values.version_of(stored)),
             **_document(values.document_of(stored)),
         }
 
     def text(self, uuid: bytes, stored: bytes) -> msgspec.Raw:
-        """Return an entity as the text of a document, for an answer: what was stored is never parsed."""
+        """Return an entity as raw JSON for the query result, without parsing it."""
         return msgspec.Raw(self._writer.one(uuid, stored))
 
 
 def decoder(names: Sequence[str]) -> Callable[[bytes], tuple[Any, ...]]:
-    """Return what reads some attributes of a stored entity, in their order, None where there is none."""
+    """Return a function that decodes the given attributes of a stored value, in order; None for missing ones."""
     return attributes.reader(names).row
 
 
 class FieldReader:
-    """Reads such attributes of entities of which nothing else is needed."""
+    """Decodes the projected attributes of entities, when nothing else of them is needed."""
 
     __slots__ = ("_reader", "names")
 
@@ -74,20 +74,20 @@ class FieldReader:
         self._reader = attributes.reader(names)
 
     def __call__(self, pairs: Iterable[Pair]) -> Iterator[tuple[Any, ...]]:
-        """Read them of entities."""
+        """Decode the attributes of (uuid, stored value) pairs."""
         return self.of([stored for _, stored in pairs])
 
     def of(self, stored: Iterable[bytes]) -> Iterator[tuple[Any, ...]]:
-        """Read them of stored forms."""
+        """Decode the attributes of stored values."""
         return zip(*self.scan()(stored), strict=True)
 
     def scan(
         self, tests: Sequence[tuple[int, Predicate]] = (), among: Sequence[tuple[int, Container[Any]]] = ()
     ) -> Callable[[Iterable[bytes]], Sequence[list[Any]]]:
-        """Return what reads them of many stored forms, page by page: a column for each attribute.
+        """Return a function that decodes a page of stored values into one column per attribute.
 
         Args:
-            tests: numbers of attributes, each with a function of its value: what fails one may be left out.
-            among: numbers of attributes, each with what has to contain its value: what does not may be left out.
+            tests: (attribute position, predicate) pairs; rows that fail one may be omitted.
+            among: (attribute position, allowed values) pairs; rows with another value may be omitted.
         """
         return self._reader.scan(tests, among).columns

@@ -1,4 +1,4 @@
-"""Rows that other places have made next to their data."""
+"""Collects the rows of a distributed query's fragments."""
 
 from __future__ import annotations
 
@@ -16,24 +16,24 @@ Rows = Callable[[bytes], Iterable[tuple[Any, ...]]]
 
 
 def row_decoder(kinds: Sequence[str]) -> Rows:
-    """Return what reads a JSON array of rows; values that are only shown stay text."""
-    # A row without values would be no tuple to msgspec.
+    """Return a decoder for a JSON array of rows. Values of kind `text` stay raw JSON."""
+    # msgspec cannot decode a row without values as a tuple.
     columns = tuple([msgspec.Raw if kind == "text" else Any for kind in kinds])
     if not columns:
         return msgspec.json.Decoder(list[list[Any]]).decode  # type: ignore[return-value]
     return msgspec.json.Decoder(list[tuple[columns]]).decode  # type: ignore[valid-type]
 
 
-def gathered(run: Run, decode: Rows, measures: Profiler | None) -> Iterable[tuple[Any, ...]]:
-    """Return the rows of all places as they come."""
-    return chain.from_iterable(_parts(run, decode, measures))
+def gather_rows(run: Run, decode: Rows, profiler: Profiler | None) -> Iterable[tuple[Any, ...]]:
+    """Return the rows of all fragments as they arrive."""
+    return chain.from_iterable(_batches(run, decode, profiler))
 
 
-def _parts(run: Run, decode: Rows, measures: Profiler | None) -> Iterator[Iterable[tuple[Any, ...]]]:
-    for part in run.store.gather():
-        if measures is not None:
-            measures.parts[part.source] = part.steps
-        run.stats.documents_scanned += part.documents_scanned
-        for number, detail in part.warnings:
+def _batches(run: Run, decode: Rows, profiler: Profiler | None) -> Iterator[Iterable[tuple[Any, ...]]]:
+    for batch in run.store.gather():
+        if profiler is not None:
+            profiler.fragments[batch.source] = batch.steps
+        run.stats.documents_scanned += batch.documents_scanned
+        for number, detail in batch.warnings:
             run.warn(Number(number), detail)
-        yield decode(part.rows)
+        yield decode(batch.rows)

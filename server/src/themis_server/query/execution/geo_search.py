@@ -1,4 +1,4 @@
-"""Documents by where they are on the earth: what an index of places leads to."""
+"""Scans geospatial indexes: by shape, by radius, or nearest first."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import msgspec
 from themis_server.indexes.geo.cells import bounding_box
 from themis_server.indexes.geo.geojson import InvalidShape, Position, parse_shape
 from themis_server.indexes.secondary.entries import Index, geo_spans, value_of
-from themis_server.query.execution.index_scan import PART_MAX, counted, until
+from themis_server.query.execution.index_scan import SELECTIVITY_MAX, count_lookups, read_until
 from themis_server.query.execution.scan import Read
 from themis_server.query.functions.geo import centroid_of
 from themis_server.query.geometry.measures import boxes_around, distance_m
@@ -20,65 +20,69 @@ from themis_server.query.store import Collection
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 
-_FIRST_M: Final = 1000.0
-_WIDER: Final = 4
+_FIRST_RADIUS_M: Final = 1000.0
+_GROWTH: Final = 4
 _FARTHEST_M: Final = 20_100_000.0
-"""No two places are farther from each other, nor on the ellipsoid."""
+"""An upper bound on the distance between two points, on the sphere or the ellipsoid."""
 _NUMBERS: Final = frozenset({int, float})
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 
 
-def touching(run: Run, collection: Collection, read: Read, index: Index, shape: Any) -> Iterator[Any] | None:
-    """Return the documents that may have a point in common with a shape. None: read all of them."""
+def geo_shape_scan(run: Run, collection: Collection, read: Read, index: Index, shape: Any) -> Iterator[Any] | None:
+    """Return the documents that may intersect a shape; None if a full scan is needed."""
     try:
         box = bounding_box(parse_shape(shape))
     except InvalidShape:
         return None
     if box is None:
         return None
-    pages = run.store.index_scan(collection, index.number, geo_spans([box]), PART_MAX)
-    return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
+    pages = run.store.index_scan(collection, index.number, geo_spans([box]), SELECTIVITY_MAX)
+    return None if pages is None else chain.from_iterable(map(read, count_lookups(run, pages)))
 
 
-def around(run: Run, collection: Collection, read: Read, index: Index, place: Any, metres: Any) -> Iterator[Any] | None:
-    """Return the documents that may be within a distance of a place, and those without one. None: read all of them."""
-    point = _point(place)
-    if point is None or not isinstance(metres, int | float) or metres.__class__ is bool:
+def geo_radius_scan(
+    run: Run, collection: Collection, read: Read, index: Index, center: Any, radius_m: Any
+) -> Iterator[Any] | None:
+    """Return the documents that may be within a radius or have no location; None if a full scan is needed."""
+    point = _point(center)
+    if point is None or not isinstance(radius_m, int | float) or radius_m.__class__ is bool:
         return None
-    pages = run.store.index_scan(collection, index.number, geo_spans(boxes_around(point, metres)), PART_MAX)
-    return None if pages is None else chain.from_iterable(map(read, counted(run, pages)))
+    pages = run.store.index_scan(collection, index.number, geo_spans(boxes_around(point, radius_m)), SELECTIVITY_MAX)
+    return None if pages is None else chain.from_iterable(map(read, count_lookups(run, pages)))
 
 
-def nearest_places(
+def geo_nearest_scan(
     run: Run,
     collection: Collection,
     read: Read,
     index: Index,
-    place: Any,
+    center: Any,
     rows: Sequence[Any],
     count: int,
     *,
     is_plain: bool,
 ) -> Iterator[Any] | None:
-    """Return documents in rings around a place, until so many have become `rows`. None: read all of them.
+    """Return documents in expanding rings until `rows` has `count` entries; None if a full scan is needed.
 
-    `is_plain`: distances are those of DISTANCE, which takes any numbers.
+    `is_plain`: distances follow DISTANCE, which accepts out-of-range coordinates.
     """
-    point = _point(place)
+    point = _point(center)
     if point is None or not collection.id:
         return None
     rings = _rings(run, collection, index, point, is_plain=is_plain)
-    return chain.from_iterable(map(read, until(run, collection, rows, count, rings)))
+    return chain.from_iterable(map(read, read_until(run, collection, rows, count, rings)))
 
 
 def _rings(
     run: Run, collection: Collection, index: Index, point: Position, *, is_plain: bool
 ) -> Iterator[Sequence[Pair] | None]:
-    """Yield documents in the order of a scan, ring by ring; first those that have no distance, for null comes first."""
+    """Yield ring by ring, each in scan order. Null distances sort first, so they are in the first ring."""
     seen: set[bytes] = set()
-    metres = _FIRST_M
-    while metres < _WIDER * _FARTHEST_M:
-        pages = run.store.index_scan(collection, index.number, geo_spans(boxes_around(point, metres)), PART_MAX)
+    radius_m = _FIRST_RADIUS_M
+    while radius_m < _GROWTH * _FARTHEST_M:
+        pages = run.store.index_scan(
+            collection, index.number, geo_spans(boxes_around(point, radius_m)), SELECTIVITY_MAX
+        )
         if pages is None:
             yield None
             return
@@ -86,11 +90,11 @@ def _rings(
         for uuid, stored in chain.from_iterable(pages):
             if uuid not in seen:
                 distance = _distance(stored, index, point, is_plain=is_plain)
-                if distance is None or distance <= metres:
+                if distance is None or distance <= radius_m:
                     ring.append((uuid, stored))
         seen.update([uuid for uuid, _ in ring])
         yield ring
-        metres *= _WIDER
+        radius_m *= _GROWTH
 
 
 def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -> float | None:
@@ -105,9 +109,9 @@ def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -
         return None
 
 
-def _point(place: Any) -> Position | None:
-    """Return the one position of a shape; None if it has others."""
+def _point(center: Any) -> Position | None:
+    """Return the position of a shape that is a single point; otherwise None."""
     try:
-        return parse_shape(place).only_point
+        return parse_shape(center).only_point
     except InvalidShape:
         return None

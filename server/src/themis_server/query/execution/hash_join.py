@@ -1,22 +1,22 @@
-"""Collections that are in memory to be joined."""
+"""The build side of a hash join."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from themis_server.query.execution.scan import Matched, Read, scanned
+from themis_server.query.execution.scan import Read, SemiJoinFilter, scan_collection
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Predicate
 
 Fill = Callable[[dict[Any, list[Any]], Iterable[Any]], None]
-"""Puts entities into a table, each under its key."""
+"""Inserts entities into a table under their join keys."""
 
 
-class Joined:
-    """A collection by the values of some expressions: read once, when the first row asks."""
+class HashTable:
+    """A collection by join key, built on the first probe."""
 
-    __slots__ = ("_collection", "_fill", "_found", "_matched", "_read", "_run", "_tests")
+    __slots__ = ("_collection", "_fill", "_predicates", "_read", "_run", "_semi_joins", "_table")
 
     def __init__(
         self,
@@ -24,22 +24,24 @@ class Joined:
         collection: Collection,
         read: Read,
         fill: Fill,
-        tests: Sequence[tuple[int, Predicate]] = (),
-        matched: Sequence[Matched] = (),
+        predicates: Sequence[tuple[int, Predicate]] = (),
+        semi_joins: Sequence[SemiJoinFilter] = (),
     ) -> None:
-        """Prepare; `tests` and `matched` are as for `scanned`."""
+        """`predicates` and `semi_joins` are passed to `scan_collection`."""
         self._run = run
         self._collection = collection
         self._read = read
         self._fill = fill
-        self._tests = tests
-        self._matched = matched
-        self._found: dict[Any, list[Any]] | None = None
+        self._predicates = predicates
+        self._semi_joins = semi_joins
+        self._table: dict[Any, list[Any]] | None = None
 
     def __call__(self) -> dict[Any, list[Any]]:
         """Return the entities by their keys."""
-        if self._found is None:
-            found: dict[Any, list[Any]] = {}
-            self._fill(found, scanned(self._run, self._collection, self._read, self._tests, self._matched))
-            self._found = found
-        return self._found
+        if self._table is None:
+            table: dict[Any, list[Any]] = {}
+            self._fill(
+                table, scan_collection(self._run, self._collection, self._read, self._predicates, self._semi_joins)
+            )
+            self._table = table
+        return self._table

@@ -1,10 +1,10 @@
 """The journal of a query with an idempotency key: a write-ahead log in one replicated record.
 
-Each batch of changes is appended, by compare-and-swap, before it is sent, and the shards apply it at most once under
-its number. A second request with the key sends the batches again to learn their outcomes, and goes on from there; of
-two requests at the same time, the one that loses a swap does the same. At the end the result replaces the batches.
+Each batch of mutations is appended by compare-and-swap before it is sent, and shards apply it at most once under its
+number. A retry resends the batches to learn their outcomes, and resumes from there; so does a concurrent request that
+loses a swap. At the end the result replaces the batches.
 
-A query whose batches outgrow the record becomes its owner instead. Nobody else may go on with it then.
+If the batches outgrow the record, the request becomes its owner instead, and no other request can resume it.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _BATCHES_MAX: Final = 64
 
 
 class Batch(msgspec.Struct, frozen=True, array_like=True):
-    """Changes that are sent together, each with the stored form that it replaces."""
+    """Mutations that are sent together, with their before-images."""
 
     number: int
     collection: Collection
@@ -35,7 +35,7 @@ class Batch(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Result(msgspec.Struct, frozen=True, array_like=True):
-    """How a query ended: in an error (number, detail, offset), or in rows as compressed JSON (None: too many)."""
+    """A query's outcome: an error (number, detail, offset), or rows as compressed JSON (None: too large)."""
 
     stats: Stats
     warnings: list[tuple[int, str]]
@@ -51,76 +51,76 @@ class _Record(msgspec.Struct, frozen=True, array_like=True):
     result: Result | None = None
 
 
-class Superseded(Exception):
-    """Another request with the same key has got further; the journal is now as that one left it."""
+class SupersededError(Exception):
+    """Another request with the same key has advanced the journal, which has been reloaded."""
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
 
 
-def compressed(rows: bytes) -> bytes | None:
-    """Return rows as a `Result` keeps them."""
+def compress_rows(rows: bytes) -> bytes | None:
+    """Compress rows for a `Result`; None if they exceed the record's size limit."""
     packed = zlib.compress(rows, 1)
     return packed if len(packed) <= RECORD_BYTES_MAX else None
 
 
 class Journal:
-    """The journal as one request knows it."""
+    """One request's view of the journal."""
 
     def __init__(self, store: WritingStore, key: str, request: bytes, *, seed: int, now_ms: int) -> None:
-        """Read the record of a key; the store refuses if it is that of another `request`.
+        """Read the record of a key. The store rejects it if it belongs to a different `request`.
 
         `seed` and `now_ms` are used unless an earlier request has set them. The seed also identifies this request.
         """
         self._store = store
         self._key = key
         self._fingerprint = blake2b(request, digest_size=16).digest()
-        self._me = seed
+        self._request_id = seed
         self._stored = store.swap_record(key, self._fingerprint, None, b"")
         self.record = _decode(self._stored) if self._stored else _Record(seed, now_ms)
 
     @property
     def is_owned_by_another(self) -> bool:
-        """Whether another request has begun to write more than the journal holds, and has not ended."""
-        return self.record.owner not in (0, self._me)
+        """Whether another, unfinished request has outgrown the journal."""
+        return self.record.owner not in (0, self._request_id)
 
     def reload(self) -> None:
         """Read the record again."""
-        self._take(self._store.swap_record(self._key, self._fingerprint, None, b""))
+        self._load(self._store.swap_record(self._key, self._fingerprint, None, b""))
 
     def key_of(self, batch: Batch) -> str:
-        """Return the idempotency key of a batch. No client's key has a line end."""
+        """Return the idempotency key of a batch. Client keys cannot contain a newline, so there is no collision."""
         return f"{self._key}\n{self.record.seed}\n{batch.number}"
 
     def append(self, batch: Batch) -> None:
-        """Record a batch that is about to be sent; raises `Superseded`."""
+        """Record a batch that is about to be sent; raises `SupersededError`."""
         record = self.record
         if record.owner:
             return
         longer = _Record(record.seed, record.now_ms, [*record.batches, batch])
         fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
-        self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._me))
+        self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
 
     def discard(self, batch: Batch) -> None:
-        """Leave out, from the next swap on, a batch that has written nothing. Its shards remember that."""
-        kept = [one for one in self.record.batches if one.number != batch.number]
-        self.record = msgspec.structs.replace(self.record, batches=kept)
+        """Omit a batch that wrote nothing from the next swap. Its shards retain that outcome."""
+        batches = [other for other in self.record.batches if other.number != batch.number]
+        self.record = msgspec.structs.replace(self.record, batches=batches)
 
     def finish(self, result: Result) -> None:
-        """Record how the query ended; raises `Superseded`."""
+        """Record how the query ended; raises `SupersededError`."""
         self._swap(_Record(self.record.seed, self.record.now_ms, result=result))
 
     def _swap(self, record: _Record) -> None:
-        wanted = _encode(record)
-        found = self._store.swap_record(self._key, self._fingerprint, self._stored, wanted)
+        encoded = _encode(record)
+        found = self._store.swap_record(self._key, self._fingerprint, self._stored, encoded)
         if not found:  # the record has expired meanwhile
-            found = self._store.swap_record(self._key, self._fingerprint, b"", wanted)
-        if found != wanted:
-            self._take(found)
-            raise Superseded
-        self._stored, self.record = wanted, record
+            found = self._store.swap_record(self._key, self._fingerprint, b"", encoded)
+        if found != encoded:
+            self._load(found)
+            raise SupersededError
+        self._stored, self.record = encoded, record
 
-    def _take(self, stored: bytes) -> None:
+    def _load(self, stored: bytes) -> None:
         if stored:
             self._stored, self.record = stored, _decode(stored)

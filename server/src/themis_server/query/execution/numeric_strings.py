@@ -1,6 +1,6 @@
 """The warning for a number stored as a string and ordered against a number.
 
-AQL orders by type first, so `"9.99" > 100` is true. That is what the language defines and hardly ever what is meant.
+AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text
 
 _CHARACTERS_SHOWN: Final = 40
-_NUMERIC_TEXTS: Final = ("+", ":")
+_NUMERIC_STRINGS: Final = ("+", ":")
 """Bounds of the strings that begin with a sign, a point or a digit."""
 _ALL_NUMBERS: Final = (True, "")
 """The values right below and right above all numbers."""
@@ -51,7 +51,7 @@ class TypeMismatch(NamedTuple):
 def excluded_mismatch(low: tuple[Any] | None, high: tuple[Any] | None) -> TypeMismatch | None:
     """Return the values to warn of that an index range with these bounds leaves out."""
     if high is not None and high[0].__class__ in NUMBERS:
-        return TypeMismatch(high[0], *_NUMERIC_TEXTS)
+        return TypeMismatch(high[0], *_NUMERIC_STRINGS)
     if low is not None and low[0].__class__ is str and is_numeric_text(low[0]):
         return TypeMismatch(low[0], *_ALL_NUMBERS)
     return None

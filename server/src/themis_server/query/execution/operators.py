@@ -1,12 +1,12 @@
-"""Operators for any two values. What has no result becomes null with a warning."""
+"""AQL operators for operands of any type. An undefined result is null, with a warning."""
 
 from __future__ import annotations
 
 import math
-from collections import OrderedDict
 from collections.abc import Callable
 from typing import Any, Final
 
+from themis_server.lru import LruCache
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.numeric_strings import check_ordering
 from themis_server.query.functions.matching import like, regex_test
@@ -17,22 +17,22 @@ from themis_server.query.values.numbers import finite
 from themis_server.query.values.order import compare, equal
 
 _NUMBERS: Final[Any] = NUMBERS
-"""Without its type, by which mypy would take every value for an object whose class is looked up in it."""
+"""Typed as Any, because mypy would otherwise narrow each tested value to `object`."""
 _LEAST: Final = INTEGER_MIN
 _MOST: Final = INTEGER_MAX
 _EXACT: Final = 1 << 53
-"""From here on floats lack some integers."""
-_MANY: Final = 16
-_LATELY_MAX: Final = 8
+"""From here on, floats cannot represent every integer."""
+_LINEAR_SEARCH_MAX: Final = 16
+_RECENT_ARRAYS_MAX: Final = 8
 
 
-# A result of two numbers that is this small needs no further look, and almost all are.
+# Fast path: a numeric result within the integer range needs no further checks.
 
 
 def add(run: Run, left: Any, right: Any) -> Any:
-    """`left + right`: texts are joined, all else is added as numbers."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (made := left + right) <= _MOST:
-        return made
+    """`left + right`: concatenation if either is a string, else numeric addition."""
+    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left + right) <= _MOST:
+        return result
     if left.__class__ is str or right.__class__ is str:
         return to_string(left) + to_string(right)
     return finite(run, to_number(left) + to_number(right), "+")
@@ -40,15 +40,15 @@ def add(run: Run, left: Any, right: Any) -> Any:
 
 def subtract(run: Run, left: Any, right: Any) -> Any:
     """`left - right`."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (made := left - right) <= _MOST:
-        return made
+    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left - right) <= _MOST:
+        return result
     return finite(run, to_number(left) - to_number(right), "-")
 
 
 def multiply(run: Run, left: Any, right: Any) -> Any:
     """`left * right`."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (made := left * right) <= _MOST:
-        return made
+    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left * right) <= _MOST:
+        return result
     return finite(run, to_number(left) * to_number(right), "*")
 
 
@@ -87,20 +87,22 @@ def negative(run: Run, value: Any) -> Any:
 
 
 def positive(run: Run, value: Any) -> Any:
-    """`+value`: the number that it is."""
+    """`+value`: the value cast to a number."""
     return to_number(value)
 
 
 def too_large(run: Run) -> Any:
-    """Return what stands for a literal number that no float holds: null, with a warning."""
-    return run.warn(Number.NUMBER_OUT_OF_RANGE, "a number in the text is too large")
+    """Evaluate a numeric literal beyond the float range: null, with a warning."""
+    return run.warn(Number.NUMBER_OUT_OF_RANGE, "a numeric literal is too large")
 
 
 def span_array(run: Run, low: Any, high: Any) -> list[int]:
     """`low..high` as an array."""
     if span_size(low, high) > MEMBERS_MAX:
         shown = "..".join([to_string(to_number(end)) for end in (low, high)])
-        raise QueryError(Number.RESOURCE_LIMIT, f"{shown} has more than {MEMBERS_MAX:,} members, the most of an array")
+        raise QueryError(
+            Number.RESOURCE_LIMIT, f"the range {shown} exceeds the array limit of {MEMBERS_MAX:,} elements"
+        )
     return list(span(low, high))
 
 
@@ -133,35 +135,32 @@ def unequal(left: Any, right: Any) -> bool:
     return not equal(left, right)
 
 
-def within(value: Any, array: Any) -> bool:
-    """`value IN array`: false if that is none."""
+def is_in(value: Any, array: Any) -> bool:
+    """`value IN array`; false if `array` is not an array."""
     if array.__class__ is not list:
         return False
-    if len(array) > _MANY and (members := _members_of(array)) is not None:
+    if len(array) > _LINEAR_SEARCH_MAX and (members := _cached_set(array)) is not None:
         return value in members
-    # Python takes True for 1 and False for 0; else it compares texts and numbers as AQL does, and much faster.
+    # Python compares strings and numbers as AQL does, and much faster, except that True == 1 and False == 0.
     if value.__class__ is str or (value.__class__ in (int, float) and value not in (0, 1)):
         return value in array
     return any(equal(value, member) for member in array)
 
 
-def _members_of(array: list[Any]) -> Members | None:
-    """Return an array as a set, if it was asked for a moment ago: most likely it is the same for all rows."""
-    known = _lately.get(id(array))
-    if known is None or known.array is not array:
-        _lately[id(array)] = _Lately(array)
-        if len(_lately) > _LATELY_MAX:
-            _lately.popitem(last=False)
+def _cached_set(array: list[Any]) -> ValueSet | None:
+    """Return an array as a set if it was searched recently, since it is then probably the same for all rows."""
+    cached = _recent_arrays.get(id(array))
+    if cached is None or cached.array is not array:
+        _recent_arrays.put(id(array), _CachedArray(array))
         return None
-    if known.members is None:
-        known.members = Members(array)
-    _lately.move_to_end(id(array))
-    return known.members
+    if cached.members is None:
+        cached.members = ValueSet(array)
+    return cached.members
 
 
-def not_within(value: Any, array: Any) -> bool:
+def is_not_in(value: Any, array: Any) -> bool:
     """`value NOT IN array`."""
-    return not within(value, array)
+    return not is_in(value, array)
 
 
 def is_like(run: Run, text: Any, pattern: Any) -> bool:
@@ -184,8 +183,8 @@ def is_not_matched(run: Run, text: Any, expression: Any) -> bool:
     return not regex_test(run, text, expression)
 
 
-class Members:
-    """A constant array that is looked into again and again: as a set."""
+class ValueSet:
+    """An array converted to a set, for repeated membership tests."""
 
     __slots__ = ("_keys",)
 
@@ -196,16 +195,16 @@ class Members:
         return (value if value.__class__ is str else key_of(value)) in self._keys
 
 
-class _Lately:
+class _CachedArray:
     __slots__ = ("array", "members")
 
     def __init__(self, array: list[Any]) -> None:
         self.array = array
-        self.members: Members | None = None
+        self.members: ValueSet | None = None
 
 
-_lately: Final[OrderedDict[int, _Lately]] = OrderedDict()
-"""The arrays that something was looked for in, the latest last."""
+_recent_arrays: Final[LruCache[int, _CachedArray]] = LruCache(_RECENT_ARRAYS_MAX)
+"""Recently searched arrays, by `id()`."""
 
 
 Comparison = Callable[[Any, Any], bool]
@@ -225,7 +224,7 @@ def quantified(quantifier: str, count: Any, left: Any, right: Any, holds: Compar
 
 
 def matches(quantifier: str, low: Any, high: Any, found: int, members: int) -> bool:
-    """Whether so many members of an array meeting a condition are enough for `array[? quantifier FILTER ...]`."""
+    """Whether `found` matching elements out of `members` satisfy `array[? quantifier FILTER ...]`."""
     if quantifier == "ALL":
         return found == members
     if quantifier == "ANY":

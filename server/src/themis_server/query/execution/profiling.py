@@ -1,4 +1,4 @@
-"""How many rows each step of a plan gives, and how long that takes."""
+"""Query profiling: measures the rows and elapsed time of each step."""
 
 from __future__ import annotations
 
@@ -12,36 +12,36 @@ RowT = TypeVar("RowT")
 
 
 class Profiler:
-    """What the steps of a plan did: rows and seconds by the number of the step."""
+    """The rows and seconds of a plan's steps, by step number."""
 
     def __init__(self, numbers: Mapping[int, int]) -> None:
         self.numbers = numbers
-        """From the identity of a step to its number."""
+        """Step numbers by the `id()` of the step."""
         self.rows: dict[int, int] = {}
-        """Has the steps that are counted here, and no others."""
+        """Has entries only for the steps that run locally."""
         self.time_s: dict[int, float] = {}
-        self.parts: dict[str, Sequence[StepProfile]] = {}
-        """What each place has last said of the steps that run next to the data. These are the first of a plan."""
+        self.fragments: dict[str, Sequence[StepProfile]] = {}
+        """Each fragment's latest statistics. A fragment's steps are the first of the plan."""
 
     def of(self, number: int) -> StepProfile:
-        """Return what a step did. Places work at the same time: their rows add up, and the slowest gives the time."""
+        """Return a step's statistics. Fragments run in parallel: rows are summed, and the time is the maximum."""
         if number in self.rows:
             return StepProfile(self.rows[number], self.time_s.get(number))
-        told = [steps[number - 1] for steps in self.parts.values() if number <= len(steps)]
-        rows = [step.rows for step in told if step.rows is not None]
-        if not rows or len(rows) < len(self.parts):
+        reported = [steps[number - 1] for steps in self.fragments.values() if number <= len(steps)]
+        rows = [step.rows for step in reported if step.rows is not None]
+        if not rows or len(rows) < len(self.fragments):
             return StepProfile()
-        return StepProfile(sum(rows), max([step.time_s for step in told if step.time_s is not None], default=None))
+        return StepProfile(sum(rows), max([step.time_s for step in reported if step.time_s is not None], default=None))
 
 
-def measured(measures: Profiler, number: int, rows: Iterable[RowT]) -> Iterator[RowT]:
-    """Pass on rows of a step; its time is that of all steps before it, too."""
-    taken = iter(rows)
+def profile_step(profiler: Profiler, number: int, rows: Iterable[RowT]) -> Iterator[RowT]:
+    """Pass a step's rows through, counting them. The time includes all preceding steps."""
+    iterator = iter(rows)
     while True:
         began = perf_counter()
-        row = next(taken, measures)
-        measures.time_s[number] = measures.time_s.get(number, 0.0) + perf_counter() - began
-        if row is measures:
+        row = next(iterator, profiler)
+        profiler.time_s[number] = profiler.time_s.get(number, 0.0) + perf_counter() - began
+        if row is profiler:
             return
-        measures.rows[number] += 1
+        profiler.rows[number] += 1
         yield row  # type: ignore[misc]

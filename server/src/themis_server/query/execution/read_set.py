@@ -1,4 +1,4 @@
-"""Which versions of a collection's documents a query has read."""
+"""The read set of a write query: the version of each document it has read, for conflict detection."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import numpy as np
 import numpy.typing as npt
 
 _AMBIGUOUS: Final = -1
-"""In place of a version: several were read."""
+"""In place of a version: several different ones were read."""
 _RECENT_MAX: Final = 1 << 16
 
 
@@ -27,22 +27,22 @@ class ReadSet:
         self._recent: dict[bytes, int] = {}
         self._packed: list[tuple[npt.NDArray[np.int64], npt.NDArray[np.int64]]] = []
         self._written: dict[bytes, int] = {}
-        """For a document that the query has written: the version that its next write is based on."""
+        """For each document that the query has written, the version on which its next write is based."""
         self._reread: set[bytes] = set()
 
-    def complete(self) -> None:
-        """Note that the whole collection was read: what is not noted did not exist."""
+    def mark_complete(self) -> None:
+        """Record a complete scan: any document not in the set did not exist."""
         self._is_used = self._is_complete = True
 
-    def read(self, uuids: Sequence[bytes], versions: Sequence[int], *, by_key: bool = False) -> None:
-        """Note what was read. Scans after a complete one see nothing older, so they take no more memory."""
+    def record_reads(self, uuids: Sequence[bytes], versions: Sequence[int], *, by_key: bool = False) -> None:
+        """Record reads. Scans after a complete one see nothing older, so they are not stored."""
         self._is_used = True
-        is_news = by_key or not self._is_complete
+        should_record = by_key or not self._is_complete
         recent, written = self._recent, self._written
         for uuid, version in zip(uuids, versions, strict=True):
             if uuid in written:
                 self._read_again(uuid, version)
-            elif is_news and recent.setdefault(uuid, version) != version:
+            elif should_record and recent.setdefault(uuid, version) != version:
                 recent[uuid] = _AMBIGUOUS
         if len(recent) >= _RECENT_MAX:
             hashes = _hashes(list(recent))
@@ -56,8 +56,8 @@ class ReadSet:
             self._reread.add(uuid)
             self._written[uuid] = version
 
-    def wrote(self, uuid: bytes, version: int, *, is_new: bool) -> None:
-        """Note a write of the query itself, which is no conflict."""
+    def record_write(self, uuid: bytes, version: int, *, is_new: bool) -> None:
+        """Record the query's own write, which is not a conflict."""
         if self._is_used:
             self._written[uuid] = version
             self._reread.discard(uuid)
@@ -65,13 +65,13 @@ class ReadSet:
                 self.created.setdefault(uuid, len(self.created))
 
     def outdated(self, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
-        """Return which documents, given with their current versions, were read in another one."""
+        """Given current versions, return the documents that were read at a different version."""
         seen = [{self._recent[uuid]} if uuid in self._recent else set() for uuid in uuids]
-        wanted = _hashes(uuids if self._packed else ())
+        probes = _hashes(uuids if self._packed else ())
         for hashes, packed in self._packed:
-            places = np.minimum(hashes.searchsorted(wanted), len(hashes) - 1)
-            for at in np.flatnonzero(hashes[places] == wanted).tolist():
-                seen[at].add(int(packed[places[at]]))
+            positions = np.minimum(hashes.searchsorted(probes), len(hashes) - 1)
+            for at in np.flatnonzero(hashes[positions] == probes).tolist():
+                seen[at].add(int(packed[positions[at]]))
         found = set()
         for uuid, version, read in zip(uuids, versions, seen, strict=True):
             if uuid in self._written:

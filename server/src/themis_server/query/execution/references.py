@@ -1,4 +1,4 @@
-"""References: what names a document from elsewhere, as `_from` and `_to` of an edge do, in any of its spellings."""
+"""Resolves document references, such as an edge's `_from` and `_to`, in any of their forms."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from themis_server.query.store import Collection
 
 
 def resolve_reference(run: Run, address: Any) -> tuple[Collection, bytes] | None:
-    """Return the collection and the uuid that an `_id`, a URN or a document leads to; None if it is none of them."""
+    """Return the collection and uuid for an `_id`, a URN or a document; None if it does not resolve."""
     if address.__class__ is dict:
         address = address.get("_id")
     if address.__class__ is not str:

@@ -1,9 +1,9 @@
-"""What is left to do of an operation whose writes are independent of each other (`plan.writes.Independent`).
+"""The unfinished part of an operation with independent writes (`planner.write_analysis.IndependentWrite`).
 
-Its writer puts off the documents with a conflict and writes the others. The next evaluation sees only what was put off,
-so it is quick, and a document that others write all the time does not hold up a large update. Behind a LIMIT it sees
-all that is not written yet instead, and takes as many rows as are missing. Once it is complete its rows are
-final: after a conflict of a later operation it sees nothing, and yields them again.
+The writer postpones conflicting documents and writes the others. The next evaluation sees only the postponed ones, so
+it is fast, and one hot document does not hold up a large update. After a LIMIT it sees every unwritten document
+instead, and takes as many rows as are missing. Once the operation is complete its rows are final: after a conflict in a
+later operation it sees no documents and yields the same rows again.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ Row = tuple[Any, ...]
 
 
 class Remainder:
-    """Lasts over the evaluations of one query."""
+    """The operation's progress across the evaluations of one query."""
 
     def __init__(self, collection: str, limit: int | None, on_complete: Callable[[], None]) -> None:
-        """Prepare; `on_complete` is called in each evaluation that goes on behind the operation."""
+        """`on_complete` is called in each evaluation that gets past the operation."""
         self.collection = collection
         self._on_complete = on_complete
         self.has_limit = limit is not None
@@ -28,17 +28,17 @@ class Remainder:
         """The documents that the next evaluation sees, in order; None: all but `done`."""
         self.done: set[bytes] = set()
         self.is_open = False
-        """Whether documents were put off."""
+        """Whether any documents are postponed."""
         self.conflicts = 0
-        """In how many evaluations they were."""
+        """The number of evaluations that postponed documents."""
         self._rows: list[Row | None] = []
 
     @property
     def rows(self) -> int:
-        """How many rows the evaluations so far have had."""
+        """The number of rows over all evaluations so far."""
         return len(self._rows)
 
-    def shows(self, uuid: bytes) -> bool:
+    def is_visible(self, uuid: bytes) -> bool:
         """Whether the query sees a document."""
         return uuid not in self.done and (self.only is None or uuid in self.only)
 
@@ -46,13 +46,13 @@ class Remainder:
         """Have the next evaluation yield the rows of the complete operation, and write nothing."""
         self.only = {}
 
-    def take(self, rows: Sequence[Row | None], done: Iterable[bytes], postponed: Sequence[bytes]) -> list[Row]:
-        """Take what an evaluation has come to, and return the rows of all evaluations so far.
+    def merge(self, rows: Sequence[Row | None], done: Iterable[bytes], postponed: Sequence[bytes]) -> list[Row]:
+        """Merge the outcome of an evaluation, and return the rows of all evaluations so far.
 
         Args:
-            rows: what the writer yields, in order: None for a row that was put off, () for one that yields nothing.
-            done: the documents that need no more, if there is a limit.
-            postponed: the others.
+            rows: the writer's output, in order: None for a postponed row, () for one that yields nothing.
+            done: the finished documents, if there is a limit.
+            postponed: the conflicting documents.
         """
         new = iter(rows)
         self._rows = [*[next(new, ()) if row is None else row for row in self._rows], *new]

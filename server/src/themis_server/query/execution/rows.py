@@ -1,4 +1,4 @@
-"""Rows: from arrays, in order, in groups."""
+"""Row-level helpers: the input of FOR, sorting, and subquery caching."""
 
 from __future__ import annotations
 
@@ -13,49 +13,49 @@ from themis_server.query.run import Run
 from themis_server.query.values.order import sort_key
 
 ONCE: Final = (None,)
-"""What a query goes through that begins with no FOR."""
-SPARE: Final = 64
-"""A SORT lets go of what is behind its limit at three times the limit and so many rows more: they may be large."""
+"""The single input row of a query that does not begin with FOR."""
+TOP_K_SLACK: Final = 64
+"""A top-k sort trims its buffer at 3 * k plus this many rows. It is small because rows may be large."""
 
 Row = tuple[Any, ...]
 _ORDERED: Final = (int, float, str)
 _NUMBERS: Final = frozenset({int, float})
-_TEXTS: Final = frozenset({str})
+_STRINGS: Final = frozenset({str})
 _NULLS: Final = frozenset({NoneType})
 
 
-def array(run: Run, value: Any, at: int) -> list[Any]:
-    """Return the array that a FOR goes through.
+def require_array(run: Run, value: Any, at: int) -> list[Any]:
+    """Return the array that a FOR iterates over.
 
     Raises:
-        QueryError: the value is none; `at` is where it stands.
+        QueryError: the value is not an array; `at` is its source offset.
     """
     if value.__class__ is list:
         return value
     kind = "null" if value is None else type(value).__name__
     names = {"bool": "a bool", "int": "a number", "float": "a number", "str": "a string", "dict": "an object"}
-    detail = f"FOR needs an array or a collection, this is {names.get(kind, kind)}"
-    if value is None and run.warnings:  # a function that refuses its arguments gives null, and an error has no warnings
+    detail = f"FOR requires an array or a collection, got {names.get(kind, kind)}"
+    if value is None and run.warnings:  # the null may come from a warning, which an error response omits
         detail += f"; the last warning was: {run.warnings[-1][1]}"
     raise QueryError(Number.ARRAY_EXPECTED, detail, at)
 
 
-def in_order(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:
-    """Sort rows by their first columns, one for each direction; equal rows stay in the order in which they came."""
+def sort_rows(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: int | None = None) -> list[Row]:
+    """Stably sort rows by their leading columns, one per entry of `descending`."""
     for position in reversed(range(len(descending))):
         if str in (kinds := _sort(rows, position, reverse=descending[position])) and kinds & _NUMBERS:
             check_sorting(run, [row[position] for row in rows])
     return rows if limit is None else rows[:limit]
 
 
-def last_of(rows: list[Row]) -> tuple[type | None, Any]:
-    """Return the first column of the last row, with its type where Python has the order of AQL, else None."""
+def last_key(rows: list[Row]) -> tuple[type | None, Any]:
+    """Return the type and value of the last row's first column; no type unless Python orders it as AQL does."""
     value = rows[-1][0] if rows else None
     return (value.__class__ if value.__class__ in _ORDERED else None), value
 
 
-def groups(table: Iterable[Any], columns: int) -> list[Any]:
-    """Return groups in the order of their first columns."""
+def sort_groups(table: Iterable[Any], columns: int) -> list[Any]:
+    """Return groups sorted by their leading columns."""
     rows = list(table)
     for position in reversed(range(columns)):
         _sort(rows, position)
@@ -63,11 +63,11 @@ def groups(table: Iterable[Any], columns: int) -> list[Any]:
 
 
 def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> set[type]:
-    """Sort by a column, by its very values where Python has the order of AQL; return the types in it."""
+    """Sort by one column, on the raw values if Python orders them as AQL does. Return the column's types."""
     kinds = {type(row[position]) for row in rows}
-    if kinds <= _NUMBERS or kinds == _TEXTS:
+    if kinds <= _NUMBERS or kinds == _STRINGS:
         rows.sort(key=itemgetter(position), reverse=reverse)
-    elif kinds <= _NUMBERS | _NULLS or kinds == _TEXTS | _NULLS:
+    elif kinds <= _NUMBERS | _NULLS or kinds == _STRINGS | _NULLS:
         nulls = [row for row in rows if row[position] is None]
         others = [row for row in rows if row[position] is not None]
         others.sort(key=itemgetter(position), reverse=reverse)
@@ -77,8 +77,8 @@ def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> set[type]
     return kinds
 
 
-class Once:
-    """The rows of a subquery that are the same whenever they are asked for."""
+class CachedSubquery:
+    """An uncorrelated subquery, evaluated on first use."""
 
     __slots__ = ("_make", "_rows")
 
@@ -87,7 +87,7 @@ class Once:
         self._rows: list[Any] | None = None
 
     def __call__(self) -> list[Any]:
-        """Return them."""
+        """Return the rows."""
         if self._rows is None:
             self._rows = list(self._make())
         return self._rows

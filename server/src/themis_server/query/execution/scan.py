@@ -1,4 +1,4 @@
-"""Reading collections: all of them, or by key."""
+"""Full collection scans and primary key lookups."""
 
 from __future__ import annotations
 
@@ -16,22 +16,22 @@ from themis_server.query.values import arrays
 from themis_server.storage.pages import Pair, bytes_of, page_capacity
 
 Read = Callable[[Iterable[Pair]], Iterable[Any]]
-"""Makes of entities what a query needs of them (see `documents.reader`)."""
+"""Decodes (uuid, stored value) pairs into what the query needs: `as_stored` or a `FieldReader`."""
 
-Matched = tuple[tuple[int, ...], Callable[[], Mapping[Any, Any]]]
-"""Numbers of attributes, and what returns the keys of the values that they may have together."""
+SemiJoinFilter = tuple[tuple[int, ...], Callable[[], Mapping[Any, Any]]]
+"""A semi-join filter: attribute positions, and a function that returns the hash table to match them in."""
 _Table = tuple[tuple[int, ...], Mapping[Any, Any]]
 
-_KEPT_BYTES_MAX: Final = 64 << 20
-"""An inner collection up to this size is read once and kept; a larger one is read anew for each outer row."""
-_LOOK_UPS_MIN: Final = 64
-_DOCUMENTS_FOR_ONE: Final = 20
-"""So many documents are read while one is looked up, when a collection is read as a whole."""
-_WHOLE_MAX: Final = 200_000
-"""A larger collection is not read as a whole for single documents."""
+_CACHE_BYTES_MAX: Final = 64 << 20
+"""The inner collection of a nested loop is cached up to this size; a larger one is rescanned for each row."""
+_LOOKUPS_MIN: Final = 64
+_LOOKUP_COST: Final = 20
+"""The cost of one key lookup, in documents scanned."""
+_LOAD_DOCUMENTS_MAX: Final = 200_000
+"""A larger collection is never loaded to serve key lookups."""
 _KEYS_FIRST: Final = 32
 _KEYS_MAX: Final = 2000
-"""Of many keys so few are looked up first, and then as many as their documents allow."""
+"""Long key lists are fetched in pages: a small one first, then sized by the documents seen."""
 
 
 def as_stored(pairs: Iterable[Pair]) -> Iterable[Pair]:
@@ -39,61 +39,61 @@ def as_stored(pairs: Iterable[Pair]) -> Iterable[Pair]:
     return pairs
 
 
-def scanned(
+def scan_collection(
     run: Run,
     collection: Collection,
     read: Read = as_stored,
-    tests: Sequence[tuple[int, Predicate]] = (),
-    matched: Sequence[Matched] = (),
+    predicates: Sequence[tuple[int, Predicate]] = (),
+    semi_joins: Sequence[SemiJoinFilter] = (),
 ) -> Iterable[Any]:
-    """Return all entities of a collection, read as they are taken.
+    """Scan a collection lazily.
 
     Args:
-        run: has the collection.
-        collection: what to read.
-        read: makes of entities what is needed of them; the rest is for `FieldReader` only.
-        tests: numbers of attributes, each with a function of its value: what fails one may be left out.
-        matched: numbers of attributes, and where their values have to be; what is not there is left out.
+        run: provides the store.
+        collection: what to scan.
+        read: decodes the entities. The remaining arguments apply only to a `FieldReader`.
+        predicates: (attribute position, predicate) pairs; rows that fail one may be omitted.
+        semi_joins: rows without a match in these hash tables are omitted.
     """
     if not isinstance(read, FieldReader):
-        return chain.from_iterable(map(read, scanned_pages(run, collection)))
-    # First of all: these may read the same collection. Those that have least leave out most.
-    tables = sorted([(places, table()) for places, table in matched], key=lambda one: len(one[1]))
-    single = [(places[0], table) for places, table in tables if len(places) == 1]
-    others = [(places, table) for places, table in tables if len(places) > 1]
+        return chain.from_iterable(map(read, scan_pages(run, collection)))
+    # Build the hash tables first, as they may scan the same collection. The smallest is the most selective.
+    tables = sorted([(positions, table()) for positions, table in semi_joins], key=lambda pair: len(pair[1]))
+    single = [(positions[0], table) for positions, table in tables if len(positions) == 1]
+    others = [(positions, table) for positions, table in tables if len(positions) > 1]
     columns = run.store.columns(collection, read.names) if collection.id else None
     if columns is not None:
         among = [(at, lambda value, table=table: arrays.key_of(value) in table) for at, table in single]
-        return _columned(run, columns, read, [*tests, *among], others)
-    read_columns = read.scan(tests, [(at, _raw_values(table)) for at, table in single])
-    return chain.from_iterable(_matching(read_columns(page), others) for page in _values(run, collection))
+        return _scan_columns(run, columns, read, [*predicates, *among], others)
+    read_columns = read.scan(predicates, [(at, _raw_values(table)) for at, table in single])
+    return chain.from_iterable(_matching(read_columns(page), others) for page in _scan_values(run, collection))
 
 
 def _raw_values(table: Mapping[Any, Any]) -> Container[Any]:
-    """Return the keys of a join's table for a reader that looks for raw values: booleans are not their own keys."""
+    """Return a hash table's keys for matching against raw values; booleans differ from their hash keys."""
     booleans = [value for value in (False, True) if arrays.key_of(value) in table]
     return {*table, *booleans} if booleans else table
 
 
-def _columned(
-    run: Run, columns: Columns, read: FieldReader, tests: Sequence[tuple[int, Predicate]], tables: Sequence[_Table]
+def _scan_columns(
+    run: Run, columns: Columns, read: FieldReader, predicates: Sequence[tuple[int, Predicate]], tables: Sequence[_Table]
 ) -> Iterator[Any]:
-    for scanned, found in columns.batches(read.of, tests):
+    for scanned, found in columns.batches(read.of, predicates):
         run.stats.documents_scanned += scanned
         yield from _matching(found, tables)
 
 
 def _matching(columns: Sequence[Sequence[Any]], tables: Sequence[_Table]) -> Iterable[Any]:
-    """Return rows of columns, without those whose values are not together in a table."""
+    """Convert columns to rows, dropping those that fail a multi-column semi-join."""
     rows = zip(*columns, strict=True)
     if not tables or not columns[0]:
         return rows
-    keys = [zip(*[arrays.keys_of(list(columns[at])) for at in places], strict=True) for places, _ in tables]
-    found = [map(table.__contains__, here) for here, (_, table) in zip(keys, tables, strict=True)]
+    keys = [zip(*[arrays.keys_of(list(columns[at])) for at in positions], strict=True) for positions, _ in tables]
+    found = [map(table.__contains__, column_keys) for column_keys, (_, table) in zip(keys, tables, strict=True)]
     return compress(rows, map(all, zip(*found, strict=True)))
 
 
-def _values(run: Run, collection: Collection) -> Iterator[Sequence[bytes]]:
+def _scan_values(run: Run, collection: Collection) -> Iterator[Sequence[bytes]]:
     if not collection.id:
         return
     stats = run.stats
@@ -102,8 +102,8 @@ def _values(run: Run, collection: Collection) -> Iterator[Sequence[bytes]]:
         yield page
 
 
-def scanned_pages(run: Run, collection: Collection) -> Iterator[Sequence[Pair]]:
-    """Yield all entities of a collection, many at a time."""
+def scan_pages(run: Run, collection: Collection) -> Iterator[Sequence[Pair]]:
+    """Yield all entities of a collection in pages."""
     if not collection.id:
         return
     stats = run.stats
@@ -112,65 +112,65 @@ def scanned_pages(run: Run, collection: Collection) -> Iterator[Sequence[Pair]]:
         yield page
 
 
-def by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, bytes] | None:
-    """Return all of about `count` entities; None as soon as they promise to be too large to keep."""
-    kept: dict[bytes, bytes] = {}
+def load_by_uuid(run: Run, collection: Collection, count: int) -> dict[bytes, bytes] | None:
+    """Load a collection of about `count` entities; None as soon as its projected size exceeds the cache limit."""
+    cached: dict[bytes, bytes] = {}
     size = 0
-    for page in scanned_pages(run, collection):
-        kept.update(page)
+    for page in scan_pages(run, collection):
+        cached.update(page)
         size += bytes_of(page)
-        if size * max(count, len(kept)) > _KEPT_BYTES_MAX * len(kept):
+        if size * max(count, len(cached)) > _CACHE_BYTES_MAX * len(cached):
             return None
-    return kept
+    return cached
 
 
-class Repeated:
-    """A collection that is gone through for each row of another one."""
+class CachedScan:
+    """The inner side of a nested-loop join: a scan that is cached if it is small enough."""
 
     def __init__(self, run: Run, collection: Collection, read: Read) -> None:
         self._run = run
         self._collection = collection
         self._read = read
-        self._kept: list[Any] | None = None
+        self._cached: list[Any] | None = None
         self._is_large = False
 
     def __iter__(self) -> Iterator[Any]:
-        """Go through it."""
-        if self._kept is not None:
-            return iter(self._kept)
+        """Iterate over the collection."""
+        if self._cached is not None:
+            return iter(self._cached)
         if self._is_large:
-            return iter(scanned(self._run, self._collection, self._read))
-        return self._keeping()
+            return iter(scan_collection(self._run, self._collection, self._read))
+        return self._scan_and_cache()
 
-    def _keeping(self) -> Iterator[Any]:
-        kept: list[Any] = []
+    def _scan_and_cache(self) -> Iterator[Any]:
+        cached: list[Any] = []
         size = 0
-        for page in scanned_pages(self._run, self._collection):
+        for page in scan_pages(self._run, self._collection):
             entities = list(self._read(page))
             size += bytes_of(page)
-            if size <= _KEPT_BYTES_MAX:
-                kept += entities
+            if size <= _CACHE_BYTES_MAX:
+                cached += entities
             elif not self._is_large:
                 self._is_large = True
-                kept.clear()
+                cached.clear()
             yield from entities
         if not self._is_large:
-            self._kept = kept
+            self._cached = cached
 
 
-class Keyed:
-    """A collection by its keys: the few that are asked for, or all of it once they are many."""
+class KeyLookup:
+    """Looks up documents by key, and switches to loading the collection after many lookups."""
 
     def __init__(self, run: Run, collection: Collection, read: Read) -> None:
         self._run = run
         self._collection = collection
         self._read = read
-        self._asked = 0
-        self._asked_max: float = _LOOK_UPS_MIN
+        self._lookups = 0
+        self._lookups_max: float = _LOOKUPS_MIN
         self._all: dict[bytes, bytes] | None = None
 
     def __call__(self, keys: Any) -> Iterable[Any]:
-        """Return the entities with a key, or with one of an array of keys. Who asks checks the keys again."""
+        """Return the entities for a key or an array of keys. The caller's filter checks the keys again."""
         if keys.__class__ is list:
             uuids = list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
         else:
@@ -188,9 +188,9 @@ class Keyed:
             yield page
 
     def pairs(self, uuids: Sequence[bytes]) -> list[Pair]:
-        """Return the entities that there are of some uuids."""
-        self._asked += 1
-        if self._all is None and self._asked > self._asked_max:
+        """Return the existing entities among the given uuids."""
+        self._lookups += 1
+        if self._all is None and self._lookups > self._lookups_max:
             self._read_all()
         if self._all is not None:
             return [(uuid, self._all[uuid]) for uuid in uuids if uuid in self._all]
@@ -199,18 +199,18 @@ class Keyed:
         return [(uuid, stored) for uuid, stored in zip(uuids, found, strict=True) if stored is not None]
 
     def _read_all(self) -> None:
-        """Read the whole collection, if that takes less by now than to look up as many again."""
+        """Load the collection if that is now cheaper than as many lookups again."""
         count = self._run.store.count(self._collection)
-        if count > _WHOLE_MAX:
-            self._asked_max = math.inf
-        elif count > self._asked * _DOCUMENTS_FOR_ONE:
-            self._asked_max = count // _DOCUMENTS_FOR_ONE
+        if count > _LOAD_DOCUMENTS_MAX:
+            self._lookups_max = math.inf
+        elif count > self._lookups * _LOOKUP_COST:
+            self._lookups_max = count // _LOOKUP_COST
         else:
-            self._all, self._asked_max = by_uuid(self._run, self._collection, count), math.inf
+            self._all, self._lookups_max = load_by_uuid(self._run, self._collection, count), math.inf
 
 
 def uuid_of(key: Any) -> bytes | None:
-    """Return the uuid that a `_key` stands for; None if it can be no key."""
+    """Return the uuid for a `_key`; None if it is not a valid key."""
     if key.__class__ is not str:
         return None
     try:

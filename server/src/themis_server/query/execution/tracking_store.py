@@ -1,7 +1,7 @@
-"""The store as a query that writes sees it: every read of a collection that it writes is noted with its version.
+"""The store of a write query. It records the version of every read from a collection that the query writes.
 
-Columns and index excerpts have no versions, so such a collection is read by whole entities. When the query is evaluated
-again, reads show before-images (see `write_log`), or only the documents that are left to do.
+Columns and covering indexes carry no versions, so such collections are read as entire entities. During a re-evaluation,
+reads return before-images (see `write_log`) or only the unwritten documents (see `remainder`).
 """
 
 from __future__ import annotations
@@ -43,13 +43,12 @@ _FETCHED_MAX: Final = 250
 
 
 class ContentionError(QueryError):
-    """Others have changed the documents of a query again and again, until its time was up."""
+    """The query kept conflicting with concurrent writes until its deadline."""
 
     def __init__(self) -> None:
         super().__init__(
             Number.CONFLICT,
-            "documents that the query writes were changed by others each time it was evaluated, until its time "
-            "(max_runtime_ms) was up",
+            "the query conflicted with concurrent writes on every attempt until its time (max_runtime_ms) ran out",
         )
 
 
@@ -72,7 +71,7 @@ class TrackingStore:
 
     @contextmanager
     def untracked(self) -> Iterator[None]:
-        """Note no reads inside: the caller checks by itself that they still hold when it writes."""
+        """Suspend read tracking. The caller validates these reads itself when it writes."""
         was_tracking, self._is_tracking = self._is_tracking, False
         try:
             yield
@@ -80,70 +79,72 @@ class TrackingStore:
             self._is_tracking = was_tracking
 
     def remainder_of(self, collection: Collection) -> Remainder | None:
-        """Return what is left to write of a collection, if its writes are independent."""
+        """Return the unfinished writes to a collection, if they are independent."""
         remainder = self._remainder
         return remainder if remainder is not None and remainder.collection == collection.name else None
 
     def outdated(self, collection: Collection, uuids: Sequence[bytes], versions: Sequence[int]) -> set[bytes]:
-        """Return which documents, given with their current versions, the query has read in another one."""
+        """Given current versions, return the documents that the query read at a different version."""
         return self._read_sets[collection.name].outdated(uuids, versions)
 
     def write(
         self, collection: Collection, changes: Sequence[Mutation], before: Sequence[bytes | None], *, atomic: bool
     ) -> Sequence[WriteOutcome]:
-        """Make changes of different documents, given with the stored forms that they replace."""
-        ends = self.log.write(collection, changes, before, atomic=atomic)
+        """Apply mutations of distinct documents, given with their before-images."""
+        outcomes = self.log.write(collection, changes, before, atomic=atomic)
         read_set = self._read_sets[collection.name]
-        for change, stored, ended in zip(changes, before, ends, strict=True):
-            if ended.status is WriteStatus.WRITTEN:
-                read_set.wrote(change.uuid, 0 if change.document is None else ended.version, is_new=stored is None)
+        for change, stored, outcome in zip(changes, before, outcomes, strict=True):
+            if outcome.status is WriteStatus.WRITTEN:
+                read_set.record_write(
+                    change.uuid, 0 if change.document is None else outcome.version, is_new=stored is None
+                )
         self._entries.clear()
-        return ends
+        return outcomes
 
     def back_off(self) -> None:
-        """Wait before the next try after a conflict; raises `ContentionError` if there is no time for one."""
+        """Wait before retrying after a conflict; raises `ContentionError` if no time is left."""
         if not self._store.back_off():
             raise ContentionError
 
-    # What differs from the store
+    # Tracked reads
 
     def _is_written(self, collection: Collection) -> bool:
         return collection.name in self._read_sets and collection.namespace == self.namespace
 
     def _is_altered(self, collection: Collection) -> bool:
-        """Whether this evaluation sees other documents than the store and its indexes have."""
+        """Whether this evaluation's view of a collection differs from the store and its indexes."""
         remainder = self.remainder_of(collection)
         return self._is_written(collection) and (
-            bool(self.log.ahead(collection.name)) or (remainder is not None and remainder.only is not None)
+            bool(self.log.unreplayed(collection.name)) or (remainder is not None and remainder.only is not None)
         )
 
-    def _noted(self, collection: Collection, pages: Iterable[Iterable[Pair]]) -> Iterator[Sequence[Pair]]:
+    def _track(self, collection: Collection, pages: Iterable[Iterable[Pair]]) -> Iterator[Sequence[Pair]]:
         read_set, remainder = self._read_sets[collection.name], self.remainder_of(collection)
         created, known = read_set.created, len(read_set.created)
-        for piece in pages:
-            for page in paged(piece):
-                if len(created) > known:  # a loop does not meet what it has inserted
+        for batch in pages:
+            for page in paged(batch):
+                if len(created) > known:  # a scan must not see the query's own later inserts
                     page = [pair for pair in page if created.get(pair[0], -1) < known]
                 if remainder is not None and remainder.done:
                     page = [pair for pair in page if pair[0] not in remainder.done]
                 if self._is_tracking:
-                    read_set.read([uuid for uuid, _ in page], [values.version_of(stored) for _, stored in page])
+                    read_set.record_reads([uuid for uuid, _ in page], [values.version_of(stored) for _, stored in page])
                 if page:
                     yield page
 
     def _before_images(self, collection: Collection) -> dict[bytes, bytes | None]:
-        return {uuid: writes[0].before for uuid, writes in self.log.ahead(collection.name).items()}
+        return {uuid: writes[0].before for uuid, writes in self.log.unreplayed(collection.name).items()}
 
     def _pages(self, collection: Collection) -> Iterator[Iterable[Pair]]:
         remainder, images = self.remainder_of(collection), self._before_images(collection)
         if remainder is not None and remainder.only is not None:
             uuids = list(remainder.only)
             for start in range(0, len(uuids), _FETCHED_MAX):
-                some = uuids[start : start + _FETCHED_MAX]
-                yield _present(zip(some, self._store.fetch(collection, some), strict=True))
+                chunk = uuids[start : start + _FETCHED_MAX]
+                yield _present(zip(chunk, self._store.fetch(collection, chunk), strict=True))
             return
-        # A LIMIT has to take again what was written. What was removed has no place in the scan, so it comes first.
-        has_limit, ahead = remainder is not None and remainder.has_limit, self.log.ahead(collection.name)
+        # A LIMIT must select the written documents again, and removed ones have no scan position: yield both first.
+        has_limit, ahead = remainder is not None and remainder.has_limit, self.log.unreplayed(collection.name)
         first = {uuid: image for uuid, image in images.items() if has_limit or ahead[uuid][-1].change.document is None}
         images.update(dict.fromkeys(first))
         yield _present(first.items())
@@ -152,22 +153,22 @@ class TrackingStore:
         yield _present(images.items())
 
     def scan(self, collection: Collection) -> Iterator[Sequence[Pair]]:
-        """Read a collection piece by piece."""
+        """Scan a collection in pages."""
         if not self._is_written(collection):
             yield from self._store.scan(collection)
             return
-        yield from self._noted(collection, self._pages(collection))
+        yield from self._track(collection, self._pages(collection))
         if self._is_tracking:
-            self._read_sets[collection.name].complete()
+            self._read_sets[collection.name].mark_complete()
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
-        """Read the stored forms alone."""
+        """Scan the stored values only."""
         if not self._is_written(collection):
             return self._store.scan_values(collection)
         return ([stored for _, stored in page] for page in self.scan(collection))
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
-        """Return attributes that are known already."""
+        """Return a columnar snapshot, unless the query writes the collection."""
         return None if self._is_written(collection) else self._store.columns(collection, names)
 
     def index_scan(
@@ -177,16 +178,16 @@ class TrackingStore:
         if not self._is_written(collection):
             return self._store.index_scan(collection, index, spans, part_max, covered=covered)
         if self._is_altered(collection):
-            return self._found_before(collection, index, spans, part_max)
+            return self._index_scan_before(collection, index, spans, part_max)
         pages = self._store.index_scan(collection, index, spans, part_max)
-        return None if pages is None else self._noted(collection, pages)
+        return None if pages is None else self._track(collection, pages)
 
-    def _found_before(
+    def _index_scan_before(
         self, collection: Collection, number: int, spans: Sequence[Span], part_max: float
     ) -> Iterator[Sequence[Pair]] | None:
-        """Do as `found`, with before-images in place of what was written."""
+        """Like `index_scan`, with before-images in place of the written documents."""
         index = next(index for index in collection.indexes if index.number == number)
-        ahead = self.log.ahead(collection.name)
+        ahead = self.log.unreplayed(collection.name)
         pages = None if index.is_geo or not ahead else self._store.index_scan(collection, number, spans, part_max)
         if pages is None:
             return None
@@ -198,15 +199,15 @@ class TrackingStore:
                 for uuid, stored in _present(self._before_images(collection).items())
                 for entry in reader.entries(msgspec.json.decode(values.document_of(stored)))
             )
-        within = [entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)] for span in spans]
-        images = {entry[-16:]: ahead[entry[-16:]][0].before for some in within for entry in some}
+        in_spans = [entries[bisect_left(entries, span.start) : bisect_left(entries, span.end)] for span in spans]
+        images = {entry[-16:]: ahead[entry[-16:]][0].before for chunk in in_spans for entry in chunk}
         others = [pair for page in pages for pair in page if pair[0] not in ahead]
-        return self._noted(collection, [_present(images.items()), others])
+        return self._track(collection, [_present(images.items()), others])
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> Iterator[Sequence[Pair]] | None:
         """Read the entities with one entry of an index."""
         pages = None if self._is_altered(collection) else self._store.index_lookup(collection, index, entry)
-        return self._noted(collection, pages) if pages is not None and self._is_written(collection) else pages
+        return self._track(collection, pages) if pages is not None and self._is_written(collection) else pages
 
     def ordered_index_scan(
         self, collection: Collection, index: int, span: Span, *, descends: bool, fixed_bytes: int
@@ -214,68 +215,70 @@ class TrackingStore:
         """Read the entities of a span in the order of their entries."""
         if self._is_altered(collection):
             return None
-        pieces = self._store.ordered_index_scan(collection, index, span, descends=descends, fixed_bytes=fixed_bytes)
-        if pieces is None:
+        batches = self._store.ordered_index_scan(collection, index, span, descends=descends, fixed_bytes=fixed_bytes)
+        if batches is None:
             return None
-        return (None if piece is None else self._piece(collection, piece) for piece in pieces)
+        return (None if batch is None else self._track_batch(collection, batch) for batch in batches)
 
     def vector_search(self, collection: Collection, near: VectorQuery) -> Iterator[Iterable[Pair]] | None:
-        """Read entities in the order of how near their vectors are to one."""
-        pieces = None if self._is_altered(collection) else self._store.vector_search(collection, near)
-        return None if pieces is None else (self._piece(collection, piece) for piece in pieces)
+        """Read entities in order of vector similarity."""
+        batches = None if self._is_altered(collection) else self._store.vector_search(collection, near)
+        return None if batches is None else (self._track_batch(collection, batch) for batch in batches)
 
     def fulltext_search(
         self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[Pair]] | None:
-        """Read the entities whose texts have some words."""
-        pieces = (
+        """Read the entities that match a full-text query."""
+        batches = (
             None if self._is_altered(collection) else self._store.fulltext_search(collection, wanted, formula, worths)
         )
-        return None if pieces is None else (self._piece(collection, piece) for piece in pieces)
+        return None if batches is None else (self._track_batch(collection, batch) for batch in batches)
 
-    def _piece(self, collection: Collection, piece: Iterable[Pair]) -> Iterable[Pair]:
+    def _track_batch(self, collection: Collection, batch: Iterable[Pair]) -> Iterable[Pair]:
         if not self._is_written(collection):
-            return piece
-        return (pair for page in self._noted(collection, [piece]) for pair in page)
+            return batch
+        return (pair for page in self._track(collection, [batch]) for pair in page)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read entities by their uuids."""
         found = self._store.fetch(collection, uuids)
         if not self._is_written(collection):
             return found
-        if ahead := self.log.ahead(collection.name):
-            found = [ahead[uuid][0].before if uuid in ahead else one for uuid, one in zip(uuids, found, strict=True)]
+        if ahead := self.log.unreplayed(collection.name):
+            found = [
+                ahead[uuid][0].before if uuid in ahead else stored for uuid, stored in zip(uuids, found, strict=True)
+            ]
         if (remainder := self.remainder_of(collection)) is not None:
-            found = [one if remainder.shows(uuid) else None for uuid, one in zip(uuids, found, strict=True)]
+            found = [stored if remainder.is_visible(uuid) else None for uuid, stored in zip(uuids, found, strict=True)]
         if self._is_tracking:
-            versions = [values.version_of(one) if one else 0 for one in found]
-            self._read_sets[collection.name].read(uuids, versions, by_key=True)
+            versions = [values.version_of(stored) if stored else 0 for stored in found]
+            self._read_sets[collection.name].record_reads(uuids, versions, by_key=True)
         return found
 
     def fetch_as_scanned(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Do as `fetch`, for which the state that scans see will do."""
+        """Like `fetch`, but may read from the snapshot that scans use."""
         if self._is_written(collection):
             return self.fetch(collection, uuids)
         return self._store.fetch_as_scanned(collection, uuids)
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
-        """Find a collection by its name. Who finds none has read that none of its documents is there."""
+        """Find a collection by name. A miss counts as a complete read of an empty collection."""
         found = self._store.collection(name, namespace)
         if found is None and self._is_tracking and name in self._read_sets and namespace in (None, self.namespace):
-            self._read_sets[name].complete()
+            self._read_sets[name].mark_complete()
         return found
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
-        ahead = self.log.ahead(collection.name).values() if self._is_written(collection) else ()
+        ahead = self.log.unreplayed(collection.name).values() if self._is_written(collection) else ()
         added = sum([(writes[-1].change.document is not None) - (writes[0].before is not None) for writes in ahead])
         return max(self._store.count(collection) - added, 0)
 
-    # What is as in the store
+    # Delegated to the store
 
     def gather(self) -> Iterator[FragmentRows]:
-        """Refuse: versions that are read elsewhere would not be noted."""
-        raise AssertionError("a query that writes is not split")
+        """Unsupported: reads on other nodes could not be tracked."""
+        raise AssertionError("a write query is never split")
 
     def collections(self) -> Sequence[Collection]:
         """All collections of the namespace, by name."""
@@ -286,7 +289,7 @@ class TrackingStore:
         return self._store.graph(name)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
-        """Return which words an attribute has."""
+        """Return the term statistics of an attribute."""
         return self._store.term_statistics(collection, attribute, analyzer)
 
     def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:

@@ -1,10 +1,10 @@
-"""UPSERT: the first document that is like an example is changed; if there is none, one is created.
+"""Executes UPSERT: update the first document that matches an example, or insert one.
 
-Each row sees what the rows before it have written, although that goes out in parts. Documents are found by an index of
-the collection, if one fits; else by one that is made when the first row comes and kept up as documents change.
+Each row sees the writes of earlier rows, although writes are batched. Matches are found through a suitable secondary
+index, or else through a hash index that is built for the first row and maintained from then on.
 
-A row is written only if its document is still like the example, or its key still free. Otherwise it looks again, so the
-search is no read that the whole query would have to be evaluated again for.
+A row is written only if its document still matches, or its key is still free; otherwise the search is repeated. The
+search is therefore not tracked as a read, and never forces the query to be re-evaluated.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.access import attribute
-from themis_server.query.execution.index_scan import Indexed
+from themis_server.query.execution.index_scan import IndexScanner
 from themis_server.query.execution.remainder import Row
-from themis_server.query.execution.scan import as_stored, scanned, uuid_of
+from themis_server.query.execution.scan import as_stored, scan_collection, uuid_of
 from themis_server.query.execution.tracking_store import TrackingStore
 from themis_server.query.execution.write_log import BATCH_MAX
-from themis_server.query.execution.writer import Conflict, Document, Pending, Writer
+from themis_server.query.execution.writer import Conflict, Document, PendingWrite, Writer
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -35,7 +35,7 @@ Path = tuple[str, ...]
 
 
 class _Upsert(NamedTuple):
-    """A row. `search` is the values of its example, or what looks for a document by any condition."""
+    """An input row. `search` is the example's values, or for UPSERT FILTER a function that runs the search."""
 
     number: int
     search: Any
@@ -55,24 +55,24 @@ class Upserter(Writer):
         paths: Sequence[Path],
         *,
         replaces: bool,
-        keeps: bool,
+        returns_rows: bool,
     ) -> None:
-        super().__init__(run, collection, options, keeps=keeps)
+        super().__init__(run, collection, options, returns_rows=returns_rows)
         self._paths = paths
         self._replaces = replaces
         self._key_at = paths.index(("_key",)) if ("_key",) in paths else None
-        self._index = _ByIndex.over(run, self.collection, paths)
-        self._by_values: dict[Any, dict[str, None]] | None = None
+        self._index = _IndexLookup.over(run, self.collection, paths)
+        self._hash_index: dict[Any, dict[str, None]] | None = None
         self._values: dict[str, Any] = {}
-        self._batch: dict[str, tuple[Pending, _Upsert]] = {}
+        self._batch: dict[str, tuple[PendingWrite, _Upsert]] = {}
         self._unwritten: set[Any] = set()
-        """What the documents have in the paths that are not written yet, for who looks them up by an index."""
+        """The example values of buffered writes, which the secondary index does not have yet."""
         self._taken: dict[int, str] = {}
-        """By the numbers of rows with a condition: the revision of the document that had the key to be inserted."""
+        """For UPSERT FILTER, by row number: the revision of the document that occupied the key to insert."""
         self._done: dict[int, Row] = {}
 
     def upsert(self, rows: Iterable[Row]) -> Iterator[Row]:
-        """Carry out all rows, then yield (old, new, ...rest)."""
+        """Process all rows, then yield (old, new, ...rest)."""
         for number, (search, document, update, *rest) in enumerate(rows):
             self._upsert(_Upsert(number, search, document, update, tuple(rest)))
         self._flush()
@@ -80,61 +80,61 @@ class Upserter(Writer):
 
     def _upsert(self, row: _Upsert) -> None:
         if not self._paths:
-            self._upsert_met(row)
+            self._upsert_filtered(row)
         elif self._index is None or not self._upsert_indexed(self._index, row):
-            found = self._like(row.search)
+            found = self._find_match(row.search)
             if found is None:
                 self._create(row)
             else:
-                self._change_found(found, row)
+                self._update_match(found, row)
 
-    def _upsert_indexed(self, index: _ByIndex, row: _Upsert) -> bool:
-        """Carry out a row by an index; False if that does not say, and then it is asked no more."""
+    def _upsert_indexed(self, index: _IndexLookup, row: _Upsert) -> bool:
+        """Process a row through the index. Returns False, and stops using the index, if it cannot answer."""
         values = row.search
         if _key_of(values) in self._unwritten:
             self._flush()
-        found = index.found(values)
+        found = index.candidates(values)
         if found is not None and any(uuid_from_bytes(uuid) in self._batch for uuid, _ in found):
             self._flush()
-            found = index.found(values)
+            found = index.candidates(values)
         if found is None:
             self._flush()
             self._index = None
             return False
         documents = [self.documents.whole(uuid, stored) for uuid, stored in found]
-        old = next((one for one in documents if self._is_like(one, values)), None)
+        old = next((candidate for candidate in documents if self._matches(candidate, values)), None)
         if old is None:
             self._create(row)
-            self._unwritten.add(_key_of(self._values_of(self.checked(row.document))))
+            self._unwritten.add(_key_of(self._values_of(self.require_object(row.document))))
         else:
-            pending = self._change_found(old["_key"], row)
-            with suppress(QueryError):  # it will be raised when the document is written
+            pending = self._update_match(old["_key"], row)
+            with suppress(QueryError):  # raised again when the document is written
                 self._unwritten.add(_key_of(self._values_of(pending.make(old))))
         return True
 
-    def _upsert_met(self, row: _Upsert) -> None:
-        """Carry out a row whose search looks for a document by any condition."""
+    def _upsert_filtered(self, row: _Upsert) -> None:
+        """Process a row of UPSERT FILTER."""
         self._flush()
         with self.store.untracked():
             found = next(iter(row.search()), None)
         if found is None:
             self._create(row)
         else:
-            pending = self._change_found(found["_key"], row)
-            pending.premise = lambda old: old is not None and old["_rev"] == found["_rev"]
+            pending = self._update_match(found["_key"], row)
+            pending.precondition = lambda old: old is not None and old["_rev"] == found["_rev"]
 
-    # Finding
+    # Searching
 
-    def _like(self, values: list[Any]) -> str | None:
-        """Return the key of the first document that is like the example."""
+    def _find_match(self, values: list[Any]) -> str | None:
+        """Return the key of the first document that matches the example."""
         if self._key_at is not None:
             return self._with_key(values, self._key_at)
-        if self._by_values is None:
-            self._by_values = {}
+        if self._hash_index is None:
+            self._hash_index = {}
             with self.store.untracked():
-                for uuid, stored in scanned(self.run, self.collection):
-                    self._note(uuid_from_bytes(uuid), self.documents.whole(uuid, stored))
-        found = self._by_values.get(_key_of(values))
+                for uuid, stored in scan_collection(self.run, self.collection):
+                    self._update_hash_index(uuid_from_bytes(uuid), self.documents.whole(uuid, stored))
+        found = self._hash_index.get(_key_of(values))
         return next(iter(found)) if found else None
 
     def _with_key(self, values: list[Any], key_at: int) -> str | None:
@@ -144,14 +144,14 @@ class Upserter(Writer):
         text = uuid_from_bytes(uuid)
         if text in self._batch:
             self._flush()
-        return text if self._is_like(self._fetched(uuid), values) else None
+        return text if self._matches(self._fetch(uuid), values) else None
 
-    def _fetched(self, uuid: bytes) -> Document | None:
+    def _fetch(self, uuid: bytes) -> Document | None:
         with self.store.untracked():
             (stored,) = self.store.fetch(self.collection, [uuid]) if self.collection.id else (None,)
         return None if stored is None else self.documents.whole(uuid, stored)
 
-    def _is_like(self, document: Document | None, values: list[Any]) -> bool:
+    def _matches(self, document: Document | None, values: list[Any]) -> bool:
         return document is not None and _key_of(self._values_of(document)) == _key_of(values)
 
     def _values_of(self, document: Document | None) -> list[Any]:
@@ -163,48 +163,50 @@ class Upserter(Writer):
             found.append(value)
         return found
 
-    def _note(self, uuid: str, document: Document | None) -> None:
-        """Keep the index up with a document as it is from here on."""
-        if self._by_values is None:
+    def _update_hash_index(self, uuid: str, document: Document | None) -> None:
+        """Update the hash index with a document's new state."""
+        if self._hash_index is None:
             return
         key, before = None if document is None else _key_of(self._values_of(document)), self._values.pop(uuid, None)
         if before is not None and before != key:
-            del self._by_values[before][uuid]
+            del self._hash_index[before][uuid]
         if key is not None:
             self._values[uuid] = key
-            self._by_values.setdefault(key, {})[uuid] = None
+            self._hash_index.setdefault(key, {})[uuid] = None
 
     # Writing
 
     def _create(self, row: _Upsert) -> None:
-        document = self.checked(row.document)
+        document = self.require_object(row.document)
         is_by_key = list(self._paths) == [("_key",)] and uuid_of(row.search[0]) is not None
         if is_by_key and document.get("_key") is None and not self.collection.primary_key:
-            document = {**document, "_key": row.search[0]}  # or the next such row would not find it
-        pending = self._inserted((document, *row.rest))
-        pending.premise = lambda old: old is None or self._is_another(old, row)
-        self._put_off(pending, row)
-        self._note(pending.key.uuid, {**document, "_key": pending.key.name or pending.key.uuid})
+            document = {**document, "_key": row.search[0]}  # or the next row with this key would not match it
+        pending = self._prepare_insert((document, *row.rest))
+        pending.precondition = lambda old: old is None or self._is_another(old, row)
+        self._buffer(pending, row)
+        self._update_hash_index(pending.key.uuid, {**document, "_key": pending.key.name or pending.key.uuid})
 
     def _is_another(self, old: Document, row: _Upsert) -> bool:
-        """Whether the document that has the key to be inserted is not one that the row looks for."""
+        """Whether the document that occupies the key to insert is not a match for the row."""
         if self._paths:
-            return not self._is_like(old, row.search)
+            return not self._matches(old, row.search)
         was_searched = self._taken.get(row.number) == old["_rev"]
         self._taken[row.number] = old["_rev"]
         return bool(was_searched)
 
-    def _change_found(self, found: str, row: _Upsert) -> Pending:
-        pending = Pending(row.rest, self.key(found), self._maker(row), True, lambda old: self._is_like(old, row.search))
-        self._put_off(pending, row)
-        if self._by_values is not None and self._is_like(old := self._fetched(pending.uuid), row.search):
+    def _update_match(self, found: str, row: _Upsert) -> PendingWrite:
+        pending = PendingWrite(
+            row.rest, self.key(found), self._updater(row), True, lambda old: self._matches(old, row.search)
+        )
+        self._buffer(pending, row)
+        if self._hash_index is not None and self._matches(old := self._fetch(pending.uuid), row.search):
             assert old is not None
-            with suppress(QueryError):  # it will be raised when the document is written
-                self._note(pending.key.uuid, {**(pending.make(old) or {}), "_key": old["_key"]})
+            with suppress(QueryError):  # raised again when the document is written
+                self._update_hash_index(pending.key.uuid, {**(pending.make(old) or {}), "_key": old["_key"]})
         return pending
 
-    def _maker(self, row: _Upsert) -> Callable[[Document | None], Document]:
-        """Return what changes a document. Its expression is evaluated once for a revision: it may write, too."""
+    def _updater(self, row: _Upsert) -> Callable[[Document | None], Document]:
+        """Return the function that updates a document. The expression may write, so it runs once per revision."""
         changes: dict[str, Any] = {}
         has_written = False
 
@@ -217,65 +219,67 @@ class Upserter(Writer):
                 written = self.store.log.written
                 changes[old["_rev"]] = row.update(old)
                 has_written = self.store.log.written > written
-            return self.changed(old, self.checked(changes[old["_rev"]]), replaces=self._replaces)
+            return self.apply_change(old, self.require_object(changes[old["_rev"]]), replaces=self._replaces)
 
         return make
 
-    def _put_off(self, pending: Pending, row: _Upsert) -> None:
+    def _buffer(self, pending: PendingWrite, row: _Upsert) -> None:
         if pending.key.uuid in self._batch or len(self._batch) >= BATCH_MAX:
             self._flush()
         self._batch[pending.key.uuid] = pending, row
 
     def _flush(self) -> None:
-        """Write what was put off. Rows whose documents are not what they were look again."""
+        """Send the buffered writes, and retry the rows whose documents have changed."""
         while self._batch:
             batch, self._batch = list(self._batch.values()), {}
             self._unwritten.clear()
             self.write([pending for pending, _ in batch])
-            again = []
+            retries = []
             for pending, row in batch:
-                self._note(pending.key.uuid, pending.new if pending.changes and not pending.postponed else pending.old)
+                self._update_hash_index(
+                    pending.key.uuid, pending.new if pending.changes and not pending.postponed else pending.old
+                )
                 if pending.postponed:
-                    again.append(row)
-                elif self.keeps and not pending.failed:
-                    self._done[row.number] = pending.yielded()
-            if again:
+                    retries.append(row)
+                elif self.returns_rows and not pending.failed:
+                    self._done[row.number] = pending.output_row()
+            if retries:
                 self.store.back_off()
-            for row in again:
+            for row in retries:
                 self._upsert(row)
 
 
-class _ByIndex:
-    """Finds documents that are like an example by an index."""
+class _IndexLookup:
+    """Finds the candidates for an example through a secondary index."""
 
-    def __init__(self, run: Run, collection: Collection, index: Index, places: Sequence[int]) -> None:
-        self._indexed = Indexed(run, collection, as_stored, index, is_joined=not run.store.has_all_data)
-        self._places = places
+    def __init__(self, run: Run, collection: Collection, index: Index, positions: Sequence[int]) -> None:
+        self._scanner = IndexScanner(run, collection, as_stored, index, is_joined=not run.store.has_all_data)
+        self._positions = positions
         assert isinstance(run.store, TrackingStore)
         self._store = run.store
 
     @classmethod
-    def over(cls, run: Run, collection: Collection, paths: Sequence[Path]) -> _ByIndex | None:
-        """Return what uses the index that knows most of some paths; None if there is none."""
+    def over(cls, run: Run, collection: Collection, paths: Sequence[Path]) -> _IndexLookup | None:
+        """Choose the index whose longest prefix is among the paths; None if there is none."""
         if ("_key",) in paths:
             return None
         best: tuple[Index, list[int]] | None = None
         for index in collection.indexes:
             fields = [] if index.is_geo else [parse_field(field) for field in index.fields]
-            known = list(takewhile(lambda field: field.names in paths and _is_plain(field), fields))
-            if known and (best is None or len(known) > len(best[1])):
-                best = index, [paths.index(field.names) for field in known]
+            prefix = list(takewhile(lambda field: field.names in paths and _is_plain(field), fields))
+            if prefix and (best is None or len(prefix) > len(best[1])):
+                best = index, [paths.index(field.names) for field in prefix]
         return None if best is None else cls(run, collection, *best)
 
-    def found(self, values: Sequence[Any]) -> list[Pair] | None:
-        """Return the documents that may be like an example; None: the index does not say, or they are too many."""
+    def candidates(self, values: Sequence[Any]) -> list[Pair] | None:
+        """Return the candidates for an example; None if the index is unusable or not selective."""
         with self._store.untracked():
-            pairs = self._indexed.found([[values[place]] for place in self._places])
+            pairs = self._scanner.scan([[values[position]] for position in self._positions])
             return None if pairs is None else list(pairs)
 
 
 def _is_plain(field: Field) -> bool:
-    """Whether an index has the values of a field as documents have them."""
+    """Whether an index stores a field's values unchanged."""
     return not field.each and field.names[0] not in EDGE_ENDPOINTS
 
 

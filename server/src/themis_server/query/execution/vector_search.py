@@ -1,4 +1,4 @@
-"""Documents by how near their vectors are to one."""
+"""Reads documents in order of vector similarity."""
 
 from __future__ import annotations
 
@@ -6,37 +6,37 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import Any, Final
 
-from themis_server.query.execution.index_scan import until
+from themis_server.query.execution.index_scan import read_until
 from themis_server.query.execution.scan import Read
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Predicate, VectorQuery
 
-RECALL: Final = 0.95
-"""Who does not say how many of the nearest have to be found gets so many, where there are many vectors."""
+DEFAULT_RECALL: Final = 0.95
+"""The default recall of an approximate search over many vectors."""
 _NUMBERS: Final = frozenset({int, float})
 
 
 def recall_of(options: Any) -> float:
-    """Return which part of the nearest has to be found, by the options of `APPROX_NEAR_*`."""
-    wanted: Any = options.get("recall", RECALL) if isinstance(options, dict) else RECALL
-    return wanted if isinstance(wanted, int | float) and 0 < wanted <= 1 else 1.0
+    """Return the required recall from the options of `APPROX_NEAR_*`."""
+    recall: Any = options.get("recall", DEFAULT_RECALL) if isinstance(options, dict) else DEFAULT_RECALL
+    return recall if isinstance(recall, int | float) and 0 < recall <= 1 else 1.0
 
 
-def nearest_first(
+def vector_scan(
     run: Run,
     collection: Collection,
     read: Read,
     rows: Sequence[Any],
-    to: Any,
+    target: Any,
     attribute: str,
     metric: str,
-    first: int,
+    limit: int,
     recall: float,
-    tests: Sequence[tuple[str, Predicate]],
+    predicates: Sequence[tuple[str, Predicate]],
 ) -> Iterator[Any] | None:
-    """Return documents whose vectors are nearest to one, until enough have become `rows`; None: read all of them."""
-    if not collection.id or to.__class__ is not list or not to or not _NUMBERS.issuperset(map(type, to)):
+    """Return documents nearest first until `rows` has `limit` entries; None if a full scan is needed."""
+    if not collection.id or target.__class__ is not list or not target or not _NUMBERS.issuperset(map(type, target)):
         return None
-    near = VectorQuery(attribute, [float(number) for number in to], metric, first, recall, tests)
-    pages = run.store.vector_search(collection, near)
-    return None if pages is None else chain.from_iterable(map(read, until(run, collection, rows, first, pages)))
+    query = VectorQuery(attribute, [float(number) for number in target], metric, limit, recall, predicates)
+    pages = run.store.vector_search(collection, query)
+    return None if pages is None else chain.from_iterable(map(read, read_until(run, collection, rows, limit, pages)))

@@ -1,7 +1,7 @@
-"""The writes that a query has committed, so that evaluating it again applies none of them twice.
+"""The committed writes of a query, so that a re-evaluation applies none of them twice.
 
-A second evaluation sees each written document as it was before (its before-image) until it comes to the same write.
-That write is answered from the log. If the evaluation does not come to it, the query cannot be completed.
+A re-evaluation sees each written document's before-image until it reaches the same write, whose outcome is then
+replayed from the log. If it never reaches that write, the query has diverged and fails.
 """
 
 from __future__ import annotations
@@ -16,34 +16,34 @@ from themis_server.query.execution.journal import Batch, Journal
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus, WritingStore
 
 BATCH_MAX: Final = 1000
-"""So many documents are written at once."""
+"""The maximum number of documents per write batch."""
 LOG_BYTES_MAX: Final = 16 << 20
-NOT_KEPT: Final = b""
-"""In place of a before-image for which there is no room."""
+NOT_RETAINED: Final = b""
+"""Stands in for a before-image that does not fit in the log."""
 _ENTRY_BYTES: Final = 300
 
 
 class CommittedWrite(NamedTuple):
-    """A write that was made, and the stored form that it replaced."""
+    """A committed write and its before-image."""
 
     collection: str
     change: Mutation
     before: bytes | None
-    ended: WriteOutcome
+    outcome: WriteOutcome
 
 
 class WriteLog:
-    """Sends the changes of one query to the store, each once."""
+    """Sends a query's mutations to the store, each at most once."""
 
-    def __init__(self, store: WritingStore, journal: Journal | None, *, keeps: bool, independent: str | None) -> None:
-        """Prepare.
+    def __init__(self, store: WritingStore, journal: Journal | None, *, retains: bool, independent: str | None) -> None:
+        """Create the log.
 
         Args:
-            store: takes the changes.
-            journal: that of the query's idempotency key.
-            keeps: whether what was written may have to be evaluated again.
+            store: receives the mutations.
+            journal: the journal of the query's idempotency key, if any.
+            retains: whether committed writes may be re-evaluated, and so must be retained.
             independent: the collection in which a repeated write need not give the same document, because it
-                depends on nothing but the version that it replaced.
+                depends only on the version that it replaced.
         """
         self.written = 0
         """How many writes were committed."""
@@ -52,22 +52,22 @@ class WriteLog:
         self._journal = journal
         self._independent = independent
         self._committed: list[CommittedWrite] = []
-        self._room = LOG_BYTES_MAX if keeps else 0
-        self._ahead: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
+        self._room = LOG_BYTES_MAX if retains else 0
+        self._unreplayed: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
         self._generated: dict[tuple[str, bytes | None], deque[bytes]] = {}
 
     @property
     def room(self) -> float:
-        """How many more bytes of before-images are of use. A journal needs all, to tell whether they fit."""
+        """The remaining bytes for before-images. Unlimited with a journal, which applies its own limit."""
         return self._room if self._journal is None else inf
 
     def rewind(self, complete: str | None = None) -> None:
-        """Begin an evaluation that comes to all writes again, except those of a collection that is `complete`.
+        """Start an evaluation that repeats all writes, except those to the collection named by `complete`.
 
         Raises:
-            QueryError: too much was written for that.
+            QueryError: the committed writes exceeded the log's size limit.
         """
-        if complete is not None and self.ahead(complete):
+        if complete is not None and self.unreplayed(complete):
             raise _diverged(complete)
         for batch in self._journal.record.batches if self._journal is not None else ():
             if batch.number >= self.batches:
@@ -75,20 +75,20 @@ class WriteLog:
         if len(self._committed) < self.written:
             raise QueryError(
                 Number.CONFLICT,
-                "a document was changed while the query ran, and the query cannot be evaluated again: it has written "
-                f"more than {LOG_BYTES_MAX >> 20} MiB already. Write fewer documents at a time",
+                "a document was changed while the query ran, and the query cannot be retried: it has already written "
+                f"more than {LOG_BYTES_MAX >> 20} MiB. Write fewer documents at a time",
             )
-        self._ahead, self._generated = {}, {}
-        for one in self._committed:
-            if one.collection == complete:
+        self._unreplayed, self._generated = {}, {}
+        for write in self._committed:
+            if write.collection == complete:
                 continue
-            self._ahead.setdefault(one.collection, {}).setdefault(one.change.uuid, deque()).append(one)
-            if one.before is None and not one.change.name:
-                self._generated.setdefault((one.collection, one.change.document), deque()).append(one.change.uuid)
+            self._unreplayed.setdefault(write.collection, {}).setdefault(write.change.uuid, deque()).append(write)
+            if write.before is None and not write.change.name:
+                self._generated.setdefault((write.collection, write.change.document), deque()).append(write.change.uuid)
 
-    def ahead(self, collection: str) -> Mapping[bytes, Sequence[CommittedWrite]]:
-        """Return, by uuid, the committed writes that this evaluation has not come to yet."""
-        return self._ahead.get(collection, {})
+    def unreplayed(self, collection: str) -> Mapping[bytes, Sequence[CommittedWrite]]:
+        """Return, by uuid, the committed writes that this evaluation has not reached yet."""
+        return self._unreplayed.get(collection, {})
 
     def generated_uuid(self, collection: str, document: bytes) -> bytes | None:
         """Return the key that an earlier evaluation has generated for such a document."""
@@ -96,67 +96,69 @@ class WriteLog:
         return uuids.popleft() if uuids else None
 
     def check_replayed(self) -> None:
-        """Raise `QueryError` if the evaluation has left out a write that is committed."""
-        for collection, ahead in self._ahead.items():
-            if ahead:
+        """Raise `QueryError` if the evaluation skipped a committed write."""
+        for collection, unreplayed in self._unreplayed.items():
+            if unreplayed:
                 raise _diverged(collection)
 
     def write(
         self, collection: Collection, changes: Sequence[Mutation], before: Sequence[bytes | None], *, atomic: bool
     ) -> list[WriteOutcome]:
-        """Make changes of different documents, except those that are committed; return the ends of all."""
+        """Apply mutations of distinct documents, replaying committed ones; return all outcomes."""
         replayed = [self._replay(collection.name, change) for change in changes]
-        new = [at for at, ended in enumerate(replayed) if ended is None]
-        ends: Sequence[WriteOutcome] = ()
+        new = [at for at, outcome in enumerate(replayed) if outcome is None]
+        outcomes: Sequence[WriteOutcome] = ()
         if new:
-            if self.ahead(collection.name) and len(changes) < BATCH_MAX:  # what was left out will not come any more
+            if (
+                self.unreplayed(collection.name) and len(changes) < BATCH_MAX
+            ):  # the skipped writes can no longer be reached
                 raise _diverged(collection.name)
             named = Collection(collection.id, collection.name, collection.namespace, collection.model)
             batch = Batch(self.batches, named, [changes[at] for at in new], [before[at] for at in new], atomic)
             if self._journal is not None:
                 self._journal.append(batch)
-            ends = self._send(batch)
-        sent = iter(ends)
-        return [ended or next(sent) for ended in replayed]
+            outcomes = self._send(batch)
+        sent = iter(outcomes)
+        return [outcome or next(sent) for outcome in replayed]
 
     def _replay(self, collection: str, change: Mutation) -> WriteOutcome | None:
-        ahead = self._ahead.get(collection)
-        if not ahead or change.uuid not in ahead:
+        unreplayed = self._unreplayed.get(collection)
+        if not unreplayed or change.uuid not in unreplayed:
             return None
-        first = ahead[change.uuid].popleft()
-        if not ahead[change.uuid]:
-            del ahead[change.uuid]
+        first = unreplayed[change.uuid].popleft()
+        if not unreplayed[change.uuid]:
+            del unreplayed[change.uuid]
         if first.change.document == change.document:
-            return first.ended
+            return first.outcome
         if collection != self._independent:
             raise _diverged(collection)
         return WriteOutcome(
-            WriteStatus.WRITTEN, first.ended.version, first.ended.document or first.change.document or b""
+            WriteStatus.WRITTEN, first.outcome.version, first.outcome.document or first.change.document or b""
         )
 
     def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
         journal, written = self._journal, self.written
         key = None if journal is None else journal.key_of(batch)
-        ends = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key)
+        outcomes = self._store.write(batch.collection, batch.changes, atomic=batch.atomic, key=key)
         self.batches = batch.number + 1
-        for change, before, ended in zip(batch.changes, batch.before, ends, strict=True):
-            if ended.status is WriteStatus.WRITTEN:
+        for change, before, outcome in zip(batch.changes, batch.before, outcomes, strict=True):
+            if outcome.status is WriteStatus.WRITTEN:
                 self.written += 1
-                self._room -= _ENTRY_BYTES + len(change.document or b"") + len(before or b"") + len(ended.document)
-                if before == NOT_KEPT:
+                self._room -= _ENTRY_BYTES + len(change.document or b"") + len(before or b"") + len(outcome.document)
+                if before == NOT_RETAINED:
                     self._room = -1
                 if self._room >= 0:
-                    self._committed.append(CommittedWrite(batch.collection.name, change, before, ended))
+                    self._committed.append(CommittedWrite(batch.collection.name, change, before, outcome))
         if self._room < 0:
             self._committed.clear()
         if journal is not None and self.written == written:
             journal.discard(batch)
-        return ends
+        return outcomes
 
 
 def _diverged(collection: str) -> QueryError:
     return QueryError(
         Number.CONFLICT,
-        f"documents were changed while the query ran, and what it has already written to {collection} does not follow "
-        "from them any more; those writes stay, and no others were made",
+        f"documents were changed while the query ran, and its earlier writes to {collection} no longer follow "
+        "from them; those writes remain, and no others were made",
     )

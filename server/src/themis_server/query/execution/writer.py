@@ -1,8 +1,8 @@
-"""Documents that are written for rows: INSERT, UPDATE, REPLACE, REMOVE.
+"""Executes INSERT, UPDATE, REPLACE and REMOVE.
 
-All rows are there before the first document is written, so what a query reads is not what it has just written. Changes
-go out in batches, each conditional on the version that it was made from. A document that somebody else changes
-meanwhile is read and changed again; if the query has read it, too, the query is evaluated again (`Conflict`).
+All input rows are materialized before the first write, so a query does not read its own writes. Writes are sent in
+batches, each conditional on the version it was computed from. After a concurrent change the document is read and
+modified again; if the query itself had read it, the query is re-evaluated (`Conflict`).
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentR
 from themis_server.query.execution.remainder import Remainder, Row
 from themis_server.query.execution.scan import uuid_of
 from themis_server.query.execution.tracking_store import TrackingStore
-from themis_server.query.execution.write_log import BATCH_MAX, NOT_KEPT
+from themis_server.query.execution.write_log import BATCH_MAX, NOT_RETAINED
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Mutation, WriteOutcome, WriteStatus
@@ -32,49 +32,50 @@ from themis_server.storage import values
 Document = dict[str, Any]
 
 _ATOMIC_TRIES: Final = 32
-"""After so many conflicts a batch is written document by document: one that others write all the time would keep back
-the rest for ever. What is left of several batches is at once; nobody could tell which documents belong together."""
+"""After this many conflicts a batch is no longer written atomically, or one hot document would block the rest forever.
+The remainder of several batches is non-atomic at once, since its grouping is arbitrary anyway.
+"""
 _encode: Final = msgspec.json.Encoder().encode
-_texts: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _ABSENT: Final = object()
 
 
 class Conflict(Exception):
-    """A document that the query has read and is about to write was changed: the query has to be evaluated again."""
+    """A document that the query read and is about to write has changed, so the query must be re-evaluated."""
 
 
-class Pending(msgspec.Struct):
-    """A document on its way: what it was, what it becomes (None: it goes), and the row that wanted it."""
+class PendingWrite(msgspec.Struct):
+    """A write in progress: its input row, and the old and new document (None for a deletion)."""
 
     row: Row
     key: Key
     make: Callable[[Document | None], Document | None]
-    """From what is there to what shall be; it returns the same object to leave that as it is."""
+    """Computes the new document from the old. Returning the same object means no write."""
     exists: bool | None = None
-    """Whether the document has to be there (or must not be); None: whichever."""
-    premise: Callable[[Document | None], bool] | None = None
-    """What has to hold of the document for this row to be meant for it. If not, the row is `postponed`."""
-    following: Sequence[Pending] = ()
-    """Later rows that change the same document: they are written as one."""
+    """Whether the document must exist (True), must not (False), or either (None)."""
+    precondition: Callable[[Document | None], bool] | None = None
+    """A condition on the current document for this row to apply. If it fails, the row is `postponed`."""
+    following: Sequence[PendingWrite] = ()
+    """Later rows that modify the same document. They are coalesced into one write."""
     number: int = 0
-    """The place of its row among all."""
+    """The index of its input row."""
     old: Document | None = None
     stored: bytes | None = None
-    """What the old document was read from; `NOT_KEPT` once the change is made of it, if the log has no room."""
+    """The stored value of the old document; `NOT_RETAINED` after use, if the write log has no room for it."""
     version: int = 0
-    """That of the old document; 0 if there is none."""
+    """The version of the old document; 0 if there is none."""
     new: Document | None = None
     changes: bool = False
     failed: bool = False
-    """Its error is ignored, and it yields no row."""
+    """Whether it failed under `ignoreErrors`; it then yields no row."""
     postponed: bool = False
 
     @property
     def uuid(self) -> bytes:
-        """That of the document."""
+        """The document's uuid."""
         return uuid_to_bytes(self.key.uuid)
 
-    def yielded(self) -> Row:
+    def output_row(self) -> Row:
         """Return (old, new, ...rest)."""
         return self.old, self.new, *self.row
 
@@ -82,19 +83,19 @@ class Pending(msgspec.Struct):
 class Writer:
     """Writes documents of one collection for the rows of a query."""
 
-    def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, keeps: bool) -> None:
-        """Prepare; `keeps`: somebody wants to know what documents were, and what they are."""
+    def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
+        """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
         assert isinstance(run.store, TrackingStore)
         self.run = run
         self.store = run.store
-        self.keeps = keeps
+        self.returns_rows = returns_rows
         self.collection = collection
         self.options = options
         self.documents = DocumentReader(collection)
         self._find_collection()
 
     def _find_collection(self) -> None:
-        """A collection that was not there when the query was planned may be by now."""
+        """Resolve a collection that did not exist at planning time but may exist now."""
         if not self.collection.id:
             with self.store.untracked():
                 self.collection = self.store.collection(self.collection.name) or self.collection
@@ -102,23 +103,23 @@ class Writer:
     def insert(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""
         done: list[Row] = []
-        for batch in _batches(map(self._inserted, rows)):
+        for batch in _batches(map(self._prepare_insert, rows)):
             self.write(batch)
-            done += [pending.yielded() for pending in batch if self.keeps and not pending.failed]
+            done += [pending.output_row() for pending in batch if self.returns_rows and not pending.failed]
         return iter(done)
 
     def update(self, rows: Sequence[Row], *, replaces: bool) -> Iterator[Row]:
         """Change a document for each row (key, change, ...rest); yield (old, new, ...rest)."""
-        return self._write_existing(rows, lambda row: self._updated(row, replaces=replaces))
+        return self._write_existing(rows, lambda row: self._prepare_update(row, replaces=replaces))
 
     def remove(self, rows: Sequence[Row]) -> Iterator[Row]:
         """Remove a document for each row (key, ...rest); yield (old, null, ...rest)."""
-        return self._write_existing(rows, self._removed)
+        return self._write_existing(rows, self._prepare_remove)
 
-    # What a row wants
+    # From rows to pending writes
 
-    def _inserted(self, row: Row) -> Pending:
-        document = self.checked(row[0])
+    def _prepare_insert(self, row: Row) -> PendingWrite:
+        document = self.require_object(row[0])
         given = document.get("_key")
         plain = without_system(document)
         key = self._new_key(document, plain) if given is None else self.key(given)
@@ -130,79 +131,79 @@ class Writer:
             if overwrite == "conflict":
                 detail = f"{self.collection.name}/{key.name or key.uuid} already exists"
                 raise QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, detail)
-            return old if overwrite == "ignore" else self.changed(old, document, replaces=overwrite == "replace")
+            return old if overwrite == "ignore" else self.apply_change(old, document, replaces=overwrite == "replace")
 
-        return Pending(row[1:], key, make, False if overwrite in ("conflict", "ignore") else None)
+        return PendingWrite(row[1:], key, make, False if overwrite in ("conflict", "ignore") else None)
 
     def _new_key(self, document: Document, plain: Document) -> Key:
-        """Return the key of a document that names none: that of its primary key, or a new uuid."""
+        """Return the key of a document without `_key`: derived from the primary key, or a new uuid."""
         if self.collection.primary_key:
-            with suppress(InvalidPrimaryKey):  # whoever checks the document says what is missing
+            with suppress(InvalidPrimaryKey):  # schema validation will report the missing attribute
                 return row_key(document, self.collection.primary_key)
         log, name = self.store.log, self.collection.name
-        if log.ahead(name) and (uuid := log.generated_uuid(name, _encode(plain))) is not None:
+        if log.unreplayed(name) and (uuid := log.generated_uuid(name, _encode(plain))) is not None:
             return Key(uuid_from_bytes(uuid), "")
         return Key(str(UUID(int=self.run.key_random.getrandbits(128), version=4)), "")
 
-    def _updated(self, row: Row, *, replaces: bool) -> Pending:
-        key, change = row[0], self.checked(row[1])
+    def _prepare_update(self, row: Row, *, replaces: bool) -> PendingWrite:
+        key, change = row[0], self.require_object(row[1])
 
         def make(old: Document | None) -> Document:
             assert old is not None
             self._check_revision(old, key)
-            return self.changed(old, change, replaces=replaces)
+            return self.apply_change(old, change, replaces=replaces)
 
-        return Pending(row[2:], self.key_in(key), make, True)
+        return PendingWrite(row[2:], self.key_in(key), make, True)
 
-    def _removed(self, row: Row) -> Pending:
+    def _prepare_remove(self, row: Row) -> PendingWrite:
         def make(old: Document | None) -> None:
             assert old is not None
             self._check_revision(old, row[0])
 
-        return Pending(row[1:], self.key_in(row[0]), make, True)
+        return PendingWrite(row[1:], self.key_in(row[0]), make, True)
 
-    def changed(self, old: Document, change: Document, *, replaces: bool) -> Document:
-        """Return what a change makes of a document: the same object, if the change has no greater version."""
+    def apply_change(self, old: Document, change: Document, *, replaces: bool) -> Document:
+        """Apply a change to a document. Returns the same object if `versionAttribute` rejects the change."""
         self._check_revision(old, change)
         if attribute := self.options.version_attribute:
-            had, given = old.get(attribute), change.get(attribute)
-            if _is_number(had) and _is_number(given) and given <= had:
+            current, given = old.get(attribute), change.get(attribute)
+            if _is_number(current) and _is_number(given) and given <= current:
                 return old
         plain = without_system(change)
-        return plain if replaces else self._merged(old, plain)
+        return plain if replaces else self._merge(old, plain)
 
     def _check_revision(self, old: Document, given: Any) -> None:
-        """Raise an error if revisions count, and a value names another one than this very document has."""
+        """With `ignoreRevs: false`, raise an error if `given` names this document with a different revision."""
         if self.options.ignore_revisions or given.__class__ is not dict:
             return
-        wanted = given.get("_rev")
-        if wanted not in (None, old["_rev"]) and uuid_of(given.get("_key", old["_key"])) == uuid_of(old["_key"]):
-            raise QueryError(Number.CONFLICT, f'"{old["_key"]}" is not at the revision {wanted} any more')
+        revision = given.get("_rev")
+        if revision not in (None, old["_rev"]) and uuid_of(given.get("_key", old["_key"])) == uuid_of(old["_key"]):
+            raise QueryError(Number.CONFLICT, f'"{old["_key"]}" is no longer at revision {revision}')
 
-    def _merged(self, old: Document, change: Document) -> Document:
+    def _merge(self, old: Document, change: Document) -> Document:
         """Return a document with a change merged into it, as the options say."""
         options = self.options
         merged = merge(without_system(old), change, deep=options.merge_objects)
         return merged if options.keep_null else without_nulls(merged, change)
 
-    def checked(self, document: Any) -> Document:
-        """Return what is to be written, or raise an error if it is no object."""
+    def require_object(self, document: Any) -> Document:
+        """Return the document, or raise an error if it is not an object."""
         if document.__class__ is not dict:
-            raise QueryError(Number.DOCUMENT_TYPE_INVALID, "a document is an object")
+            raise QueryError(Number.DOCUMENT_TYPE_INVALID, "a document must be an object")
         return document
 
     def key_in(self, value: Any) -> Key:
-        """Return the key that a text is, or that a document has."""
+        """Return the key given as a string or as a document's `_key`."""
         if value.__class__ is dict:
             value = value.get("_key")
             if value is None:
-                raise QueryError(Number.KEY_MISSING, "the document has no _key, so nobody can tell which one is meant")
+                raise QueryError(Number.KEY_MISSING, "the document has no _key to identify it")
         return self.key(value)
 
     def key(self, value: Any) -> Key:
-        """Return a key; raises an error if a value can be none."""
+        """Parse a key; raises an error if it is invalid."""
         if value.__class__ is not str:
-            raise QueryError(Number.KEY_BAD, "a _key is a text")
+            raise QueryError(Number.KEY_BAD, "_key must be a string")
         try:
             return key_of(value)
         except InvalidName as error:
@@ -210,15 +211,15 @@ class Writer:
 
     # Writing
 
-    def _write_existing(self, rows: Sequence[Row], wanted: Callable[[Row], Pending]) -> Iterator[Row]:
-        """Write all there is, then yield the rows: whoever stops taking them stops no change."""
+    def _write_existing(self, rows: Sequence[Row], to_write: Callable[[Row], PendingWrite]) -> Iterator[Row]:
+        """Apply all writes before returning any row, so that abandoning the rows cancels no write."""
         remainder = self.store.remainder_of(self.collection)
         if remainder is not None and remainder.rows_max is not None:
             rows = rows[: remainder.rows_max]
-        yielded: list[Row | None] = [()] * len(rows)
+        output: list[Row | None] = [()] * len(rows)
         done: list[bytes] = []
         postponed: list[bytes] = []
-        for batch in _batches(self._by_document(rows, wanted)):
+        for batch in _batches(self._by_document(rows, to_write)):
             self.write(batch, remainder)
             for first in batch:
                 if first.postponed:
@@ -227,57 +228,59 @@ class Writer:
                     done.append(first.uuid)
                 for pending in (first, *first.following):
                     if first.postponed:
-                        yielded[pending.number] = None
-                    elif self.keeps and not pending.failed:
-                        yielded[pending.number] = pending.yielded()
+                        output[pending.number] = None
+                    elif self.returns_rows and not pending.failed:
+                        output[pending.number] = pending.output_row()
         if remainder is None:
-            return (row for row in yielded if row)
-        all_rows = remainder.take(yielded, done, postponed)
+            return (row for row in output if row)
+        all_rows = remainder.merge(output, done, postponed)
         if postponed:
             raise Conflict
         return iter(all_rows)
 
-    def _by_document(self, rows: Sequence[Row], wanted: Callable[[Row], Pending]) -> Iterator[Pending]:
-        """Yield what rows want of each document together: nobody can come between two changes of it."""
+    def _by_document(self, rows: Sequence[Row], to_write: Callable[[Row], PendingWrite]) -> Iterator[PendingWrite]:
+        """Yield one pending write per document, so that no other writer can come between two changes to it."""
         firsts: dict[str, int] = {}
         later: dict[int, list[int]] = {}
         for number, row in enumerate(rows):
             if (at := firsts.setdefault(self.key_in(row[0]).uuid, number)) != number:
                 later.setdefault(at, []).append(number)
 
-        def numbered(number: int) -> Pending:
-            pending = wanted(rows[number])
+        def numbered(number: int) -> PendingWrite:
+            pending = to_write(rows[number])
             pending.number = number
             return pending
 
         for number in firsts.values():
             first = numbered(number)
-            first.following = [numbered(one) for one in later.get(number, ())]
+            first.following = [numbered(item) for item in later.get(number, ())]
             yield first
 
-    def write(self, batch: list[Pending], remainder: Remainder | None = None) -> None:
-        """Write documents of different keys. With a `remainder`, those that meet a conflict are `postponed`.
+    def write(self, batch: list[PendingWrite], remainder: Remainder | None = None) -> None:
+        """Write documents with distinct keys. With a `remainder`, conflicting ones are marked `postponed`.
 
         Raises:
-            Conflict: without one, if the query has read another version of a document.
+            Conflict: there is no remainder, and the query read another version of a document.
         """
-        left, tries = batch, 0
+        remaining, tries = batch, 0
         earlier = 0 if remainder is None else _ATOMIC_TRIES if remainder.rows > BATCH_MAX else remainder.conflicts
-        while left:
+        while remaining:
             if tries > 1:
                 self.store.back_off()
-            # A new document is written unseen; if there is one, it is read to say so.
-            read = [pending for pending in left if tries or pending.exists is not False]
+            # An insert is first tried without a read; the document is read only after a conflict.
+            read = [pending for pending in remaining if tries or pending.exists is not False]
             self._read(read)
-            changes = self._changes(left)
-            outdated = self.store.outdated(self.collection, [one.uuid for one in read], [one.version for one in read])
+            changes = self._mutations(remaining)
+            outdated = self.store.outdated(
+                self.collection, [item.uuid for item in read], [item.version for item in read]
+            )
             if outdated and remainder is None:
                 raise Conflict
             atomic = not self.options.ignore_errors and earlier + tries < _ATOMIC_TRIES
-            left = self._send(left, changes, outdated, atomic=atomic)
+            remaining = self._send(remaining, changes, outdated, atomic=atomic)
             tries += 1
             if remainder is not None:
-                for pending in left:
+                for pending in remaining:
                     pending.postponed = True
                 break
         for first in batch:
@@ -285,7 +288,7 @@ class Writer:
             for pending in () if first.postponed else (first, *first.following):
                 self.run.stats.writes_ignored += not pending.changes
 
-    def _read(self, batch: list[Pending]) -> None:
+    def _read(self, batch: list[PendingWrite]) -> None:
         found: Sequence[bytes | None] = [None] * len(batch)
         if batch and self.collection.id:
             with self.store.untracked():
@@ -294,19 +297,19 @@ class Writer:
             pending.stored, pending.version = stored, 0 if stored is None else values.version_of(stored)
             pending.old = None if stored is None else self.documents.whole(pending.uuid, stored)
 
-    def _changes(self, batch: list[Pending]) -> list[Mutation | QueryError | None]:
-        """Return what each document wants, and let go of the stored forms that the log could not keep."""
+    def _mutations(self, batch: list[PendingWrite]) -> list[Mutation | QueryError | None]:
+        """Compute the mutations, and release the before-images that do not fit in the write log."""
         changes, room = [], self.store.log.room
         for pending in batch:
-            changes.append(self._change_or_error(pending))
+            changes.append(self._mutation_or_error(pending))
             room -= len(pending.stored or b"")
             if room < 0 and pending.stored is not None:
-                pending.stored = NOT_KEPT
+                pending.stored = NOT_RETAINED
         return changes
 
-    def _change_or_error(self, first: Pending) -> Mutation | QueryError | None:
-        """Return what is to be written, if anything. An error counts only if the document is not outdated."""
-        if first.premise is not None and not first.premise(first.old):
+    def _mutation_or_error(self, first: PendingWrite) -> Mutation | QueryError | None:
+        """Return the mutation for a document, if any. An error is raised later, unless the read was outdated."""
+        if first.precondition is not None and not first.precondition(first.old):
             first.postponed = True
             return None
         document = first.old
@@ -325,10 +328,10 @@ class Writer:
             return Mutation(first.uuid, "", None, (first.version,))
         plain = without_system(document)
         if first.old is not None and first.stored is not None:
-            plain = as_written(plain, first.old, values.document_of(first.stored))
+            plain = preserve_raw_values(plain, first.old, values.document_of(first.stored))
         return Mutation(first.uuid, first.key.name, _encode(plain), (first.version,))
 
-    def _make(self, pending: Pending) -> None:
+    def _make(self, pending: PendingWrite) -> None:
         old, key = pending.old, pending.key
         if pending.exists and old is None:
             detail = f'{self.collection.name} has no document "{key.name or key.uuid}"'
@@ -342,53 +345,58 @@ class Writer:
         pending.new = {"_key": name, "_id": f"{self.collection.name}/{name}", "_rev": old and old["_rev"], **made}
 
     def _send(
-        self, batch: list[Pending], changes: list[Mutation | QueryError | None], outdated: set[bytes], *, atomic: bool
-    ) -> list[Pending]:
-        """Write; return what has met a conflict."""
-        wanted: list[tuple[Pending, Mutation]] = []
+        self,
+        batch: list[PendingWrite],
+        changes: list[Mutation | QueryError | None],
+        outdated: set[bytes],
+        *,
+        atomic: bool,
+    ) -> list[PendingWrite]:
+        """Send the mutations, and return the writes that conflicted."""
+        writes: list[tuple[PendingWrite, Mutation]] = []
         for pending, change in zip(batch, changes, strict=True):
             if outdated and pending.uuid in outdated:
-                # No version meets this, so what has to be written together with it is not written either.
-                wanted.append((pending, Mutation(pending.uuid, "", None, ())))
+                # An unsatisfiable precondition, which also aborts the rest of its atomic batch.
+                writes.append((pending, Mutation(pending.uuid, "", None, ())))
             elif isinstance(change, QueryError):
                 raise change
             elif change is not None:
-                wanted.append((pending, change))
-        if len(wanted) == len(outdated):
-            return [pending for pending, _ in wanted]
-        before = [pending.stored for pending, _ in wanted]
-        ends = self.store.write(self.collection, [change for _, change in wanted], before, atomic=atomic)
+                writes.append((pending, change))
+        if len(writes) == len(outdated):
+            return [pending for pending, _ in writes]
+        before = [pending.stored for pending, _ in writes]
+        outcomes = self.store.write(self.collection, [change for _, change in writes], before, atomic=atomic)
         self.run.clear_shared()
         self._find_collection()
-        again = []
-        for (pending, _), ended in zip(wanted, ends, strict=True):
-            if ended.status is WriteStatus.WRITTEN:
-                self._written(pending, ended)
-            elif ended.status is not WriteStatus.TOO_LARGE:
-                again.append(pending)
+        conflicted = []
+        for (pending, _), outcome in zip(writes, outcomes, strict=True):
+            if outcome.status is WriteStatus.WRITTEN:
+                self._record_written(pending, outcome)
+            elif outcome.status is not WriteStatus.TOO_LARGE:
+                conflicted.append(pending)
             elif not self.options.ignore_errors:
                 detail = f'"{pending.key.name or pending.key.uuid}" would be too large'
                 raise QueryError(Number.DOCUMENT_TOO_LARGE, detail)
             else:
-                for one in (pending, *pending.following):
-                    one.changes, one.failed = False, True
-        return again
+                for item in (pending, *pending.following):
+                    item.changes, item.failed = False, True
+        return conflicted
 
-    def _written(self, first: Pending, ended: WriteOutcome) -> None:
+    def _record_written(self, first: PendingWrite, outcome: WriteOutcome) -> None:
         made = [pending for pending in (first, *first.following) if pending.changes]
         self.run.stats.writes_executed += len(made)
         for pending in made:
             if pending.new is not None:
-                pending.new["_rev"] = str(ended.version)
+                pending.new["_rev"] = str(outcome.version)
         last = made[-1]
-        if ended.document and last.new is not None:
-            last.new = {name: last.new[name] for name in SYSTEM_ATTRIBUTES} | orjson.loads(ended.document)
+        if outcome.document and last.new is not None:
+            last.new = {name: last.new[name] for name in SYSTEM_ATTRIBUTES} | orjson.loads(outcome.document)
 
 
-def _batches(wanted: Iterable[Pending]) -> Iterator[list[Pending]]:
-    """Yield documents of different keys, as many at a time as are written at once."""
-    batch: dict[str, Pending] = {}
-    for pending in wanted:
+def _batches(writes: Iterable[PendingWrite]) -> Iterator[list[PendingWrite]]:
+    """Yield batches of up to `BATCH_MAX` writes with distinct keys."""
+    batch: dict[str, PendingWrite] = {}
+    for pending in writes:
         if len(batch) == BATCH_MAX or pending.key.uuid in batch:
             yield list(batch.values())
             batch = {}
@@ -401,12 +409,12 @@ def _is_number(value: Any) -> TypeGuard[float]:
 
 
 def without_system(document: Document) -> Document:
-    """Return a document without what the database says of it."""
+    """Return a document without its system attributes."""
     return {name: value for name, value in document.items() if name not in SYSTEM_ATTRIBUTES}
 
 
 def merge(old: Document, change: Document, *, deep: bool) -> Document:
-    """Return one object merged into another; `deep`: objects inside them, too."""
+    """Merge one object into another; with `deep`, recursively."""
     merged = dict(old)
     for name, value in change.items():
         before = merged.get(name)
@@ -416,26 +424,26 @@ def merge(old: Document, change: Document, *, deep: bool) -> Document:
     return merged
 
 
-def as_written(document: Document, old: Document, text: bytes | msgspec.Raw) -> Document:
-    """Return a document in which what comes from the old one is the text that it was read from, with all its digits."""
-    texts = _texts(text)
+def preserve_raw_values(document: Document, old: Document, text: bytes | msgspec.Raw) -> Document:
+    """Replace unchanged values with their original JSON, so that numbers keep all their digits."""
+    raw_values = _decode_shallow(text)
     written: Document = {}
     for name, value in document.items():
         before = old.get(name, _ABSENT)
         if value is before:
-            value = texts[name]
+            value = raw_values[name]
         elif value.__class__ is dict and before.__class__ is dict:
-            value = as_written(value, before, texts[name])
+            value = preserve_raw_values(value, before, raw_values[name])
         written[name] = value
     return written
 
 
 def without_nulls(document: Document, change: Document) -> Document:
-    """Return a document without the attributes that a change set to null, inside of objects, too."""
-    kept = {}
+    """Remove the attributes that a change set to null, recursively."""
+    result = {}
     for name, value in document.items():
         changed = change.get(name)
         if value is None and name in change:
             continue
-        kept[name] = without_nulls(value, changed) if value.__class__ is dict and changed.__class__ is dict else value
-    return kept
+        result[name] = without_nulls(value, changed) if value.__class__ is dict and changed.__class__ is dict else value
+    return result

@@ -9,7 +9,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.errors import Number
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import Keyed, as_stored, uuid_of
+from themis_server.query.execution.scan import KeyLookup, as_stored, uuid_of
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -66,8 +66,8 @@ def _load(run: Run, locations: list[_Location | None]) -> list[Any]:
     return [documents[location] for location in locations if location is not None and location in documents]
 
 
-def _keyed(run: Run, collection: Collection) -> Keyed:
-    return Keyed(run, collection, as_stored)
+def _keyed(run: Run, collection: Collection) -> KeyLookup:
+    return KeyLookup(run, collection, as_stored)
 
 
 @function("COLLECTION_COUNT", pure=False, collections=(0,))

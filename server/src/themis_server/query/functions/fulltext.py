@@ -19,7 +19,7 @@ from themis_server.indexes.fulltext.analyzers import (
     terms_by_position,
 )
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.scan import scanned_pages
+from themis_server.query.execution.scan import scan_pages
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
@@ -210,7 +210,7 @@ class _ScannedTermStatistics:
         self.document_count = self.token_count = 0
         self._having: Counter[str] = Counter()
         read = attributes.reader(path[:1])
-        for page in scanned_pages(run, collection):
+        for page in scan_pages(run, collection):
             for (value,) in map(read.row, [stored for _, stored in page]):
                 for name in path[1:]:
                     value = value.get(name) if value.__class__ is dict else None

@@ -1,6 +1,23 @@
-"""The optimiser: rules that make a plan cheaper and never change its rows. Each can be switched off by its name.
+"""The rule-based optimizer. Rules make a plan cheaper and never change its rows; each can be disabled by name.
 
-They are applied in this order, to each block by itself, subqueries first.
+`RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them
+and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked by a test.
+
+    predicate_pushdown   moves filters towards the scans
+    key_lookup           primary key lookups
+    index_selection      range scans and ordered scans of secondary indexes
+    geo_index            geospatial index scans
+    edge_index           edge indexes for graph searches
+    vector_search        nearest-neighbor search
+    fulltext_search      inverted index search
+    hash_join            hash joins, build-side filters and semi-join filters
+    join_ordering        puts the largest collection on the probe side
+    sort_reduction       constant sort keys and top-k sorts
+    count_rewrites       counting without reading or retaining rows
+    modify_by_key        retains only the keys of documents to be modified
+    subquery_caching     evaluates uncorrelated subqueries once
+    fragmentation        splits a plan for distributed execution
+    scans                helpers for rules that rewrite scans
 """
 
 from __future__ import annotations
@@ -10,19 +27,19 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.optimizer.count_rewrites import count_groups, count_without_reading
-from themis_server.query.optimizer.edge_index import follow_by_index
-from themis_server.query.optimizer.fulltext_search import search_by_words
-from themis_server.query.optimizer.geo_index import look_up_by_place, nearest_places_first
-from themis_server.query.optimizer.hash_join import filter_before_joining, match_before_joining
-from themis_server.query.optimizer.index_selection import first_by_index, look_up_by_index
+from themis_server.query.optimizer.count_rewrites import count_from_statistics, count_groups
+from themis_server.query.optimizer.edge_index import select_edge_indexes
+from themis_server.query.optimizer.fulltext_search import select_fulltext_search
+from themis_server.query.optimizer.geo_index import select_geo_index, select_geo_nearest
+from themis_server.query.optimizer.hash_join import add_semi_joins, filter_build_side, select_hash_join
+from themis_server.query.optimizer.index_selection import select_index, select_ordered_index
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
-from themis_server.query.optimizer.key_lookup import join_by_value, look_up_by_key
-from themis_server.query.optimizer.modify_by_key import change_by_key
-from themis_server.query.optimizer.predicate_pushdown import filter_early
-from themis_server.query.optimizer.sort_reduction import sort_for_limit, sort_without_constants
-from themis_server.query.optimizer.subquery_caching import ask_once
-from themis_server.query.optimizer.vector_search import nearest_first
+from themis_server.query.optimizer.key_lookup import select_key_lookup
+from themis_server.query.optimizer.modify_by_key import modify_by_key
+from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
+from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
+from themis_server.query.optimizer.subquery_caching import cache_subqueries
+from themis_server.query.optimizer.vector_search import select_vector_search
 from themis_server.query.planner.steps import Block, Step
 from themis_server.query.tree import Node
 from themis_server.query.walk import map_children
@@ -31,7 +48,7 @@ Steps = tuple[Step, ...]
 
 
 class Rule(NamedTuple):
-    """A rule: from the steps of a block to better ones. `is_nested`: the block may run once for each row of another."""
+    """A named rewrite of a block's steps. `apply` also receives whether the block is a subquery."""
 
     name: str
     apply: Callable[[Steps, bool], Steps]
@@ -39,62 +56,68 @@ class Rule(NamedTuple):
 
 RULES: Final = (
     Rule("count-groups", count_groups),
-    Rule("filter-early", filter_early),
-    Rule("look-up-by-key", look_up_by_key),
-    Rule("look-up-by-index", look_up_by_index),
-    Rule("look-up-by-place", look_up_by_place),
-    Rule("follow-by-index", follow_by_index),
-    Rule("join-by-value", join_by_value),
-    Rule("filter-before-joining", filter_before_joining),
-    Rule("match-before-joining", match_before_joining),
-    Rule("sort-without-constants", sort_without_constants),
-    Rule("sort-for-limit", sort_for_limit),
-    Rule("first-by-index", first_by_index),
-    Rule("nearest-places-first", nearest_places_first),
-    Rule("nearest-first", nearest_first),
-    Rule("search-by-words", search_by_words),
-    Rule("count-without-reading", count_without_reading),
-    Rule("change-by-key", change_by_key),
-    Rule("ask-once", ask_once),
+    Rule("filter-early", push_down_predicates),
+    Rule("look-up-by-key", select_key_lookup),
+    Rule("look-up-by-index", select_index),
+    Rule("look-up-by-place", select_geo_index),
+    Rule("follow-by-index", select_edge_indexes),
+    Rule("join-by-value", select_hash_join),
+    Rule("filter-before-joining", filter_build_side),
+    Rule("match-before-joining", add_semi_joins),
+    Rule("sort-without-constants", remove_constant_sort_keys),
+    Rule("sort-for-limit", use_top_k_sort),
+    Rule("first-by-index", select_ordered_index),
+    Rule("nearest-places-first", select_geo_nearest),
+    Rule("nearest-first", select_vector_search),
+    Rule("search-by-words", select_fulltext_search),
+    Rule("count-without-reading", count_from_statistics),
+    Rule("change-by-key", modify_by_key),
+    Rule("ask-once", cache_subqueries),
 )
 READ_USED_ATTRIBUTES: Final = "read-used-attributes"
-"""A rule that the program follows: of a document, only the attributes that the query uses are read."""
+"""Projection pushdown, which the code generator applies (see `codegen.projection`)."""
 
 RUN_AT_THE_DATA: Final = "run-at-the-data"
-"""A rule for the whole plan: its first steps run in every place that has some of the data (see plan.splitting)."""
+"""Distributed execution, which applies to the entire plan (see `fragmentation`)."""
 
 
-def switched_on(switches: Iterable[str]) -> frozenset[str]:
-    """Return the names of the rules that are followed, given `-name`, `+name`, `-all` and `+all`, the later winning.
+RULE_NAMES: Final = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})
 
-    Other names are those of other optimisers: no rule changes a result, so there is nothing to be said against them.
+
+def enabled_rules(switches: Iterable[str]) -> frozenset[str]:
+    """Return the enabled rule names, given the switches `-name`, `+name`, `-all` and `+all`; later ones win.
+
+    Unknown names are ignored. They may be those of other AQL optimizers, and no rule changes a result.
     """
-    every = frozenset({LARGEST_FIRST, READ_USED_ATTRIBUTES, RUN_AT_THE_DATA, *[rule.name for rule in RULES]})
-    on = set(every)
+    enabled = set(RULE_NAMES)
     for switch in switches:
         name = switch.lstrip("+-")
-        chosen = every if name == "all" else every & {name}
-        on = on - chosen if switch.startswith("-") else on | chosen
-    return frozenset(on)
+        chosen = RULE_NAMES if name == "all" else RULE_NAMES & {name}
+        enabled = enabled - chosen if switch.startswith("-") else enabled | chosen
+    return frozenset(enabled)
 
 
-class Optimiser:
-    """Applies rules to a plan, and remembers which of them have changed it."""
+class Optimizer:
+    """Applies the enabled rules to a plan, and records which of them changed it."""
 
-    def __init__(self, on: frozenset[str]) -> None:
-        self._rules = [rule for rule in RULES if rule.name in on]
+    def __init__(self, enabled: frozenset[str]) -> None:
+        self._rules = [rule for rule in RULES if rule.name in enabled]
         self.applied: list[str] = []
 
-    def improved(self, block: Block, *, is_nested: bool = False) -> Block:
-        """Return a better plan with the same rows."""
-        steps: Steps = tuple([map_children(step, self._inside) for step in block.steps])
+    def optimize(self, block: Block, *, is_nested: bool = False) -> Block:
+        """Return an equivalent, cheaper plan."""
+        steps: Steps = tuple([map_children(step, self._optimize_subqueries) for step in block.steps])
         for rule in self._rules:
-            better = rule.apply(steps, is_nested)
-            if better != steps:
-                steps = better
+            rewritten = rule.apply(steps, is_nested)
+            if rewritten != steps:
+                steps = rewritten
                 if rule.name not in self.applied:
                     self.applied.append(rule.name)
         return msgspec.structs.replace(block, steps=steps)
 
-    def _inside(self, node: Node) -> Node:
-        return self.improved(node, is_nested=True) if isinstance(node, Block) else map_children(node, self._inside)
+    def _optimize_subqueries(self, node: Node) -> Node:
+        return (
+            self.optimize(node, is_nested=True)
+            if isinstance(node, Block)
+            else map_children(node, self._optimize_subqueries)
+        )

@@ -1,4 +1,4 @@
-"""Searches of graphs find the edges of a vertex by indexes over `_from` and `_to`."""
+"""Selects indexes on `_from` and `_to` for graph searches."""
 
 from __future__ import annotations
 
@@ -13,32 +13,48 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 Steps = tuple[Step, ...]
 
 
-def follow_by_index(steps: Steps, is_nested: bool) -> Steps:
-    """`FOR v IN OUTBOUND start edges`: look up the edges of each vertex, while they are few."""
-    return tuple([_followed(step) if isinstance(step, GraphSearch) else step for step in steps])
+def select_edge_indexes(steps: Steps, is_nested: bool) -> Steps:
+    """Edge index selection: look up each visited vertex's edges instead of loading the edge collection.
+
+    A search that visits many vertices still switches to loading all edges at run time.
+
+    Query:
+        FOR v IN OUTBOUND "users/a" knows RETURN v
+
+    Before:
+        FOR v IN 1..1 OUTBOUND "users/a" knows  about 10 rows; graph search over 1 edge, loaded once
+          RETURN v                              about 10 rows
+
+    After:
+        FOR v IN 1..1 OUTBOUND "users/a" knows  about 10 rows; graph search over 1 edge, using index _from for small searches
+          RETURN v                              about 10 rows
+
+    Does not apply unless every endpoint that is needed leads an index. ANY and path searches need both endpoints.
+    """  # noqa: E501
+    return tuple([_with_edge_indexes(step) if isinstance(step, GraphSearch) else step for step in steps])
 
 
-def _followed(step: GraphSearch) -> GraphSearch:
-    along = tuple([_indexed(one, both=isinstance(step, PathSearch)) for one in step.edge_sources])
-    return step if along == step.edge_sources else msgspec.structs.replace(step, edge_sources=along)
+def _with_edge_indexes(step: GraphSearch) -> GraphSearch:
+    sources = tuple([_with_indexes(source, both=isinstance(step, PathSearch)) for source in step.edge_sources])
+    return step if sources == step.edge_sources else msgspec.structs.replace(step, edge_sources=sources)
 
 
-def _indexed(along: EdgeSource, *, both: bool) -> EdgeSource:
-    """Say which indexes lead to the edges that a search needs; paths are searched from `both` ends."""
-    begins, ends = [_index_over(end, along.collection.indexes) for end in EDGE_ENDPOINTS]
-    needs_from, needs_to = both or along.direction != "INBOUND", both or along.direction != "OUTBOUND"
-    if (needs_from and begins is None) or (needs_to and ends is None):
-        return along
+def _with_indexes(source: EdgeSource, *, both: bool) -> EdgeSource:
+    """Attach the indexes that a search needs; a path search proceeds from `both` ends."""
+    from_index, to_index = [_index_over(end, source.collection.indexes) for end in EDGE_ENDPOINTS]
+    needs_from, needs_to = both or source.direction != "INBOUND", both or source.direction != "OUTBOUND"
+    if (needs_from and from_index is None) or (needs_to and to_index is None):
+        return source
     return msgspec.structs.replace(
-        along, from_index=begins if needs_from else None, to_index=ends if needs_to else None
+        source, from_index=from_index if needs_from else None, to_index=to_index if needs_to else None
     )
 
 
 def _index_over(end: str, indexes: Sequence[Index]) -> Index | None:
-    """Return an index that has all edges with a vertex at this end."""
-    fitting = [
+    """Return the narrowest index that contains every edge by this endpoint."""
+    candidates = [
         index
         for index in indexes
         if not index.is_geo and index.fields[0] == end and (len(index.fields) == 1 or not index.sparse)
     ]
-    return min(fitting, key=lambda index: len(index.fields), default=None)
+    return min(candidates, key=lambda index: len(index.fields), default=None)

@@ -1,4 +1,4 @@
-"""Searches in texts by what is known of their words, without reading all documents."""
+"""Selects the inverted index for full-text predicates and for ranking by relevance."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server.indexes.fulltext.analyzers import IDENTITY
-from themis_server.query.planner.analysis import conditions, has_writing_subquery, is_pure, used_in
+from themis_server.query.planner.analysis import conjuncts, has_writing_subquery, is_pure, used_variables
 from themis_server.query.planner.steps import Compute, Filter, FullTextMatch, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Quantified
 
@@ -16,80 +16,105 @@ _BM25_K: Final = 1.2
 _BM25_B: Final = 0.75
 
 
-def search_by_words(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
-    """`SEARCH PHRASE(d.body, "quick fox", "text_en")`, also in a FILTER, and `SORT BM25(d) DESC LIMIT 10` behind it."""
+def select_fulltext_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+    """Full-text index selection: read only the documents that contain the required terms. The filter remains.
+
+    If a top-k sort by BM25 or TFIDF in descending order follows, documents are read best first.
+
+    Query:
+        FOR u IN users SEARCH ANALYZER(u.bio == "fox", "text_en") RETURN u
+
+    Before:
+        FOR u IN users                             about 100 rows; full scan of 100 documents
+          FILTER "fox" IN WORDS(u.bio, "text_en")  about 10 rows
+          RETURN u                                 about 10 rows
+
+    After:
+        FOR u IN users                             about 1 row; full-text search on bio
+          FILTER "fox" IN WORDS(u.bio, "text_en")  about 0 rows
+          RETURN u                                 about 0 rows
+
+    Does not apply in subqueries, if the scan has another access method, to nested attributes, to the identity analyzer,
+    or if the terms depend on a variable.
+    """
     scan = steps[0]
     if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range or scan.knn:
         return steps
-    wanted: list[Node] = []
+    required: list[Node] = []
     computed: dict[int, Node] = {}
-    worded = FullTextMatch(attributes=(), query=scan)
+    fulltext = FullTextMatch(attributes=(), query=scan)
     for step in takewhile(lambda step: not has_writing_subquery(step), steps[1:]):
         match step:
             case Filter(condition):
-                wanted += [found for one in conditions(condition) if (found := _wanted(one, scan.variable)) is not None]
+                required += [
+                    found
+                    for item in conjuncts(condition)
+                    if (found := _required_terms(item, scan.variable)) is not None
+                ]
             case Compute(variable, value):
                 computed[variable.id] = value
             case Sort(keys=(key,), limit=limit) if limit is not None and key.descending:
                 score = computed.get(getattr(key.value, "id", 0), key.value)
-                worded = _best_first(score, scan.variable, limit) or worded
+                fulltext = _ranking(score, scan.variable, limit) or fulltext
                 break
             case _:
                 break
-    if not wanted:
+    if not required:
         return steps
-    attributes = tuple(dict.fromkeys([name for one in wanted for name in _attributes(one)]))
-    every = Array(items=(Literal(value="every"), *wanted))
-    worded = msgspec.structs.replace(worded, attributes=attributes, query=every)
-    return (msgspec.structs.replace(scan, fulltext=worded), *steps[1:])
+    attributes = tuple(dict.fromkeys([name for item in required for name in _attributes(item)]))
+    conjunction = Array(items=(Literal(value="every"), *required))
+    fulltext = msgspec.structs.replace(fulltext, attributes=attributes, query=conjunction)
+    return (msgspec.structs.replace(scan, fulltext=fulltext), *steps[1:])
 
 
-def _attributes(wanted: Node) -> list[str]:
-    assert isinstance(wanted, Array)
-    kind, *rest = wanted.items
+def _attributes(required: Node) -> list[str]:
+    assert isinstance(required, Array)
+    kind, *rest = required.items
     if isinstance(kind, Literal) and kind.value == "has":
         return [str(getattr(rest[0], "value", ""))]
-    return [name for one in rest for name in _attributes(one)]
+    return [name for item in rest for name in _attributes(item)]
 
 
-def _wanted(node: Node, variable: Variable) -> Node | None:
-    """Return which words a document must have to meet a condition, as `execution.worded` takes it; None: any."""
+def _required_terms(node: Node, variable: Variable) -> Node | None:
+    """Return the terms that a predicate requires, as `execution.fulltext_search` encodes them; None if none."""
     match node:
         case Binary("&&" | "||" as operator, left, right):
-            found = [_wanted(left, variable), _wanted(right, variable)]
-            known = [one for one in found if one is not None]
+            found = [_required_terms(left, variable), _required_terms(right, variable)]
+            known = [item for item in found if item is not None]
             if operator == "||" and len(known) < len(found):
                 return None
             kind = Literal(value="every" if operator == "&&" else "some")
             return Array(items=(kind, *known)) if known else None
-        case Binary("IN", word, Call("WORDS", (text, analyzer))):
-            return _has(text, analyzer, word, variable)
-        case Quantified("ANY" | "ALL" as quantifier, _, "IN", words, Call("WORDS", (text, analyzer))):
-            return _has(text, analyzer, words, variable, needs_all=quantifier == "ALL")
+        case Binary("IN", term, Call("WORDS", (text, analyzer))):
+            return _term_match(text, analyzer, term, variable)
+        case Quantified("ANY" | "ALL" as quantifier, _, "IN", terms, Call("WORDS", (text, analyzer))):
+            return _term_match(text, analyzer, terms, variable, needs_all=quantifier == "ALL")
         case Call("PHRASE", (text, _, *_, Literal() as analyzer)) if len(node.arguments) > 2:
             parts = Call(name="WORDS", arguments=(Array(items=node.arguments[1:-1]), analyzer, Literal(value=False)))
-            return _has(text, analyzer, parts, variable, needs_all=True)
+            return _term_match(text, analyzer, parts, variable, needs_all=True)
     return None
 
 
-def _has(text: Node, analyzer: Node, words: Node, variable: Variable, *, needs_all: bool = False) -> Node | None:
-    """Return what says that an attribute has some words; None if nothing can be known of them beforehand."""
+def _term_match(text: Node, analyzer: Node, terms: Node, variable: Variable, *, needs_all: bool = False) -> Node | None:
+    """Encode that an attribute must contain terms; None if they are not known before the scan."""
     match text, analyzer:
-        case Attribute(Variable(id), name), Literal(str() as by) if id == variable.id and by != IDENTITY:
-            if not used_in(words) and is_pure(words):
+        case Attribute(Variable(id), name), Literal(str() as analyzer_name) if (
+            id == variable.id and analyzer_name != IDENTITY
+        ):
+            if not used_variables(terms) and is_pure(terms):
                 return Array(
-                    items=(Literal(value="has"), Literal(value=name), analyzer, words, Literal(value=needs_all))
+                    items=(Literal(value="has"), Literal(value=name), analyzer, terms, Literal(value=needs_all))
                 )
     return None
 
 
-def _best_first(key: Node, variable: Variable, limit: int) -> FullTextMatch | None:
-    """Return the order in which a score puts documents, without what they must have; None if nothing is known of it."""
+def _ranking(key: Node, variable: Variable, limit: int) -> FullTextMatch | None:
+    """Return the ranking for a sort key, with a placeholder query; None if the index cannot rank by it."""
     match key:
-        case Call("BM25" | "TFIDF" as name, (Array(sought), *numbers)):
-            worths = [_worth(one, variable) for one in sought]
-            known = [one for one in worths if one is not None]
-            if len(known) < len(worths) or any(used_in(number) or not is_pure(number) for number in numbers):
+        case Call("BM25" | "TFIDF" as name, (Array(query_terms), *numbers)):
+            weights = [_term_weight(item, variable) for item in query_terms]
+            known = [item for item in weights if item is not None]
+            if len(known) < len(weights) or any(used_variables(number) or not is_pure(number) for number in numbers):
                 return None
             if name == "BM25":
                 numbers += [Literal(value=_BM25_K), Literal(value=_BM25_B)][len(numbers) :]
@@ -102,9 +127,11 @@ def _best_first(key: Node, variable: Variable, limit: int) -> FullTextMatch | No
     return None
 
 
-def _worth(sought: Node, variable: Variable) -> Node | None:
-    match sought:
-        case Array((_, Array((Literal() as name,)), Literal(by) as analyzer, _, words, boost)) if by != IDENTITY:
-            if not used_in(words) | used_in(boost) and is_pure(words) and is_pure(boost):
-                return Array(items=(name, analyzer, words, boost))
+def _term_weight(query_terms: Node, variable: Variable) -> Node | None:
+    match query_terms:
+        case Array((_, Array((Literal() as name,)), Literal(analyzer_name) as analyzer, _, terms, boost)) if (
+            analyzer_name != IDENTITY
+        ):
+            if not used_variables(terms) | used_variables(boost) and is_pure(terms) and is_pure(boost):
+                return Array(items=(name, analyzer, terms, boost))
     return None

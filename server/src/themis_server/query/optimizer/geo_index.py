@@ -1,4 +1,4 @@
-"""Documents are found by where they are on the earth."""
+"""Selects geospatial indexes for distance and shape predicates, and for sorts by distance."""
 
 from __future__ import annotations
 
@@ -8,41 +8,81 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.functions.geo import ELLIPSOIDS
-from themis_server.query.optimizer.index_selection import is_given, names_of
-from themis_server.query.optimizer.key_lookup import conditions_behind, with_scans
-from themis_server.query.planner.analysis import conditions
+from themis_server.query.optimizer.index_selection import attribute_path, is_independent
+from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
+from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Step, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
 from themis_server.query.tree import Literal as Constant
 
 Steps = tuple[Step, ...]
 
-_MEASURES: Final[dict[str, Literal["GEO_DISTANCE", "DISTANCE"]]] = {
+_DISTANCE_FUNCTIONS: Final[dict[str, Literal["GEO_DISTANCE", "DISTANCE"]]] = {
     "GEO_DISTANCE": "GEO_DISTANCE",
     "DISTANCE": "DISTANCE",
 }
 
 
-def look_up_by_place(steps: Steps, is_nested: bool) -> Steps:
-    """`FILTER GEO_DISTANCE(d.place, @here) < 1000` or `GEO_CONTAINS(@area, d.place)`: read what an index leads to."""
+def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
+    """Geo index selection: scan the index cells that cover a radius or shape. The filter remains.
 
-    def better(at: int, scan: Scan) -> Scan:
-        if scan.key is not None or scan.index_range is not None or not _indexes(scan):
+    Matches an upper bound on GEO_DISTANCE or DISTANCE, and GEO_CONTAINS, GEO_INTERSECTS and GEO_IN_RANGE.
+
+    Query:
+        FOR s IN shops FILTER GEO_DISTANCE(s.at, [7, 50]) < 900 RETURN s
+
+    Before:
+        FOR s IN shops                              about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
+          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 66 rows
+          RETURN s                                  about 66 rows
+
+    After:
+        FOR s IN shops                              about 2 rows; geo index scan using at (at)
+          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 1 row
+          RETURN s                                  about 1 row
+
+    Does not apply if the scan uses a key or another index. A distance bound cannot use a sparse index, because a
+    document without a location has a null distance, which satisfies the bound.
+    """  # noqa: E501
+
+    def rewrite(at: int, scan: Scan) -> Scan:
+        if scan.key is not None or scan.index_range is not None or not _geo_indexes(scan):
             return scan
-        for condition in conditions_behind(steps, at):
-            for part in conditions(condition):
-                around = _asked(part, scan)
-                if around is not None:
-                    return msgspec.structs.replace(scan, index_range=around)
+        for condition in following_conditions(steps, at):
+            for part in conjuncts(condition):
+                geo_range = _match_predicate(part, scan)
+                if geo_range is not None:
+                    return msgspec.structs.replace(scan, index_range=geo_range)
         return scan
 
-    return with_scans(steps, better)
+    return rewrite_scans(steps, rewrite)
 
 
-def nearest_places_first(steps: Steps, is_nested: bool) -> Steps:
-    """`SORT GEO_DISTANCE(d.place, @here) LIMIT 10`, also with a LET between: read the nearest first."""
-    first = steps[0]
-    if is_nested or not isinstance(first, Scan) or first.key is not None or first.index_range is not None:
+def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
+    """Geospatial nearest-neighbor search: for a top-k sort by distance, scan the index in expanding rings.
+
+    The distance may also be assigned by a LET.
+
+    Query:
+        FOR s IN shops SORT GEO_DISTANCE(s.at, [7, 50]) LIMIT 3 RETURN s
+
+    Before:
+        FOR s IN shops                      about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
+          SORT GEO_DISTANCE(s.at, [7, 50])  about 3 rows; top-k sort, k = 3
+          LIMIT 3                           about 3 rows
+          RETURN s                          about 3 rows
+
+    After:
+        FOR s IN shops                      about 3 rows; geo index scan using at (at), nearest first
+          SORT GEO_DISTANCE(s.at, [7, 50])  about 3 rows; top-k sort, k = 3
+          LIMIT 3                           about 3 rows
+          RETURN s                          about 3 rows
+
+    Does not apply in subqueries, if the scan already uses a key or index, to descending or multi-key sorts, to sparse
+    indexes, or with an ellipsoid argument.
+    """  # noqa: E501
+    scan = steps[0]
+    if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range is not None:
         return steps
     computed: dict[int, Node] = {}
     for step in steps[1:]:
@@ -53,69 +93,73 @@ def nearest_places_first(steps: Steps, is_nested: bool) -> Steps:
                 pass
             case Sort(keys=(key,), limit=limit) if limit is not None and not key.descending:
                 distance = computed.get(getattr(key.value, "id", 0), key.value)
-                if not isinstance(distance, Call) or distance.name not in _MEASURES or len(distance.arguments) == 3:
+                if (
+                    not isinstance(distance, Call)
+                    or distance.name not in _DISTANCE_FUNCTIONS
+                    or len(distance.arguments) == 3
+                ):
                     return steps
-                around = _around(distance, first, takes_nulls=True)
-                if around is None:
+                geo_range = _geo_range(distance, scan, needs_nulls=True)
+                if geo_range is None:
                     return steps
-                around = msgspec.structs.replace(around, limit=limit, measure=_MEASURES[distance.name])
-                return (msgspec.structs.replace(first, index_range=around), *steps[1:])
+                geo_range = msgspec.structs.replace(geo_range, limit=limit, measure=_DISTANCE_FUNCTIONS[distance.name])
+                return (msgspec.structs.replace(scan, index_range=geo_range), *steps[1:])
             case _:
                 return steps
     return steps
 
 
-def _indexes(scan: Scan) -> list[Index]:
+def _geo_indexes(scan: Scan) -> list[Index]:
     return [index for index in scan.collection.indexes if index.is_geo]
 
 
-def _asked(condition: Node, scan: Scan) -> GeoRange | None:
-    """Return where documents have to be to meet a condition; None if it does not say."""
+def _match_predicate(condition: Node, scan: Scan) -> GeoRange | None:
+    """Return the region in which documents must lie to satisfy a predicate; None if there is none."""
     match condition:
         case Binary("<" | "<=", Call() as distance, radius) | Binary(">" | ">=", radius, Call() as distance):
-            if _is_distance(distance) and is_given(radius, scan.variable):
-                around = _around(distance, scan, takes_nulls=True)  # null is less than any number
-                return None if around is None else msgspec.structs.replace(around, radius=radius)
+            if _is_distance(distance) and is_independent(radius, scan.variable):
+                geo_range = _geo_range(distance, scan, needs_nulls=True)  # null is less than any number
+                return None if geo_range is None else msgspec.structs.replace(geo_range, radius=radius)
         case Call("GEO_CONTAINS" | "GEO_INTERSECTS"):
-            return _around(condition, scan, takes_nulls=False)
-        case Call("GEO_IN_RANGE", (_, _, _, radius, *_)) if is_given(radius, scan.variable):
-            around = _around(condition, scan, takes_nulls=False)
-            return None if around is None else msgspec.structs.replace(around, radius=radius)
+            return _geo_range(condition, scan, needs_nulls=False)
+        case Call("GEO_IN_RANGE", (_, _, _, radius, *_)) if is_independent(radius, scan.variable):
+            geo_range = _geo_range(condition, scan, needs_nulls=False)
+            return None if geo_range is None else msgspec.structs.replace(geo_range, radius=radius)
     return None
 
 
 def _is_distance(call: Call) -> bool:
-    """Whether a call measures a distance for sure: with an unknown ellipsoid it is null, wherever a document is."""
+    """Whether a call is certain to return a distance. With an unknown ellipsoid it always returns null."""
     match call:
         case Call("GEO_DISTANCE", (_, _, ellipsoid)):
             return isinstance(ellipsoid, Constant) and ellipsoid.value in ELLIPSOIDS
-    return call.name in _MEASURES
+    return call.name in _DISTANCE_FUNCTIONS
 
 
-def _around(call: Call, scan: Scan, *, takes_nulls: bool) -> GeoRange | None:
-    """Return what an index is asked for, to compare the places of documents with a shape."""
+def _geo_range(call: Call, scan: Scan, *, needs_nulls: bool) -> GeoRange | None:
+    """Return the index range for a call that compares a document's location with a shape."""
     sides: tuple[Node, ...]
     if call.name == "DISTANCE":
         latitude, longitude, *other = call.arguments
         sides = (Array(items=(longitude, latitude)), Array(items=tuple(reversed(other))))
     else:
         sides = call.arguments[:2]
-    for place, shape in (sides, sides[::-1]):
-        fields = _fields(place, scan.variable)
-        if fields is None or not is_given(shape, scan.variable):
+    for location, shape in (sides, sides[::-1]):
+        fields = _fields(location, scan.variable)
+        if fields is None or not is_independent(shape, scan.variable):
             continue
-        for index in _indexes(scan):
-            # A sparse one lacks documents without a place.
-            if tuple(map(parse_field, index.fields)) == fields and not (takes_nulls and index.sparse):
+        for index in _geo_indexes(scan):
+            # A sparse index omits documents without a location.
+            if tuple(map(parse_field, index.fields)) == fields and not (needs_nulls and index.sparse):
                 return GeoRange(index=index, shape=shape)
     return None
 
 
-def _fields(place: Node, document: Variable) -> tuple[Field, ...] | None:
-    """Return the fields of a document that a place is made of: its shape, or its latitude and longitude."""
-    match place:
+def _fields(location: Node, document: Variable) -> tuple[Field, ...] | None:
+    """Return the fields that hold a location: one shape, or latitude and longitude."""
+    match location:
         case Array(items=(longitude, latitude)) | Call("GEO_POINT", (longitude, latitude)):
-            names = [names_of(latitude, document), names_of(longitude, document)]
+            names = [attribute_path(latitude, document), attribute_path(longitude, document)]
         case _:
-            names = [names_of(place, document)]
-    return tuple([Field(one) for one in names if one]) if all(names) else None
+            names = [attribute_path(location, document)]
+    return tuple([Field(path) for path in names if path]) if all(names) else None

@@ -1,4 +1,4 @@
-"""Documents that cannot be part of a join are left out before they are joined."""
+"""Turns nested-loop equi-joins into hash joins, and filters both of their sides early."""
 
 from __future__ import annotations
 
@@ -8,54 +8,137 @@ from itertools import takewhile
 import msgspec
 
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
-from themis_server.query.optimizer.key_lookup import conditions_behind, with_scans
-from themis_server.query.planner.analysis import is_pure, is_quiet, used_in
-from themis_server.query.planner.steps import Compute, Filter, Scan, SemiJoin, Step, Variable
-from themis_server.query.tree import Attribute, Node
-
-Steps = tuple[Step, ...]
+from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
+from themis_server.query.planner.analysis import is_infallible, is_pure, used_variables
+from themis_server.query.planner.steps import Compute, Filter, Loop, Scan, SemiJoin, Variable
+from themis_server.query.tree import Attribute, Binary, Node
 
 
-def filter_before_joining(steps: Steps, is_nested: bool) -> Steps:
-    """`FILTER inner.a == outer.b FILTER inner.c > 5`: keep only such documents in memory to be joined."""
+def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
+    """Hash join: read the inner collection of an equi-join once into a hash table, and probe it for each outer row.
 
-    def better(at: int, scan: Scan) -> Scan:
-        if not _is_in_memory(scan):
+    Query:
+        FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o, u]
+
+    Before:
+        FOR o IN orders          about 900 rows; full scan of 900 documents
+          FOR u IN users         about 90,000 rows; full scan of 100 documents
+            FILTER u.id == o.by  about 9,000 rows
+            RETURN [o, u]        about 9,000 rows
+
+    After:
+        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
+          FOR u IN users         about 9,000 rows; hash join on u.id
+            FILTER u.id == o.by  about 900 rows
+            RETURN [o, u]        about 900 rows
+
+    Does not apply to a scan that runs only once, to a key lookup, or if the query writes the collection between rows.
+    """
+
+    def rewrite(at: int, scan: Scan) -> Scan:
+        repeats = is_nested or any(isinstance(step, Loop) for step in steps[:at])
+        if scan.key is not None or scan.is_volatile or not repeats:
             return scan
         own = frozenset({scan.variable.id})
-        found = [one for one in conditions_behind(steps, at) if used_in(one) == own and is_quiet(one)]
+        pairs = []
+        for condition in following_conditions(steps, at):
+            if not (isinstance(condition, Binary) and condition.operator == "==" and is_pure(condition)):
+                continue
+            for one, other in ((condition.left, condition.right), (condition.right, condition.left)):
+                if used_variables(one) == own and used_variables(other) and not own & used_variables(other):
+                    pairs.append((one, other))
+                    break
+        if not pairs:
+            return scan
+        build_keys, probe_keys = zip(*pairs, strict=True)
+        return msgspec.structs.replace(scan, build_keys=build_keys, probe_keys=probe_keys)
+
+    return rewrite_scans(steps, rewrite)
+
+
+def filter_build_side(steps: Steps, is_nested: bool) -> Steps:
+    """Build-side filtering: apply the filters on a hash join's inner collection while building the hash table.
+
+    Query:
+        FOR o IN orders FOR u IN users FILTER u.id == o.by && u.age > 30 RETURN [o, u]
+
+    Before:
+        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
+          FOR u IN users         about 9,000 rows; hash join on u.id
+            FILTER u.id == o.by  about 900 rows
+            FILTER u.age > 30    about 297 rows
+            RETURN [o, u]        about 297 rows
+
+    After:
+        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
+          FOR u IN users         about 9,000 rows; hash join on u.id
+            FILTER u.id == o.by  about 900 rows
+            FILTER u.age > 30    about 900 rows; applied while building the hash table
+            RETURN [o, u]        about 900 rows
+
+    Does not apply to filters that use other variables or may warn or fail, or if the scan may use a key or index.
+    """
+
+    def rewrite(at: int, scan: Scan) -> Scan:
+        if not _is_hash_join(scan):
+            return scan
+        own = frozenset({scan.variable.id})
+        found = [
+            condition
+            for condition in following_conditions(steps, at)
+            if used_variables(condition) == own and is_infallible(condition)
+        ]
         return msgspec.structs.replace(scan, build_filters=tuple(found)) if found else scan
 
-    return with_scans(steps, better)
+    return rewrite_scans(steps, rewrite)
 
 
-def match_before_joining(steps: Steps, is_nested: bool) -> Steps:
-    """`FOR a IN x FOR b IN y FILTER b.c == a.d`: of x, read on only what has a match in y, which is in memory."""
+def add_semi_joins(steps: Steps, is_nested: bool) -> Steps:
+    """Semi-join reduction: while scanning the outer collection, drop documents with no match in a later hash table.
 
-    def better(at: int, scan: Scan) -> Scan:
+    Query:
+        FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o.sum, u]
+
+    Before:
+        FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum
+          FOR u IN users         about 9,000 rows; hash join on u.id
+            FILTER u.id == o.by  about 900 rows
+            RETURN [o.sum, u]    about 900 rows
+
+    After:
+        FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum, semi-join filter on by
+          FOR u IN users         about 9,000 rows; hash join on u.id
+            FILTER u.id == o.by  about 900 rows
+            RETURN [o.sum, u]    about 900 rows
+
+    Does not apply if either side uses a key or index, if the join keys are not plain top-level attributes, or across
+    anything but pure scans, FILTERs and LETs.
+    """
+
+    def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key is not None or scan.index_range is not None:
             return scan
-        found = tuple(_matched(scan.variable, steps[at + 1 :]))
+        found = tuple(_semi_joins(scan.variable, steps[at + 1 :]))
         return msgspec.structs.replace(scan, semi_joins=found) if found else scan
 
-    return with_scans(steps, better)
+    return rewrite_scans(steps, rewrite)
 
 
-def _matched(document: Variable, behind: Steps) -> Iterator[SemiJoin]:
-    for step in takewhile(lambda step: isinstance(step, Scan | Filter | Compute) and is_pure(step), behind):
-        if isinstance(step, Scan) and _is_in_memory(step):
+def _semi_joins(document: Variable, following: Steps) -> Iterator[SemiJoin]:
+    for step in takewhile(lambda step: isinstance(step, Scan | Filter | Compute) and is_pure(step), following):
+        if isinstance(step, Scan) and _is_hash_join(step):
             names = [_attribute(value, document) for value in step.probe_keys]
             if None not in names:
                 yield SemiJoin(attributes=tuple([name for name in names if name]), variable=step.variable.id)
 
 
-def _is_in_memory(scan: Scan) -> bool:
-    """Whether a collection is joined by values, and by nothing that may be faster for a few of them."""
+def _is_hash_join(scan: Scan) -> bool:
+    """Whether a scan is the build side of a hash join, with no key or index that may be used instead."""
     return bool(scan.build_keys) and scan.key is None and scan.index_range is None
 
 
 def _attribute(node: Node, document: Variable) -> str | None:
-    """Return the name of the attribute of a document that an expression is."""
+    """Return the name if an expression is a stored top-level attribute of the document."""
     match node:
         case Attribute(of, name) if of == document and name not in SYSTEM_ATTRIBUTES:
             return name

@@ -1,4 +1,4 @@
-"""Documents are found by an index that the conditions on them fit."""
+"""Selects secondary indexes for filters and for sorts with a limit."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
-from themis_server.query.optimizer.key_lookup import conditions_behind, with_scans
-from themis_server.query.planner.analysis import conditions, is_pure, used_in
+from themis_server.query.optimizer.scans import following_conditions, rewrite_scans
+from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, IndexRange, Scan, Sort, Step, Subplan, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Element, Expansion, Node
 from themis_server.query.walk import nodes
@@ -18,186 +18,240 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 Steps = tuple[Step, ...]
 
-_RIVALS_MAX: Final = 3
+_ALTERNATIVES_MAX: Final = 3
 _MIRRORED: Final = {"==": "==", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 
-class _Known(NamedTuple):
-    """What conditions say of a field."""
+class _Constraint(NamedTuple):
+    """The equality or range that predicates impose on a field."""
 
     equal: Node | None = None
-    many: bool = False
-    """Whether `equal` is an array, of which any member will do."""
+    is_list: bool = False
+    """Whether `equal` is an IN list."""
     low: Node | None = None
     high: Node | None = None
 
 
-def look_up_by_index(steps: Steps, is_nested: bool) -> Steps:
-    """`FILTER d.a == value && d.b > other`: read what an index over a and b leads to. The conditions stay."""
+def select_index(steps: Steps, is_nested: bool) -> Steps:
+    """Index selection: scan the range of an index that matches equalities on a prefix and a range on the next field.
 
-    def better(at: int, scan: Scan) -> Scan:
+    The index that matches most fields wins; up to three alternatives are compared at run time. The filters remain.
+
+    Query:
+        FOR i IN items FILTER i.price < 5 RETURN i
+
+    Before:
+        FOR i IN items        about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+          FILTER i.price < 5  about 165 rows
+          RETURN i            about 165 rows
+
+    After:
+        FOR i IN items        about 165 rows; index range scan using price (price)
+          FILTER i.price < 5  about 165 rows
+          RETURN i            about 165 rows
+
+    Does not apply after a key lookup was chosen, or unless the first field and every array field have a predicate.
+    """  # noqa: E501
+
+    def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key is not None or not scan.collection.indexes:
             return scan
-        known = _known(steps, at, scan.variable)
-        fitting = [within for index in _ordered(scan) if (within := _within(index, known)) is not None]
-        if not fitting:
+        constraints = _constraints(steps, at, scan.variable)
+        candidates = [
+            index_range
+            for index in _ordered_indexes(scan)
+            if (index_range := _match_index(index, constraints)) is not None
+        ]
+        if not candidates:
             return scan
-        best, *rivals = _distinct(sorted(fitting, key=_usefulness, reverse=True))
+        best, *alternatives = _distinct(sorted(candidates, key=_rank, reverse=True))
         return msgspec.structs.replace(
-            scan, index_range=msgspec.structs.replace(best, alternatives=tuple(rivals[:_RIVALS_MAX]))
+            scan, index_range=msgspec.structs.replace(best, alternatives=tuple(alternatives[:_ALTERNATIVES_MAX]))
         )
 
-    return with_scans(steps, better)
+    return rewrite_scans(steps, rewrite)
 
 
-def first_by_index(steps: Steps, is_nested: bool) -> Steps:
-    """`SORT d.a LIMIT 10`: read documents in the order of an index over a, until there are enough."""
-    first = steps[0]
-    if is_nested or not isinstance(first, Scan) or first.key is not None or not first.collection.indexes:
+def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
+    """Ordered index scan: for a top-k sort, read in index order and stop once enough rows have passed the filters.
+
+    Query:
+        FOR i IN items SORT i.price LIMIT 3 RETURN i
+
+    Before:
+        FOR i IN items  about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
+          SORT i.price  about 3 rows; top-k sort, k = 3
+          LIMIT 3       about 3 rows
+          RETURN i      about 3 rows
+
+    After:
+        FOR i IN items  about 3 rows; ordered index scan using price
+          SORT i.price  about 3 rows; top-k sort, k = 3
+          LIMIT 3       about 3 rows
+          RETURN i      about 3 rows
+
+    Does not apply in subqueries, to mixed sort directions, to sparse or array indexes, or if another index matches more
+    equalities. The sort keys must be exactly the index fields that follow an equality prefix.
+    """  # noqa: E501
+    scan = steps[0]
+    if is_nested or not isinstance(scan, Scan) or scan.key is not None or not scan.collection.indexes:
         return steps
-    behind = next((step for step in steps[1:] if not isinstance(step, Filter | Compute)), None)
-    if not isinstance(behind, Sort) or behind.limit is None or len({key.descending for key in behind.keys}) != 1:
+    sort = next((step for step in steps[1:] if not isinstance(step, Filter | Compute)), None)
+    if not isinstance(sort, Sort) or sort.limit is None or len({key.descending for key in sort.keys}) != 1:
         return steps
-    sorted_by = [_field(key.value, first.variable) for key in behind.keys]
-    known = _known(steps, 0, first.variable)
-    for index in _ordered(first):
+    sorted_by = [_field(key.value, scan.variable) for key in sort.keys]
+    constraints = _constraints(steps, 0, scan.variable)
+    for index in _ordered_indexes(scan):
         fields = [parse_field(field) for field in index.fields]
-        equal = [found.equal for found in takewhile(_is_one, [known.get(field, _Known()) for field in fields])]
-        for told in range(len(equal), -1, -1):
-            # A field behind those would decide over the order of rows that are equal to SORT.
-            is_ordered = fields[told:] == sorted_by
+        equal = [
+            found.equal
+            for found in takewhile(_is_single_value, [constraints.get(field, _Constraint()) for field in fields])
+        ]
+        for prefix in range(len(equal), -1, -1):
+            # A further index field would change the order of rows that SORT considers equal.
+            is_ordered = fields[prefix:] == sorted_by
             if is_ordered and not index.sparse and not any(field.each for field in fields):
-                if isinstance(first.index_range, GeoRange) or (
-                    first.index_range is not None and len(first.index_range.equal) > told
+                if isinstance(scan.index_range, GeoRange) or (
+                    scan.index_range is not None and len(scan.index_range.equal) > prefix
                 ):
                     return steps
-                bounds = known.get(fields[told], _Known())
-                within = IndexRange(
+                bounds = constraints.get(fields[prefix], _Constraint())
+                index_range = IndexRange(
                     index=index,
-                    equal=tuple([value for value in equal[:told] if value is not None]),
-                    is_list=(False,) * told,
+                    equal=tuple([value for value in equal[:prefix] if value is not None]),
+                    is_list=(False,) * prefix,
                     low=bounds.low,
                     high=bounds.high,
-                    limit=behind.limit,
-                    descending=behind.keys[0].descending,
+                    limit=sort.limit,
+                    descending=sort.keys[0].descending,
                 )
-                return (msgspec.structs.replace(first, index_range=within), *steps[1:])
+                return (msgspec.structs.replace(scan, index_range=index_range), *steps[1:])
     return steps
 
 
-def _ordered(scan: Scan) -> list[Index]:
-    """Return the indexes that have values in order."""
+def _ordered_indexes(scan: Scan) -> list[Index]:
+    """Return the indexes that are ordered by value, which excludes geo indexes."""
     return [index for index in scan.collection.indexes if not index.is_geo]
 
 
-def _is_one(known: _Known) -> bool:
-    return known.equal is not None and not known.many
+def _is_single_value(constraint: _Constraint) -> bool:
+    return constraint.equal is not None and not constraint.is_list
 
 
-def _known(steps: Steps, at: int, document: Variable) -> dict[Field, _Known]:
-    """Return what the conditions right behind a step say of the fields of a document."""
-    known: dict[Field, _Known] = {}
-    for condition in conditions_behind(steps, at):
-        for part in conditions(condition):
-            for field, found in _said(part, document):
-                known[field] = _together(known.get(field, _Known()), found)
-    return known
+def _constraints(steps: Steps, at: int, document: Variable) -> dict[Field, _Constraint]:
+    """Return the constraints that the filters directly after a scan put on each field."""
+    constraints: dict[Field, _Constraint] = {}
+    for condition in following_conditions(steps, at):
+        for part in conjuncts(condition):
+            for field, found in _constraints_of(part, document):
+                constraints[field] = _combine(constraints.get(field, _Constraint()), found)
+    return constraints
 
 
-def _within(index: Index, known: Mapping[Field, _Known]) -> IndexRange | None:
-    """Return what an index is asked for; None if it is of no use."""
+def _match_index(index: Index, constraints: Mapping[Field, _Constraint]) -> IndexRange | None:
+    """Return the range to scan in an index; None if the constraints do not narrow it."""
     fields = [parse_field(field) for field in index.fields]
-    if any(field.each and field not in known for field in fields):
-        return None  # documents with an empty array are not in it
+    if any(field.each and field not in constraints for field in fields):
+        return None  # documents with an empty array have no entry
     equal: list[tuple[Node, bool]] = []
     for field in fields:
-        found = known.get(field, _Known())
+        found = constraints.get(field, _Constraint())
         if found.equal is None:
             if not equal and found.low is None and found.high is None:
                 return None
-            return _of(index, equal, found)
-        equal.append((found.equal, found.many))
-    return _of(index, equal, _Known())
+            return _index_range(index, equal, found)
+        equal.append((found.equal, found.is_list))
+    return _index_range(index, equal, _Constraint())
 
 
-def _of(index: Index, equal: list[tuple[Node, bool]], behind: _Known) -> IndexRange:
-    values, many = zip(*equal, strict=True) if equal else ((), ())
-    return IndexRange(index=index, equal=values, is_list=many, low=behind.low, high=behind.high)
+def _index_range(index: Index, equal: list[tuple[Node, bool]], bounds: _Constraint) -> IndexRange:
+    values, is_list = zip(*equal, strict=True) if equal else ((), ())
+    return IndexRange(index=index, equal=values, is_list=is_list, low=bounds.low, high=bounds.high)
 
 
-def _usefulness(within: IndexRange) -> tuple[int, int, int]:
-    return len(within.equal), (within.low is not None) + (within.high is not None), len(within.index.stored)
+def _rank(index_range: IndexRange) -> tuple[int, int, int]:
+    return (
+        len(index_range.equal),
+        (index_range.low is not None) + (index_range.high is not None),
+        len(index_range.index.stored),
+    )
 
 
-def _distinct(fitting: list[IndexRange]) -> Iterator[IndexRange]:
-    """Leave out each index that is asked for no more than an earlier one: it cannot lead to fewer."""
+def _distinct(candidates: list[IndexRange]) -> Iterator[IndexRange]:
+    """Skip each index that uses a subset of an earlier one's fields: it cannot be more selective."""
     earlier: list[set[str]] = []
-    for within in fitting:
-        asked = set(within.index.fields[: len(within.equal) + (within.low is not None or within.high is not None)])
-        if not any(asked <= fields for fields in earlier):
-            yield within
-            if not within.index.sparse:  # a sparse one does not serve all values
-                earlier.append(asked)
+    for index_range in candidates:
+        used = set(
+            index_range.index.fields[
+                : len(index_range.equal) + (index_range.low is not None or index_range.high is not None)
+            ]
+        )
+        if not any(used <= fields for fields in earlier):
+            yield index_range
+            if not index_range.index.sparse:  # a sparse index cannot serve every value
+                earlier.append(used)
 
 
-def _together(one: _Known, other: _Known) -> _Known:
-    """Put together what two conditions say: of two that say the same, the first counts."""
+def _combine(one: _Constraint, other: _Constraint) -> _Constraint:
+    """Combine two constraints on a field. An equality wins; of two of the same kind, the first."""
     if one.equal is not None:
         return one
     if other.equal is not None:
         return other
-    return _Known(low=one.low or other.low, high=one.high or other.high)
+    return _Constraint(low=one.low or other.low, high=one.high or other.high)
 
 
-def _said(condition: Node, document: Variable) -> Iterator[tuple[Field, _Known]]:
-    """Yield what a condition says of fields of a document."""
+def _constraints_of(condition: Node, document: Variable) -> Iterator[tuple[Field, _Constraint]]:
+    """Yield the constraints that a predicate puts on a document's fields."""
     if not isinstance(condition, Binary):
         return
     operator, left, right = condition.operator, condition.left, condition.right
     if operator == "IN":
-        if is_given(right, document) and (field := _field(left, document)) is not None:
-            yield field, _Known(right, True)
-        elif is_given(left, document) and (field := _array(right, document)) is not None:
-            yield field, _Known(left)
+        if is_independent(right, document) and (field := _field(left, document)) is not None:
+            yield field, _Constraint(right, True)
+        elif is_independent(left, document) and (field := _array_field(right, document)) is not None:
+            yield field, _Constraint(left)
     elif operator in _MIRRORED:
-        for one, other, is_ in ((left, right, operator), (right, left, _MIRRORED[operator])):
-            if is_given(other, document) and (field := _field(one, document)) is not None:
-                if is_ == "==":
-                    yield field, _Known(other)
+        for one, other, relation in ((left, right, operator), (right, left, _MIRRORED[operator])):
+            if is_independent(other, document) and (field := _field(one, document)) is not None:
+                if relation == "==":
+                    yield field, _Constraint(other)
                 else:
-                    yield field, _Known(low=other) if is_[0] == ">" else _Known(high=other)
+                    yield field, _Constraint(low=other) if relation[0] == ">" else _Constraint(high=other)
 
 
-def is_given(node: Node, document: Variable) -> bool:
-    """Whether a value is there before the document is looked for, wherever the plan runs."""
+def is_independent(node: Node, document: Variable) -> bool:
+    """Whether a value can be computed before the scan, on any node."""
     return (
-        document.id not in used_in(node) and is_pure(node) and not any(isinstance(one, Subplan) for one in nodes(node))
+        document.id not in used_variables(node)
+        and is_pure(node)
+        and not any(isinstance(one, Subplan) for one in nodes(node))
     )
 
 
 def _field(node: Node, document: Variable) -> Field | None:
-    """Return the field that an expression is the value of. The ends of edges are indexed as they are compared."""
+    """Return the index field that an expression reads. Edge endpoints are indexed in normalized form."""
     if isinstance(node, Call) and node.name == "REFERENCE":
-        names = names_of(node.arguments[0], document)
+        names = attribute_path(node.arguments[0], document)
         return Field(names) if names is not None and names[0] in EDGE_ENDPOINTS and len(names) == 1 else None
-    names = names_of(node, document)
+    names = attribute_path(node, document)
     return None if names is None or (names[0] in EDGE_ENDPOINTS and len(names) == 1) else Field(names)
 
 
-def _array(node: Node, document: Variable) -> Field | None:
-    """Return the field with a star for `d.tags`, `d.tags[*]` and `d.parts[*].number`."""
+def _array_field(node: Node, document: Variable) -> Field | None:
+    """Return the array field for `d.tags`, `d.tags[*]` or `d.parts[*].number`."""
     inside: tuple[str, ...] | None = ()
     if isinstance(node, Expansion):
         if node.levels != 1 or any(part is not None for part in (node.where, node.returns, node.count)):
             return None
-        inside = () if node.each is None else names_of(node.each, None)
+        inside = () if node.each is None else attribute_path(node.each, None)
         node = node.of
-    names = names_of(node, document)
+    names = attribute_path(node, document)
     return None if names is None or inside is None else Field(names, True, inside)
 
 
-def names_of(node: Node, root: Variable | None) -> tuple[str, ...] | None:
-    """Return the names that lead from a variable, or from a member of an expansion (None), to a value."""
+def attribute_path(node: Node, root: Variable | None) -> tuple[str, ...] | None:
+    """Return the attribute path of an expression from a variable, or from an expansion's element (None)."""
     names: list[str] = []
     while isinstance(node, Attribute):
         names.append(node.name)

@@ -1,4 +1,4 @@
-"""Changes of documents know them by their keys."""
+"""Retains only the keys of the documents that a query modifies."""
 
 from __future__ import annotations
 
@@ -8,8 +8,24 @@ from themis_server.query.planner.steps import Modify, Scan, Step, Variable
 from themis_server.query.tree import Attribute
 
 
-def change_by_key(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
-    """`FOR d IN c UPDATE d WITH {...} IN c`: of each document only the key is kept until all are found."""
+def modify_by_key(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+    """Projection pushdown for writes: replace a scanned document that only identifies the target with its `_key`.
+
+    A write buffers all its input rows, so this saves holding the documents.
+
+    Query:
+        FOR u IN users UPDATE u WITH {seen: true} IN users
+
+    Before:
+        FOR u IN users     about 100 rows; full scan of 100 documents
+          UPDATE IN users  about 100 rows; after reading all input rows
+
+    After:
+        FOR u IN users     about 100 rows; full scan of 100 documents, only _key
+          UPDATE IN users  about 100 rows; after reading all input rows
+
+    Does not apply with `ignoreRevs: false`, which needs `_rev`, or if the target is not a scan's variable.
+    """
     documents = {step.variable.id for step in steps if isinstance(step, Scan)}
     return tuple([_by_key(step, documents) if isinstance(step, Modify) else step for step in steps])
 

@@ -1,4 +1,4 @@
-"""Sorting no more than is needed."""
+"""Reduces the work of sorts."""
 
 from __future__ import annotations
 
@@ -11,8 +11,24 @@ from themis_server.query.planner.steps import Limit, Parameter, Sort, Step
 from themis_server.query.tree import Literal
 
 
-def sort_without_constants(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
-    """Leave out keys that are the same for every row."""
+def remove_constant_sort_keys(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+    """Constant sort key elimination: drop keys that are literals or bind parameters, and a sort left with none.
+
+    Query:
+        FOR u IN users SORT 1, u.age RETURN u
+
+    Before:
+        FOR u IN users   about 100 rows; full scan of 100 documents
+          SORT 1, u.age  about 100 rows
+          RETURN u       about 100 rows
+
+    After:
+        FOR u IN users  about 100 rows; full scan of 100 documents
+          SORT u.age    about 100 rows
+          RETURN u      about 100 rows
+
+    Does not apply to other constant expressions, such as `1 + 1`.
+    """
     found: list[Step] = []
     for step in steps:
         if isinstance(step, Sort):
@@ -25,12 +41,35 @@ def sort_without_constants(steps: tuple[Step, ...], is_nested: bool) -> tuple[St
     return tuple(found)
 
 
-def sort_for_limit(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
-    """Of rows that a LIMIT follows, keep only the first ones while they are sorted."""
+def use_top_k_sort(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+    """Top-k sort: if a LIMIT directly follows a sort, retain only the first offset + count rows.
+
+    Query:
+        FOR u IN users SORT u.age LIMIT 3 RETURN u
+
+    Before:
+        FOR u IN users  about 100 rows; full scan of 100 documents
+          SORT u.age    about 100 rows
+          LIMIT 3       about 3 rows
+          RETURN u      about 3 rows
+
+    After:
+        FOR u IN users  about 100 rows; full scan of 100 documents
+          SORT u.age    about 3 rows; top-k sort, k = 3
+          LIMIT 3       about 3 rows
+          RETURN u      about 3 rows
+
+    Does not apply if the LIMIT computes `full_count`, or after a subquery that writes.
+    """
     found = list(steps)
-    for at, (step, behind) in enumerate(pairwise(steps)):
-        if has_writing_subquery(step):  # with a limit, other rules read no more than the first rows
+    for at, (step, following) in enumerate(pairwise(steps)):
+        if has_writing_subquery(step):  # later rules would use the limit to skip rows, and so their writes
             break
-        if isinstance(step, Sort) and isinstance(behind, Limit) and behind.count is not None and not behind.full_count:
-            found[at] = msgspec.structs.replace(step, limit=behind.offset + behind.count)
+        if (
+            isinstance(step, Sort)
+            and isinstance(following, Limit)
+            and following.count is not None
+            and not following.full_count
+        ):
+            found[at] = msgspec.structs.replace(step, limit=following.offset + following.count)
     return tuple(found)

@@ -1,4 +1,4 @@
-"""The first documents in the order of how near their vectors are to one, without reading all of them."""
+"""Replaces a top-k sort by vector similarity with a nearest-neighbor search."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Literal as OneOf
 
 import msgspec
 
-from themis_server.query.planner.analysis import is_pure, used_in
+from themis_server.query.planner.analysis import is_pure, used_variables
 from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import Compute, Filter, KnnSearch, Scan, Sort, Step
 from themis_server.query.tree import Attribute, Call, Literal, Node
@@ -19,14 +19,35 @@ _METRICS: Final[dict[str, tuple[OneOf["cosine", "product", "distance"], bool]]] 
     "L2_DISTANCE": ("distance", False),
     "APPROX_NEAR_L2": ("distance", False),
 }
-"""Functions that compare vectors, and whether the nearest has the greatest value."""
+"""For each vector function: its metric, and whether greater values are nearer."""
 _APPROXIMATE: Final = "APPROX_"
 
 
-def nearest_first(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
-    """`SORT COSINE_SIMILARITY(d.vector, @wanted) DESC LIMIT 10`, also with a LET between: read the nearest first."""
-    first = steps[0]
-    if is_nested or not isinstance(first, Scan) or first.key is not None or first.index_range is not None:
+def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+    """Nearest-neighbor search: for a top-k sort by similarity, read documents nearest first and stop early.
+
+    The similarity may also be assigned by a LET.
+
+    Query:
+        FOR u IN users SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC LIMIT 3 RETURN u
+
+    Before:
+        FOR u IN users                              about 100 rows; full scan of 100 documents
+          SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC  about 3 rows; top-k sort, k = 3
+          LIMIT 3                                   about 3 rows
+          RETURN u                                  about 3 rows
+
+    After:
+        FOR u IN users                              about 3 rows; vector search on v
+          SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC  about 3 rows; top-k sort, k = 3
+          LIMIT 3                                   about 3 rows
+          RETURN u                                  about 3 rows
+
+    Does not apply in subqueries, if the scan uses a key or index, to several sort keys or farthest-first order, to
+    nested attributes, or if the query vector depends on a variable.
+    """
+    scan = steps[0]
+    if is_nested or not isinstance(scan, Scan) or scan.key is not None or scan.index_range is not None:
         return steps
     computed: dict[int, Node] = {}
     for step in steps[1:]:
@@ -36,19 +57,19 @@ def nearest_first(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
             case Filter():
                 pass
             case Sort(keys=(key,), limit=limit) if limit is not None:
-                # The nearest are read with nulls last, which an ascending key has only if it is guarded.
+                # The search returns nulls last; an ascending key does so only if it is guarded.
                 sorted_by = key.value if key.descending else unguarded(key.value)
                 if sorted_by is None:
                     return steps
                 compared = computed.get(getattr(sorted_by, "id", 0), sorted_by)
-                nearest = _nearest(compared, first, limit, descends=key.descending)
-                return steps if nearest is None else (msgspec.structs.replace(first, knn=nearest), *steps[1:])
+                knn = _knn_search(compared, scan, limit, descending=key.descending)
+                return steps if knn is None else (msgspec.structs.replace(scan, knn=knn), *steps[1:])
             case _:
                 return steps
     return steps
 
 
-def _nearest(compared: Node, scan: Scan, limit: int, *, descends: bool) -> KnnSearch | None:
+def _knn_search(compared: Node, scan: Scan, limit: int, *, descending: bool) -> KnnSearch | None:
     if not isinstance(compared, Call) or compared.name not in _METRICS:
         return None
     metric, is_greatest = _METRICS[compared.name]
@@ -56,11 +77,11 @@ def _nearest(compared: Node, scan: Scan, limit: int, *, descends: bool) -> KnnSe
     options = None
     if compared.name.startswith(_APPROXIMATE):
         options = rest[0] if rest else Literal(None)
-        if used_in(options) or not is_pure(options):
+        if used_variables(options) or not is_pure(options):
             return None
-    for vector, to in ((one, other), (other, one)):
+    for vector, target in ((one, other), (other, one)):
         match vector:
-            case Attribute(of, name) if of == scan.variable and descends == is_greatest:
-                if not used_in(to) and is_pure(to):
-                    return KnnSearch(attribute=name, target=to, metric=metric, limit=limit, options=options)
+            case Attribute(of, name) if of == scan.variable and descending == is_greatest:
+                if not used_variables(target) and is_pure(target):
+                    return KnnSearch(attribute=name, target=target, metric=metric, limit=limit, options=options)
     return None

@@ -1,9 +1,17 @@
-"""From what a query says to how it is carried out: names and parameters resolved, steps in order, rules applied.
+"""The planner: turns a syntax tree into a logical plan, resolving names and bind parameters.
 
-steps        the steps of a plan, and what stands in their expressions
-parameters   the values that came with the query, checked
-scopes       which variables are visible where
-resolving    names in expressions -> variables, collections, functions
-building     operations -> steps
-rules/       the optimiser: each rule can be switched off, and none changes a result
+builder           operations -> steps
+steps             the step and expression nodes of a plan
+resolver          names -> variables, collections and functions
+scopes            variable visibility
+parameters        bind parameter validation
+options           OPTIONS clauses
+modifications     INSERT, UPDATE, REPLACE, REMOVE and UPSERT
+graphs            traversals and path searches
+search_clause     SEARCH -> FILTER
+null_distances    sorts null vector distances last
+analysis          properties of steps and expressions: variables, purity
+write_analysis    what a plan writes, and how it can be retried
+vector_searches   the approximate vector searches in a plan
+inline            whether a plan is cheap enough for the event loop
 """

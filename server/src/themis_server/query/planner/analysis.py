@@ -1,4 +1,4 @@
-"""What rules ask of steps and expressions: which variables they make and use, and whether they may be moved."""
+"""Static analysis of steps and expressions: the variables they define and use, and whether they can be moved."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ from themis_server.query.tree import Array, Attribute, Binary, Call, Current, El
 from themis_server.query.walk import nodes
 
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN"})
-_QUIET: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
+_INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 
 
-def made_by(step: Step) -> frozenset[int]:
-    """Return the variables that can be used behind a step because of it."""
+def defined_variables(step: Step) -> frozenset[int]:
+    """Return the variables that a step defines."""
     match step:
         case Scan(variable) | Unnest(variable) | Compute(variable):
             return frozenset({variable.id})
@@ -48,30 +48,30 @@ def made_by(step: Step) -> frozenset[int]:
     return frozenset()
 
 
-def used_in(node: Node) -> frozenset[int]:
-    """Return the variables that a step or an expression uses, those of subqueries in it included."""
+def used_variables(node: Node) -> frozenset[int]:
+    """Return the variables that a step or expression uses, including in subqueries."""
     return frozenset({found.id for found in nodes(node) if isinstance(found, Variable)})
 
 
-def free_in(block: Block) -> frozenset[int]:
-    """Return the variables that a block uses and does not make."""
-    made: set[int] = set()
+def free_variables(block: Block) -> frozenset[int]:
+    """Return the free variables of a block: used but not defined in it."""
+    defined: set[int] = set()
     for found in nodes(block):
         if isinstance(found, Step):
-            made |= made_by(found)
-    return used_in(block) - made
+            defined |= defined_variables(found)
+    return used_variables(block) - defined
 
 
 def is_pure(node: Node) -> bool:
-    """Whether an expression gives the same value whenever it is evaluated, and changes nothing.
+    """Whether an expression is deterministic and free of side effects.
 
-    A search of a graph does not: it may lead into any collection.
+    A graph search is not, because it may reach any collection.
     """
     return all(map(_is_pure_itself, nodes(node)))
 
 
 def is_constant(node: Node) -> bool:
-    """Whether an expression follows from literals and parameters alone."""
+    """Whether an expression depends only on literals and bind parameters."""
     return is_pure(node) and not any(isinstance(found, Variable | Block) for found in nodes(node))
 
 
@@ -82,15 +82,15 @@ def _is_pure_itself(node: Node) -> bool:
 
 
 def has_writing_subquery(step: Step) -> bool:
-    """Whether a step has a subquery that writes: then no row that would reach it may be left out earlier."""
+    """Whether a step has a subquery that writes. If so, no input row may be dropped early."""
     return any(isinstance(found, Modify) and found is not step for found in nodes(step))
 
 
-def is_quiet(node: Node) -> bool:
-    """Whether an expression can neither warn nor fail: then it may be tried on what nobody would have asked it of."""
+def is_infallible(node: Node) -> bool:
+    """Whether an expression can neither warn nor fail, so that it may be evaluated speculatively."""
     for found in nodes(node):
         match found:
-            case Binary(operator) if operator not in _QUIET:
+            case Binary(operator) if operator not in _INFALLIBLE_OPERATORS:
                 return False
             case Binary() | Attribute() | Variable() | Literal() | Parameter() | Array() | Unary("!"):
                 pass
@@ -99,22 +99,22 @@ def is_quiet(node: Node) -> bool:
     return True
 
 
-def stands_alone(block: Block) -> bool:
-    """Whether a subquery gives the same rows whatever row of the query around it is at hand."""
-    return not free_in(block) and is_pure(block) and not any(_refers_outside(block))
+def is_uncorrelated(block: Block) -> bool:
+    """Whether a subquery returns the same rows for every outer row."""
+    return not free_variables(block) and is_pure(block) and not any(_refers_outside(block))
 
 
-def conditions(node: Node) -> Iterator[Node]:
-    """Yield the conditions that have to be met together for one to be met."""
+def conjuncts(node: Node) -> Iterator[Node]:
+    """Yield the conjuncts of a condition: its operands when split at `&&`."""
     if isinstance(node, Binary) and node.operator == "&&":
-        yield from conditions(node.left)
-        yield from conditions(node.right)
+        yield from conjuncts(node.left)
+        yield from conjuncts(node.right)
     else:
         yield node
 
 
-def only_attribute(condition: Node, variable: int) -> str | None:
-    """Return the attribute of a variable that alone decides over a comparison; None if it is no such thing."""
+def single_attribute(condition: Node, variable: int) -> str | None:
+    """If a comparison depends on exactly one attribute of a variable, return that attribute."""
     if not isinstance(condition, Binary) or condition.operator not in _COMPARISONS:
         return None
     names = set()
@@ -132,6 +132,6 @@ def only_attribute(condition: Node, variable: int) -> str | None:
 
 
 def _refers_outside(block: Block) -> Iterator[bool]:
-    """Yield whether CURRENT, or what stands before accessors, is used: it may be that of an expansion around it."""
+    """Yield whether each node is CURRENT or `Element`, which may belong to an enclosing expansion."""
     for found in nodes(block):
         yield isinstance(found, Current | Element)

@@ -1,4 +1,4 @@
-"""Operations, one after the other, become steps."""
+"""Builds the logical plan of a query by translating its operations into steps."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ import msgspec
 
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.planner.graphs import Graphs
-from themis_server.query.planner.modifications import Changes
-from themis_server.query.planner.null_distances import Distances
-from themis_server.query.planner.options import Options, constant_of
+from themis_server.query.planner.graphs import GraphSearchBuilder
+from themis_server.query.planner.modifications import ModifyBuilder
+from themis_server.query.planner.null_distances import NullDistanceRewriter
+from themis_server.query.planner.options import OptionsParser, constant_of
 from themis_server.query.planner.parameters import Parameters
-from themis_server.query.planner.resolver import Collections, Resolver
+from themis_server.query.planner.resolver import CollectionResolver, Resolver
 from themis_server.query.planner.scopes import Scopes
-from themis_server.query.planner.search_clause import Searches
+from themis_server.query.planner.search_clause import SearchTranslator
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,
@@ -64,29 +64,29 @@ from themis_server.query.walk import nodes
 
 _BOUNDS: Final = ("preceding", "following")
 _ROWS_MAX: Final = 1 << 53
-"""No query has more rows, and sums and multiples of it still fit the integers of compiled code."""
+"""More rows than any query has. Sums and multiples of it still fit native integers."""
 
 
-class Builder:
-    """Makes the plan of one query."""
+class PlanBuilder:
+    """Builds the plan of one query."""
 
     def __init__(self, parameters: Parameters, run: Run) -> None:
-        """Prepare; collections are looked up in the store of `run`, and warnings go there."""
+        """Collections are resolved in the store of `run`, which also receives the warnings."""
         self._parameters = parameters
         self._scopes = Scopes()
-        self._distances = Distances()
-        self.collections = Collections(run.store, parameters)
-        self._options = Options(parameters)
+        self._distances = NullDistanceRewriter()
+        self.collections = CollectionResolver(run.store, parameters)
+        self._options = OptionsParser(parameters)
         self._resolve = Resolver(self._scopes, parameters, self.collections, self.block)
-        self._searches = Searches(self._resolve, parameters)
+        self._searches = SearchTranslator(self._resolve, parameters)
         self._resolve.score = self._searches.score
-        self._changes = Changes(self._scopes, self._resolve, self.collections, self._options)
-        self._graphs = Graphs(self._scopes, self._resolve, self.collections, self._options, parameters)
+        self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options)
+        self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
     def block(self, query: Query) -> Block:
         """Return the plan of a query or subquery."""
         for collection in query.collections:
-            self.collections.named(collection)
+            self.collections.require(collection)
         self._scopes.open()
         steps: list[Step] = []
         for operation in query.operations:
@@ -107,7 +107,10 @@ class Builder:
                 return [
                     Sort(
                         keys=tuple(
-                            [OrderKey(value=self._resolve(key.value), descending=self._descends(key)) for key in keys]
+                            [
+                                OrderKey(value=self._resolve(key.value), descending=self._is_descending(key))
+                                for key in keys
+                            ]
                         ),
                         at=operation.at,
                     )
@@ -121,7 +124,7 @@ class Builder:
             case Return(value, distinct):
                 return [Result(value=self._resolve(value), distinct=distinct, at=operation.at)]
             case Insert() | Update() | Remove() | Upsert():
-                return [self._changes.step(operation)]
+                return [self._modifications.step(operation)]
             case Traverse():
                 return [self._graphs.traversal(operation)]
             case Paths():
@@ -130,8 +133,8 @@ class Builder:
     def _for(self, operation: For) -> list[Step]:
         source, search = operation.source, operation.search
         if isinstance(source, BindCollection) or (isinstance(source, Name) and self._scopes.find(source.name) is None):
-            collection = self.collections.reading(source)
-            self._options.of_reading(operation.options)
+            collection = self.collections.for_read(source)
+            self._options.check_for(operation.options)
             self._scopes.begin_loop()
             variable = self._scopes.declare(operation.variable, operation.at)
             scan = Scan(variable=variable, collection=collection, at=operation.at)
@@ -139,24 +142,24 @@ class Builder:
                 return [scan]
             return [scan, Filter(condition=self._searches.filter(search, variable, collection), at=search.at)]
         if search is not None:
-            raise QueryError(Number.PARSE, "SEARCH looks through a collection", search.at)
+            raise QueryError(Number.PARSE, "SEARCH requires a FOR over a collection", search.at)
         resolved = self._resolve(source)
-        self._options.of_reading(operation.options)
+        self._options.check_for(operation.options)
         self._scopes.begin_loop()
         variable = self._scopes.declare(operation.variable, operation.at)
         return [Unnest(variable=variable, source=resolved, at=operation.at)]
 
-    def _descends(self, key: SortKey) -> bool:
+    def _is_descending(self, key: SortKey) -> bool:
         """Read the direction of a sort key, which may be a parameter."""
         if isinstance(key.descending, bool):
             return key.descending
-        word = self._parameters.literal(key.descending, "a direction").value
-        if isinstance(word, bool):
-            return not word  # true is ascending, as in ArangoDB
-        if not isinstance(word, str) or word.upper() not in ("ASC", "DESC"):
-            detail = 'the direction of SORT is "asc" or true, or "desc" or false'
+        direction = self._parameters.literal(key.descending, "a direction").value
+        if isinstance(direction, bool):
+            return not direction  # true is ascending, as in ArangoDB
+        if not isinstance(direction, str) or direction.upper() not in ("ASC", "DESC"):
+            detail = 'the SORT direction must be "asc" or true, or "desc" or false'
             raise QueryError(Number.BIND_PARAMETER_TYPE, detail, key.at)
-        return word.upper() == "DESC"
+        return direction.upper() == "DESC"
 
     def _limit(self, operation: LimitClause) -> Limit:
         numbers: list[int | None] = []
@@ -167,67 +170,71 @@ class Builder:
                 continue
             if isinstance(value, bool) or not isinstance(value, int | float) or value < 0:
                 raise QueryError(
-                    Number.NUMBER_OUT_OF_RANGE, "LIMIT takes numbers from 0 on", node.at if node else operation.at
+                    Number.NUMBER_OUT_OF_RANGE, "LIMIT requires non-negative numbers", node.at if node else operation.at
                 )
             numbers.append(int(min(value, _ROWS_MAX)))
         return Limit(offset=numbers[0] or 0, count=numbers[1], at=operation.at)
 
     def _collect(self, operation: CollectClause) -> Collect:
-        self._options.of_collect(operation.options)
+        self._options.check_collect(operation.options)
         groups = [(assign, self._resolve(assign.value)) for assign in operation.groups]
         totals = [(assign, *self._aggregate(assign)) for assign in operation.aggregates]
-        self._refuse_own(operation)
+        self._check_projection(operation)
         projection = None if operation.projection is None else self._resolve(operation.projection)
         members: tuple[IntoField, ...] = ()
         if operation.into is not None and projection is None:
-            members = tuple([IntoField(name=variable.name, value=variable) for variable in self._kept(operation)])
+            members = tuple(
+                [IntoField(name=variable.name, value=variable) for variable in self._into_variables(operation)]
+            )
         self._scopes.end_loops()
         declare = self._scopes.declare
-        made = [Group(variable=declare(assign.variable, assign.at), value=value) for assign, value in groups]
-        sums = [
+        outputs = [Group(variable=declare(assign.variable, assign.at), value=value) for assign, value in groups]
+        calls = [
             AggregateCall(variable=declare(assign.variable, assign.at), aggregate=name, value=value)
             for assign, name, value in totals
         ]
         if operation.counted is not None:
-            sums.append(AggregateCall(variable=declare(operation.counted, operation.at), aggregate="COUNT", value=None))
+            calls.append(
+                AggregateCall(variable=declare(operation.counted, operation.at), aggregate="COUNT", value=None)
+            )
         into = None if operation.into is None else declare(operation.into, operation.at)
         return Collect(
-            groups=tuple(made),
-            aggregates=tuple(sums),
+            groups=tuple(outputs),
+            aggregates=tuple(calls),
             into=into,
             members=members,
             projection=projection,
             at=operation.at,
         )
 
-    def _refuse_own(self, operation: CollectClause) -> None:
-        """Refuse a projection that uses what the same COLLECT makes: that is there only when all rows have passed."""
-        made = {assign.variable for assign in (*operation.groups, *operation.aggregates)}
+    def _check_projection(self, operation: CollectClause) -> None:
+        """Reject an INTO projection that uses an output of the same COLLECT, which input rows do not have."""
+        outputs = {assign.variable for assign in (*operation.groups, *operation.aggregates)}
         for node in nodes(operation.projection) if operation.projection is not None else ():
-            if isinstance(node, Name) and node.name in made and self._scopes.find(node.name) is None:
+            if isinstance(node, Name) and node.name in outputs and self._scopes.find(node.name) is None:
                 raise QueryError(
-                    Number.PARSE, f"INTO: {node.name} is made by this COLLECT, so rows do not have it", node.at
+                    Number.PARSE, f"INTO cannot use {node.name}, which is defined by the same COLLECT", node.at
                 )
 
-    def _kept(self, operation: CollectClause) -> list[Variable]:
-        collected = self._scopes.collected()
+    def _into_variables(self, operation: CollectClause) -> list[Variable]:
+        collected = self._scopes.collectable()
         if operation.keep is None:
             return collected
-        kept = []
+        variables = []
         for name in operation.keep:
             variable = self._scopes.find(name.name)
             if variable is None:
-                hint = self._scopes.alike(name.name, [])
-                raise QueryError(Number.VARIABLE_NAME_UNKNOWN, f"KEEP: there is no variable {name.name}{hint}", name.at)
-            kept.append(variable)
-        return kept
+                hint = self._scopes.suggest(name.name, [])
+                raise QueryError(Number.VARIABLE_NAME_UNKNOWN, f"KEEP: unknown variable {name.name}{hint}", name.at)
+            variables.append(variable)
+        return variables
 
     def _aggregate(self, assign: Assign) -> tuple[str, Variable | None]:
         call = assign.value
         if not isinstance(call, Call) or call.name not in AGGREGATES:
             raise QueryError(
                 Number.INVALID_AGGREGATE_EXPRESSION,
-                f"AGGREGATE {assign.variable} = needs a call of one of {', '.join(sorted(AGGREGATES))}",
+                f"AGGREGATE {assign.variable} must call one of {', '.join(sorted(AGGREGATES))}",
                 call.at,
             )
         if len(call.arguments) != 1 and not (call.name in ("COUNT", "LENGTH") and not call.arguments):
@@ -241,11 +248,11 @@ class Builder:
 
     def _window(self, operation: WindowClause, before: list[Step]) -> Window:
         if any(isinstance(step, Modify) for step in before):
-            raise QueryError(Number.WINDOW_AFTER_MODIFICATION, "WINDOW cannot follow a change of data", operation.at)
+            raise QueryError(Number.WINDOW_AFTER_MODIFICATION, "WINDOW cannot follow a write operation", operation.at)
         bounds = constant_of(operation.bounds, self._parameters) if isinstance(operation.bounds, Object) else None
         if not isinstance(bounds, dict) or not bounds or not bounds.keys() <= set(_BOUNDS):
             raise QueryError(
-                Number.PARSE, "WINDOW takes an object with preceding, following or both", operation.bounds.at
+                Number.PARSE, "WINDOW requires an object with preceding, following or both", operation.bounds.at
             )
         of = None if operation.of is None else self._resolve(operation.of)
         for name, value in bounds.items():
@@ -255,7 +262,7 @@ class Builder:
                 and (isinstance(value, bool) or not isinstance(value, int) or value < 0)
             ):
                 raise QueryError(
-                    Number.BAD_PARAMETER, f'WINDOW: {name} is a number of rows or "unbounded"', operation.bounds.at
+                    Number.BAD_PARAMETER, f'WINDOW: {name} must be a number of rows or "unbounded"', operation.bounds.at
                 )
         aggregates = [(assign, *self._aggregate(assign)) for assign in operation.aggregates]
         totals = tuple(
@@ -273,8 +280,8 @@ class Builder:
         )
 
 
-def counting_all(block: Block) -> Block:
-    """Return a plan whose last LIMIT counts the rows that it does not let pass, too."""
+def with_full_count(block: Block) -> Block:
+    """Return a plan whose last LIMIT also counts the rows it drops, for `full_count`."""
     limits = [at for at, step in enumerate(block.steps) if isinstance(step, Limit)]
     if not limits:
         return block

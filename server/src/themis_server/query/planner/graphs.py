@@ -1,4 +1,4 @@
-"""FOR over a graph becomes a step: its collections are found, its options read."""
+"""Plans traversals and path searches: resolves their edge collections and reads their options."""
 
 from __future__ import annotations
 
@@ -6,30 +6,30 @@ from collections.abc import Callable, Sequence
 from typing import Final, Literal, TypeAlias
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.planner.options import Options
+from themis_server.query.planner.options import OptionsParser
 from themis_server.query.planner.parameters import Parameters
-from themis_server.query.planner.resolver import Collections
+from themis_server.query.planner.resolver import CollectionResolver
 from themis_server.query.planner.scopes import Scopes
 from themis_server.query.planner.steps import EdgeSource, PathSearch, Traversal, Variable
 from themis_server.query.store import Collection, Graph
 from themis_server.query.tree import Bind, BindCollection, Expression, Name, Node, Paths, Traverse
-from themis_server.query.tree import Literal as LiteralText
+from themis_server.query.tree import Literal as LiteralNode
 
 Direction: TypeAlias = Literal["OUTBOUND", "INBOUND", "ANY"]
 
 _MODEL: Final = "graph"
-_ONE: Final = LiteralText(value=1)
+_ONE: Final = LiteralNode(value=1)
 
 
-class Graphs:
-    """Makes the steps that search graphs."""
+class GraphSearchBuilder:
+    """Builds `GraphSearch` steps."""
 
     def __init__(
         self,
         scopes: Scopes,
         resolve: Callable[[Node], Node],
-        collections: Collections,
-        options: Options,
+        collections: CollectionResolver,
+        options: OptionsParser,
         parameters: Parameters,
     ) -> None:
         self._scopes = scopes
@@ -41,21 +41,21 @@ class Graphs:
     def traversal(self, operation: Traverse) -> Traversal:
         """Return the step of a traversal."""
         start, (low, high) = self._resolve(operation.start), self._depths(operation)
-        options = self._options.of_traversal(operation.options)
-        along = self._restricted(self._followed(operation), options.edge_collections, operation)
+        options = self._options.parse_traversal(operation.options)
+        sources = self._restrict(self._edge_sources(operation), options.edge_collections, operation)
         for name in options.walk.vertex_collections:
-            self._check_within(name, operation)
-        variables = self._declared(operation)
+            self._check_vertex_collection(name, operation)
+        variables = self._declare_variables(operation)
         prune = None if operation.prune is None else self._resolve(operation.prune)
         named = operation.prune_variable
         pruned = None if named is None else self._scopes.declare(named, operation.at)
         return Traversal(
             variables=variables,
             start=start,
-            edge_sources=along,
+            edge_sources=sources,
             low=low,
             high=high,
-            edge_weight=options.weighing,
+            edge_weight=options.edge_weight,
             options=options.walk,
             prune=prune,
             pruned=pruned,
@@ -65,81 +65,85 @@ class Graphs:
     def paths(self, operation: Paths) -> PathSearch:
         """Return the step of a search between two vertices."""
         start, end, (low, high) = self._resolve(operation.start), self._resolve(operation.end), self._depths(operation)
-        weighing = self._options.of_paths(operation.options, operation.kind)
-        along = self._followed(operation)
+        weight = self._options.parse_path_search(operation.options, operation.kind)
+        sources = self._edge_sources(operation)
         return PathSearch(
-            variables=self._declared(operation),
+            variables=self._declare_variables(operation),
             start=start,
-            edge_sources=along,
+            edge_sources=sources,
             low=low,
             high=high,
-            edge_weight=weighing,
+            edge_weight=weight,
             kind=operation.kind,
             end=end,
             at=operation.at,
         )
 
     def _depths(self, operation: Traverse | Paths) -> tuple[Node, Node]:
-        """Return the least and the greatest number of edges: one, if it does not say."""
+        """Return the minimum and maximum depth; both default to 1."""
         low = _ONE if operation.low is None else self._resolve(operation.low)
         return low, low if operation.high is None else self._resolve(operation.high)
 
-    def _declared(self, operation: Traverse | Paths) -> tuple[Variable, ...]:
+    def _declare_variables(self, operation: Traverse | Paths) -> tuple[Variable, ...]:
         self._scopes.begin_loop()
         return tuple([self._scopes.declare(name, operation.at) for name in operation.variables])
 
-    # Along which edges
+    # Edge collections
 
-    def _followed(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
+    def _edge_sources(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
         if operation.graph is None:
-            return self._of_text(operation)
+            return self._listed_sources(operation)
         edges = self._graph(operation.graph).edges
-        return tuple([self._along(Name(name=name, at=operation.graph.at), operation.direction) for name in edges])
+        return tuple([self._edge_source(Name(name=name, at=operation.graph.at), operation.direction) for name in edges])
 
     def _graph(self, node: Expression) -> Graph:
         name = self._parameters.literal(node, "a graph") if isinstance(node, Bind) else node
-        if not isinstance(name, LiteralText) or not isinstance(name.value, str):
-            raise QueryError(Number.BIND_PARAMETER_TYPE, "GRAPH takes the name of a graph", node.at)
+        if not isinstance(name, LiteralNode) or not isinstance(name.value, str):
+            raise QueryError(Number.BIND_PARAMETER_TYPE, "GRAPH requires a graph name", node.at)
         return self._collections.graph(name.value, node.at)
 
-    def _of_text(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
+    def _listed_sources(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
         found: dict[str, EdgeSource] = {}
         for edges in operation.edges:
-            along = self._along(edges.collection, edges.direction or operation.direction)
-            same = found.setdefault(along.collection.name, along)
-            if same.direction != along.direction:
+            source = self._edge_source(edges.collection, edges.direction or operation.direction)
+            same = found.setdefault(source.collection.name, source)
+            if same.direction != source.direction:
                 raise QueryError(
-                    Number.COLLECTION_TYPE_INVALID, f"{along.collection.name} stands here in two directions", edges.at
+                    Number.COLLECTION_TYPE_INVALID,
+                    f"{source.collection.name} is listed with two different directions",
+                    edges.at,
                 )
         return tuple(found.values())
 
-    def _along(self, node: Name | BindCollection, direction: Direction) -> EdgeSource:
-        collection: Collection = self._collections.reading(node)
+    def _edge_source(self, node: Name | BindCollection, direction: Direction) -> EdgeSource:
+        collection: Collection = self._collections.for_read(node)
         if collection.model != _MODEL:
             raise QueryError(
                 Number.COLLECTION_TYPE_INVALID,
-                f"{collection.name} has no edges: it is of model {collection.model}, not {_MODEL}",
+                f"{collection.name} is not an edge collection: its model is {collection.model}, not {_MODEL}",
                 node.at,
             )
         return EdgeSource(collection=collection, direction=direction)
 
-    def _restricted(
-        self, along: Sequence[EdgeSource], names: Sequence[str], operation: Traverse
+    def _restrict(
+        self, sources: Sequence[EdgeSource], names: Sequence[str], operation: Traverse
     ) -> tuple[EdgeSource, ...]:
-        """Leave out the collections of edges that the options do not name, if they name any."""
-        known = {one.collection.name for one in along}
+        """Keep only the edge collections named by the `edgeCollections` option, if it is set."""
+        known = {source.collection.name for source in sources}
         for name in names:
             if name not in known:
                 raise QueryError(
                     Number.GRAPH_EDGE_COLLECTION_NOT_FOUND,
-                    f"edgeCollections: {name} is not searched here",
+                    f"edgeCollections: {name} is not part of this traversal",
                     operation.at,
                 )
-        return tuple([one for one in along if not names or one.collection.name in names])
+        return tuple([source for source in sources if not names or source.collection.name in names])
 
-    def _check_within(self, name: str, operation: Traverse) -> None:
+    def _check_vertex_collection(self, name: str, operation: Traverse) -> None:
         if operation.graph is not None and name not in (graph := self._graph(operation.graph)).vertices:
             raise QueryError(
-                Number.GRAPH_VERTEX_COLLECTION_NOT_FOUND, f"vertexCollections: {graph.name} has no {name}", operation.at
+                Number.GRAPH_VERTEX_COLLECTION_NOT_FOUND,
+                f"vertexCollections: {name} is not in graph {graph.name}",
+                operation.at,
             )
-        self._collections.named(Name(name=name, at=operation.at))
+        self._collections.require(Name(name=name, at=operation.at))

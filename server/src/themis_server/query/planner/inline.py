@@ -1,7 +1,6 @@
-"""Which queries are so small that a node carries them out itself, between two other requests.
+"""Decides whether a query is cheap enough to run inline, on the node's event loop instead of in a worker.
 
-They read documents only by key, by an index that leads to few, or those with the nearest vectors. What they make of
-them grows no faster than the documents.
+Such a query reads only by key, by a selective index or by vector search, and its output is linear in what it reads.
 """
 
 from __future__ import annotations
@@ -40,7 +39,7 @@ from themis_server.query.tree import (
 from themis_server.query.walk import children
 
 _COPIES_MAX: Final = 256
-"""So many values and documents a row may hold: LETs that use each other could make any number of them."""
+"""The most values a row may hold. Chained LETs could otherwise grow it exponentially."""
 _EXPRESSIONS: Final = (
     Literal,
     Parameter,
@@ -66,11 +65,11 @@ _FUNCTIONS: Final = frozenset(
 
 
 def can_inline(block: Block) -> bool:
-    """Whether a query is as small as that, whatever the values of its parameters."""
+    """Whether a plan can run inline, for any parameter values."""
     copies: dict[int, float] = {}
 
     def held(node: Node) -> float:
-        """Return how many values an expression puts together at most; without end if it may take long."""
+        """Return an upper bound on the values an expression combines; infinite if it may be slow."""
         if isinstance(node, Variable):
             return copies.get(node.id, 1)
         if isinstance(node, Binary):
@@ -84,17 +83,17 @@ def can_inline(block: Block) -> bool:
     for step in block.steps:
         match step:
             case Scan(variable, key=key, build_keys=()) if key is not None:
-                held_here = held(key)
+                size = held(key)
             case Scan(index_range=within) if within is not None and within.limit is None:
-                held_here = sum(map(held, children(within)))
+                size = sum(map(held, children(within)))
             case Scan(knn=nearest, build_keys=()) if nearest is not None:
-                held_here = sum(map(held, children(nearest)))
+                size = sum(map(held, children(nearest)))
             case Compute(variable, value):
-                held_here = copies[variable.id] = held(value)
+                size = copies[variable.id] = held(value)
             case Filter() | Sort() | Limit() | Result(distinct=False):
-                held_here = sum(map(held, children(step)))
+                size = sum(map(held, children(step)))
             case _:
                 return False
-        if held_here > _COPIES_MAX:
+        if size > _COPIES_MAX:
             return False
     return True

@@ -1,12 +1,12 @@
-"""INSERT, UPDATE, REPLACE, REMOVE and UPSERT become steps that change documents."""
+"""Plans INSERT, UPDATE, REPLACE, REMOVE and UPSERT as `Modify` steps."""
 
 from __future__ import annotations
 
 from typing import Literal as OneOf
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.planner.options import Options
-from themis_server.query.planner.resolver import Collections, Resolver
+from themis_server.query.planner.options import OptionsParser
+from themis_server.query.planner.resolver import CollectionResolver, Resolver
 from themis_server.query.planner.scopes import Scopes
 from themis_server.query.planner.steps import Block, ExampleField, Filter, Limit, Modify, Result, Scan, Variable
 from themis_server.query.store import Collection
@@ -27,17 +27,19 @@ from themis_server.query.tree import (
 from themis_server.query.walk import map_children
 
 
-class Changes:
-    """Makes steps that change documents."""
+class ModifyBuilder:
+    """Builds `Modify` steps."""
 
-    def __init__(self, scopes: Scopes, resolve: Resolver, collections: Collections, options: Options) -> None:
+    def __init__(
+        self, scopes: Scopes, resolve: Resolver, collections: CollectionResolver, options: OptionsParser
+    ) -> None:
         self._scopes = scopes
         self._resolve = resolve
         self._collections = collections
         self._options = options
 
     def step(self, operation: Insert | Update | Remove | Upsert) -> Modify:
-        """Return the step of an operation; what it has changed can be named OLD and NEW behind it."""
+        """Return the step for a write operation, and declare OLD and NEW for later operations."""
         match operation:
             case Insert():
                 return self._insert(operation)
@@ -50,8 +52,8 @@ class Changes:
 
     def _insert(self, operation: Insert) -> Modify:
         document = self._resolve(operation.document)
-        options = self._options.of_change(operation.options, "INSERT")
-        collection = self._collections.writing(operation.collection, creates=True)
+        options = self._options.parse_modify(operation.options, "INSERT")
+        collection = self._collections.for_write(operation.collection, creates=True)
         return Modify(
             kind="insert",
             collection=collection,
@@ -66,8 +68,8 @@ class Changes:
         kind: OneOf["update", "replace"] = "replace" if operation.replaces else "update"
         key = None if operation.key is None else self._resolve(operation.key)
         document = self._resolve(operation.document)
-        options = self._options.of_change(operation.options, kind.upper(), replaces=operation.replaces)
-        collection = self._collections.writing(operation.collection)
+        options = self._options.parse_modify(operation.options, kind.upper(), replaces=operation.replaces)
+        collection = self._collections.for_write(operation.collection)
         return Modify(
             kind=kind,
             collection=collection,
@@ -81,8 +83,8 @@ class Changes:
 
     def _remove(self, operation: Remove) -> Modify:
         key = self._resolve(operation.key)
-        options = self._options.of_change(operation.options, "REMOVE")
-        collection = self._collections.writing(operation.collection)
+        options = self._options.parse_modify(operation.options, "REMOVE")
+        collection = self._collections.for_write(operation.collection)
         return Modify(
             kind="remove",
             collection=collection,
@@ -94,15 +96,15 @@ class Changes:
         )
 
     def _upsert(self, operation: Upsert) -> Modify:
-        options = self._options.of_change(operation.options, "UPSERT", replaces=operation.replaces)
+        options = self._options.parse_modify(operation.options, "UPSERT", replaces=operation.replaces)
         examples: tuple[ExampleField, ...] = ()
         if operation.example is not None:
             examples = tuple(self._examples(operation.example, ()))
         document = self._resolve(operation.insert)
         matching = None
         if operation.where is not None:
-            matching = self._matching(operation.where, self._collections.named(operation.collection))
-        collection = self._collections.writing(operation.collection, creates=True)
+            matching = self._matching(operation.where, self._collections.require(operation.collection))
+        collection = self._collections.for_write(operation.collection, creates=True)
         old = self._pseudo("OLD", operation.at)
         return Modify(
             kind="upsert",
@@ -122,14 +124,14 @@ class Changes:
         return self._scopes.declare(name, at)
 
     def _examples(self, node: Node, path: tuple[str, ...]) -> list[ExampleField]:
-        """Return what an example asks for, attribute by attribute."""
+        """Flatten an UPSERT example into attribute paths and values."""
         if not isinstance(node, Object) or not (node.members or path):
-            raise QueryError(Number.PARSE, "UPSERT takes an example: an object with at least one attribute", node.at)
+            raise QueryError(Number.PARSE, "the UPSERT example must be an object with at least one attribute", node.at)
         found: list[ExampleField] = []
         for member in node.members:
             key = self._resolve(member) if isinstance(member, Member) and isinstance(member.key, Bind) else member
             if not isinstance(key, Member) or not isinstance(key.key, Literal) or not isinstance(key.key.value, str):
-                raise QueryError(Number.PARSE, "the attributes of an example have to be plain names", member.at)
+                raise QueryError(Number.PARSE, "attribute names in an UPSERT example must be constant", member.at)
             names = (*path, key.key.value)
             if isinstance(member, Member) and isinstance(member.value, Object) and member.value.members:
                 found += self._examples(member.value, names)
@@ -139,7 +141,7 @@ class Changes:
         return found
 
     def _matching(self, where: Node, collection: Collection) -> Block:
-        """Return a query for the first document that meets a condition, in which CURRENT stands for it."""
+        """Return a subplan that finds the first document, named CURRENT, that satisfies a condition."""
         document = self._scopes.new("CURRENT", where.at)
         condition = _with_current(self._resolve(where), document)
         return Block(
@@ -153,7 +155,7 @@ class Changes:
 
 
 def _with_current(node: Node, document: Variable) -> Node:
-    """Put a variable in place of CURRENT, but not where it stands for a member of an array."""
+    """Replace CURRENT with a variable, except inside array expansions, which rebind it."""
     if isinstance(node, Current):
         return document
     if isinstance(node, Expansion | Match):

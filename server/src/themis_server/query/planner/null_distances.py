@@ -1,7 +1,7 @@
-"""Documents without a comparable vector are not the nearest.
+"""Keeps documents without a comparable vector from ranking as the nearest.
 
-Their distance is null, which AQL orders before every number and takes for 0 in arithmetic. So SORT and FILTER are
-rewritten while the plan is built, whatever the optimiser does later:
+Their distance is null, which AQL sorts before every number and treats as 0 in arithmetic. SORT and FILTER are therefore
+rewritten during planning, independently of the optimizer:
 
     SORT L2_DISTANCE(d.v, @to)              SORT NOT_NULL(L2_DISTANCE(d.v, @to), "")
     FILTER distance < 0.5                   FILTER NOT_NULL(distance, "") < 0.5
@@ -14,7 +14,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.query.planner.analysis import is_pure, used_in
+from themis_server.query.planner.analysis import is_pure, used_variables
 from themis_server.query.planner.steps import Compute, Filter, Sort, Step, Variable
 from themis_server.query.tree import Binary, Call, Literal, Node, Ternary, Unary
 
@@ -26,15 +26,15 @@ _BELOW_NUMBERS: Final = Literal(value=None)
 _ABOVE_NUMBERS: Final = Literal(value="")
 
 
-class Distances:
+class NullDistanceRewriter:
     """Tracks which variables of a query hold distances or similarities of vectors."""
 
     def __init__(self) -> None:
         self._sources: dict[int, Node] = {}
-        """For such a variable, what is null if the vectors cannot be compared."""
+        """For each such variable, the expression that is null if the vectors are not comparable."""
 
     def nulls_last(self, step: Step) -> Step:
-        """Return a step in which a null distance sorts last and is within no bound."""
+        """Rewrite a step so that a null distance sorts last and satisfies no bound."""
         match step:
             case Compute(variable, value) if (source := self._source(value)) is not None:
                 self._sources[variable.id] = variable if source is value else source
@@ -69,7 +69,7 @@ class Distances:
         return Ternary(condition=is_null, then=_BELOW_NUMBERS if is_low else _ABOVE_NUMBERS, otherwise=node, at=node.at)
 
     def _source(self, node: Node) -> Node | None:
-        """Return the distance that an expression is, or is computed from with constants alone."""
+        """Return the distance from which an expression is computed using only constants, if any."""
         match node:
             case Call(name) if name in _MEASURES:
                 return node
@@ -80,13 +80,13 @@ class Distances:
                 return self._source(operand)
             case Binary("+" | "-" | "*" | "/", left, right):
                 for one, other in ((left, right), (right, left)):
-                    if (found := self._source(one)) is not None and not used_in(other):
+                    if (found := self._source(one)) is not None and not used_variables(other):
                         return found
         return None
 
 
 def unguarded(key: Node) -> Node | None:
-    """Return the distance in an ascending sort key that `Distances` has rewritten; None for any other key."""
+    """Return the distance in a rewritten ascending sort key; None for any other key."""
     match key:
         case Call("NOT_NULL", (distance, Literal(""))):
             return distance

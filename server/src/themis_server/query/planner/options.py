@@ -1,4 +1,4 @@
-"""OPTIONS of operations: constants. One that is unknown, or that an operation cannot honour, is an error."""
+"""Parses OPTIONS clauses. Values must be constant, and unknown or inapplicable options are errors."""
 
 from __future__ import annotations
 
@@ -19,16 +19,23 @@ _HINTS: Final = frozenset(
         "refillIndexCaches", "useCache", "waitForSync",
     }
 )  # fmt: skip
-"""They cannot change a result, so every operation accepts them; `forceIndexHint` only if it is false."""
-_CHANGING: Final = frozenset(
+"""Hints cannot change a result, so every operation accepts them; `forceIndexHint` only if it is false."""
+_MODIFY_OPTIONS: Final = frozenset(
     {
         "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
         "versionAttribute",
     }
 )  # fmt: skip
-_WEIGHING: Final = frozenset({"weightAttribute", "defaultWeight"})
-_WALKING: Final = _WEIGHING | {"order", "bfs", "uniqueVertices", "uniqueEdges", "edgeCollections", "vertexCollections"}
-_WEIGHED: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
+_WEIGHT_OPTIONS: Final = frozenset({"weightAttribute", "defaultWeight"})
+_TRAVERSAL_OPTIONS: Final = _WEIGHT_OPTIONS | {
+    "order",
+    "bfs",
+    "uniqueVertices",
+    "uniqueEdges",
+    "edgeCollections",
+    "vertexCollections",
+}
+_WEIGHTED_SEARCHES: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
 _ORDERS: Final = ("dfs", "bfs", "weighted")
 _OVERWRITES: Final = ("conflict", "ignore", "update", "replace")
 _INSERTING: Final = ("INSERT", "UPSERT")
@@ -38,30 +45,30 @@ class TraversalOptions(NamedTuple):
     """The options of a traversal."""
 
     walk: WalkOptions
-    weighing: EdgeWeight | None
+    edge_weight: EdgeWeight | None
     edge_collections: tuple[str, ...]
 
 
-class Options:
+class OptionsParser:
     """Reads the options of operations."""
 
     def __init__(self, parameters: Parameters) -> None:
         self._parameters = parameters
 
-    def of_reading(self, node: Node | None) -> None:
+    def check_for(self, node: Node | None) -> None:
         """Check the options of a FOR over a collection."""
         self._read(node, frozenset(), "FOR")
 
-    def of_collect(self, node: Node | None) -> None:
-        """Check the options of a COLLECT; there is one method."""
+    def check_collect(self, node: Node | None) -> None:
+        """Check the options of a COLLECT. Only one method is implemented."""
         self._read(node, frozenset(), "COLLECT")
 
-    def of_traversal(self, node: Node | None) -> TraversalOptions:
+    def parse_traversal(self, node: Node | None) -> TraversalOptions:
         """Return the options of a traversal."""
-        options = self._read(node, _WALKING, "a traversal")
+        options = self._read(node, _TRAVERSAL_OPTIONS, "a traversal")
         at = node.at if node is not None else 0
         order = _one_of(options, "order", _ORDERS, at)
-        if "bfs" in options:  # as it was said before there were three orders; it still wins
+        if "bfs" in options:  # the legacy form of `order`, which takes precedence
             order = "bfs" if _flag(options, "bfs", at, default=False) else "dfs"
         walk = WalkOptions(
             order=order,  # type: ignore[arg-type]
@@ -70,29 +77,29 @@ class Options:
             vertex_collections=_names(options, "vertexCollections", at),
         )
         if walk.unique_vertices == "global" and walk.order == "dfs":
-            raise QueryError(Number.BAD_PARAMETER, 'uniqueVertices "global" needs the order "bfs" or "weighted"', at)
-        weighing, edges = _weighing(options, at), _names(options, "edgeCollections", at)
-        return TraversalOptions(walk, weighing if walk.order == "weighted" else None, edges)
+            raise QueryError(Number.BAD_PARAMETER, 'uniqueVertices "global" requires the order "bfs" or "weighted"', at)
+        weight, edges = _edge_weight(options, at), _names(options, "edgeCollections", at)
+        return TraversalOptions(walk, weight if walk.order == "weighted" else None, edges)
 
-    def of_paths(self, node: Node | None, kind: str) -> EdgeWeight | None:
-        """Return what edges weigh for a search between two vertices; None if all weigh the same."""
-        options = self._read(node, _WEIGHING if kind in _WEIGHED else frozenset(), kind)
-        weighing = _weighing(options, node.at if node is not None else 0)
-        return weighing if weighing.attribute else None
+    def parse_path_search(self, node: Node | None, kind: str) -> EdgeWeight | None:
+        """Return the edge weights of a path search; None if it is unweighted."""
+        options = self._read(node, _WEIGHT_OPTIONS if kind in _WEIGHTED_SEARCHES else frozenset(), kind)
+        weight = _edge_weight(options, node.at if node is not None else 0)
+        return weight if weight.attribute else None
 
-    def of_change(self, node: Node | None, operation: str, *, replaces: bool = False) -> ModifyOptions:
-        """Return the options of a change of data; `replaces`: it puts whole documents in place of others."""
-        options = self._read(node, _CHANGING, operation)
+    def parse_modify(self, node: Node | None, operation: str, *, replaces: bool = False) -> ModifyOptions:
+        """Return the options of a write operation; `replaces`: it replaces entire documents."""
+        options = self._read(node, _MODIFY_OPTIONS, operation)
         at = node.at if node is not None else 0
         overwrite: Any = options.get("overwriteMode")
         if overwrite is None:
             overwrites = _flag(options, "overwrite", at, default=False) and operation in _INSERTING
             overwrite = "replace" if overwrites else "conflict"
         if overwrite not in _OVERWRITES:
-            raise QueryError(Number.BAD_PARAMETER, f"overwriteMode is one of {', '.join(_OVERWRITES)}", at)
+            raise QueryError(Number.BAD_PARAMETER, f"overwriteMode must be one of {', '.join(_OVERWRITES)}", at)
         attribute = options.get("versionAttribute")
         if not isinstance(attribute, str | None):
-            raise QueryError(Number.BAD_PARAMETER, "versionAttribute is the name of an attribute", at)
+            raise QueryError(Number.BAD_PARAMETER, "versionAttribute must be an attribute name", at)
         found = ModifyOptions(
             ignore_errors=_flag(options, "ignoreErrors", at, default=False),
             keep_null=_flag(options, "keepNull", at, default=True),
@@ -102,8 +109,8 @@ class Options:
             version_attribute=attribute or "",
             exclusive=_flag(options, "exclusive", at, default=False),
         )
-        if (why := _unfit(found, operation, replaces=replaces)) is not None:
-            raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} cannot honour {why}", at)
+        if (reason := _inapplicable_option(found, operation, replaces=replaces)) is not None:
+            raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} does not support {reason}", at)
         return found
 
     def _read(self, node: Node | None, known: frozenset[str], operation: str) -> Mapping[str, Any]:
@@ -111,42 +118,46 @@ class Options:
             return {}
         options = constant_of(node, self._parameters)
         if not isinstance(options, dict):
-            raise QueryError(Number.PARSE, "OPTIONS takes an object", node.at)
+            raise QueryError(Number.PARSE, "OPTIONS must be an object", node.at)
         for name in options:
             if name not in known and name not in _HINTS:
                 close = get_close_matches(name, known | _HINTS, 1, 0.7)
-                hint = f"did you mean {close[0]}?" if close else "leave it out"
+                hint = f"did you mean {close[0]}?" if close else "remove it"
                 raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} has no option {name}; {hint}", node.at)
         if options.get("forceIndexHint"):
-            raise QueryError(Number.FORCED_INDEX_HINT_UNUSABLE, "forceIndexHint: there is no such index", node.at)
+            raise QueryError(
+                Number.FORCED_INDEX_HINT_UNUSABLE,
+                "forceIndexHint: the hinted index cannot be used; remove the option",
+                node.at,
+            )
         return options
 
 
-def _unfit(options: ModifyOptions, operation: str, *, replaces: bool) -> str | None:
-    """Return which option asks an operation for something that it does not do, and why."""
+def _inapplicable_option(options: ModifyOptions, operation: str, *, replaces: bool) -> str | None:
+    """Describe an option that does not apply to the operation, with the reason; None if all apply."""
     if options.overwrite not in ("conflict", operation.lower()) and operation not in _INSERTING:
         return f"overwriteMode {options.overwrite}, which is an option of INSERT"
     if options.version_attribute and operation == "REMOVE":
         return "versionAttribute: compare the attribute in a FILTER"
     merges = options.overwrite == "update" if operation == "INSERT" else not replaces
     if not options.keep_null and not merges:
-        return "keepNull: false, which applies where changes are merged into a document; leave the nulls out instead"
+        return "keepNull: false, which applies only when merging into a document; omit the null attributes instead"
     return None
 
 
 def _flag(options: Mapping[str, Any], name: str, at: int, *, default: bool) -> bool:
-    """Return an option that is true or false. A text is refused: "false" would count as true."""
+    """Return a boolean option. Strings are rejected, because "false" would be truthy."""
     value = options.get(name, default)
     if not isinstance(value, int | float | None):
-        raise QueryError(Number.BAD_PARAMETER, f"{name} is true or false", at)
+        raise QueryError(Number.BAD_PARAMETER, f"{name} must be true or false", at)
     return bool(value)
 
 
 def _one_of(options: Mapping[str, Any], name: str, choices: tuple[str, ...], at: int) -> str:
-    """Return an option that is one of some words, by default the first."""
+    """Return an enumerated option; the first choice is the default."""
     value = options.get(name, choices[0])
     if not isinstance(value, str) or value.lower() not in choices:
-        raise QueryError(Number.BAD_PARAMETER, f"{name} is one of {', '.join(choices)}", at)
+        raise QueryError(Number.BAD_PARAMETER, f"{name} must be one of {', '.join(choices)}", at)
     return value.lower()
 
 
@@ -154,27 +165,27 @@ def _names(options: Mapping[str, Any], name: str, at: int) -> tuple[str, ...]:
     """Return an option that is the name of a collection, or an array of names."""
     value = options.get(name, [])
     names = [value] if isinstance(value, str) else value
-    if not isinstance(names, list) or not all(isinstance(one, str) for one in names):
-        raise QueryError(Number.BAD_PARAMETER, f"{name} takes names of collections", at)
+    if not isinstance(names, list) or not all(isinstance(item, str) for item in names):
+        raise QueryError(Number.BAD_PARAMETER, f"{name} must be a collection name or an array of them", at)
     return tuple(names)
 
 
-def _weighing(options: Mapping[str, Any], at: int) -> EdgeWeight:
+def _edge_weight(options: Mapping[str, Any], at: int) -> EdgeWeight:
     attribute, default = options.get("weightAttribute", ""), options.get("defaultWeight", 1)
     if not isinstance(attribute, str):
-        raise QueryError(Number.BAD_PARAMETER, "weightAttribute is the name of an attribute", at)
+        raise QueryError(Number.BAD_PARAMETER, "weightAttribute must be an attribute name", at)
     if isinstance(default, bool) or not isinstance(default, int | float):
-        raise QueryError(Number.BAD_PARAMETER, "defaultWeight is a number", at)
+        raise QueryError(Number.BAD_PARAMETER, "defaultWeight must be a number", at)
     if default < 0:
         raise QueryError(Number.NEGATIVE_WEIGHT, "defaultWeight cannot be negative", at)
     return EdgeWeight(attribute=attribute, default=default)
 
 
 def constant_of(node: Node, parameters: Parameters) -> Any:
-    """Return the value of an expression that a plan has to know: literals and parameters."""
+    """Evaluate an expression of literals and bind parameters at planning time."""
     match node:
         case Literal(value) if value == inf:
-            raise QueryError(Number.NUMBER_OUT_OF_RANGE, "this number is too large: 1.7e308 is the most", node.at)
+            raise QueryError(Number.NUMBER_OUT_OF_RANGE, "number too large: the maximum is 1.7e308", node.at)
         case Literal(value):
             return value
         case Bind():
@@ -191,6 +202,4 @@ def constant_of(node: Node, parameters: Parameters) -> Any:
                 for member in members
                 if isinstance(member, Member)
             }
-    raise QueryError(
-        Number.COMPILE_TIME_OPTIONS, "this has to be a constant: its value must be known beforehand", node.at
-    )
+    raise QueryError(Number.COMPILE_TIME_OPTIONS, "this value must be a constant, known at planning time", node.at)

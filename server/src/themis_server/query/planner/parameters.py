@@ -1,4 +1,4 @@
-"""The values that came with a query: each is used, each that is used is there, and each is of a kind that fits."""
+"""Validates bind parameters: each one used is supplied, each one supplied is used, and types fit."""
 
 from __future__ import annotations
 
@@ -13,43 +13,43 @@ _SCALARS = (bool, int, float, str, type(None))
 
 
 class Parameters:
-    """Hands out the values of a query's parameters while it is planned, and remembers which the plan depends on."""
+    """Supplies bind parameters during planning, and records which values the plan depends on."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._values = values
         self._used: set[str] = set()
         self.fixed: set[str] = set()
-        """Parameters whose very values are part of the plan: a plan serves only queries that share them."""
+        """Parameters whose values are embedded in the plan, which is valid only for those values."""
 
     def value(self, bind: Bind) -> Parameter:
-        """Return what stands for a parameter in an expression."""
+        """Return the plan node for a parameter in an expression."""
         return Parameter(name=bind.name, kind=type(self._take(bind, bind.name)).__name__, at=bind.at)
 
     def literal(self, bind: Bind, what: str) -> Literal:
-        """Return a parameter's value where the plan has to know it; `what` it is for goes into complaints."""
+        """Embed a scalar parameter in the plan; `what` names its purpose in error messages."""
         value = self._take(bind, bind.name)
         if not isinstance(value, _SCALARS):
             raise QueryError(
-                Number.BIND_PARAMETER_TYPE, f"@{bind.name} cannot be {what}: it is no single value", bind.at
+                Number.BIND_PARAMETER_TYPE, f"@{bind.name} cannot be {what}: it is not a scalar value", bind.at
             )
         self.fixed.add(bind.name)
         return Literal(value=value, at=bind.at)
 
     def path(self, bind: Bind) -> tuple[str, ...]:
-        """Return the attribute names of `document.@name`: a text, or an array of texts."""
+        """Return the attribute path of `document.@name`: a string or an array of strings."""
         value = self._take(bind, bind.name)
         names = [value] if isinstance(value, str) else value
         if not isinstance(names, list) or not names or not all(isinstance(name, str) and name for name in names):
             raise QueryError(
                 Number.BIND_PARAMETER_TYPE,
-                f"@{bind.name} has to be an attribute: a text, or an array of texts",
+                f"@{bind.name} must be an attribute name or an array of attribute names",
                 bind.at,
             )
         self.fixed.add(bind.name)
         return tuple(names)
 
     def raw(self, bind: Bind) -> Any:
-        """Return a parameter's value of whatever kind where the plan has to know it."""
+        """Embed a parameter of any type in the plan."""
         self.fixed.add(bind.name)
         return self._take(bind, bind.name)
 
@@ -58,12 +58,12 @@ class Parameters:
         key = f"@{bind.name}"
         value = self._take(bind, key)
         if not isinstance(value, str) or not value:
-            raise QueryError(Number.BIND_PARAMETER_TYPE, f"@@{bind.name} has to be the name of a collection", bind.at)
+            raise QueryError(Number.BIND_PARAMETER_TYPE, f"@@{bind.name} must be a collection name", bind.at)
         self.fixed.add(key)
         return value
 
     def check_all_used(self) -> None:
-        """Raise an error that names a value which the text does not use."""
+        """Raise an error for a supplied parameter that the query does not use."""
         for name in self._values:
             if name not in self._used:
                 raise QueryError(

@@ -1,4 +1,4 @@
-"""Names in expressions: what is a variable, a parameter, a collection, a function."""
+"""Name resolution: binds the names in expressions to variables, parameters, collections and functions."""
 
 from __future__ import annotations
 
@@ -32,23 +32,23 @@ _COUNTERS: Final = ("LENGTH", "COUNT")
 _COLLECTION_COUNT: Final = "COLLECTION_COUNT"
 _COMPARISONS: Final = ("==", "!=", "IN", "NOT IN")
 _MODEL: Final = "document"
-"""The model of a collection that a query makes by writing into it."""
+"""The model of a collection that a write creates implicitly."""
 
 
-def _is_end(node: Node) -> bool:
+def _is_endpoint(node: Node) -> bool:
     return isinstance(node, Attribute) and node.name in ("_from", "_to")
 
 
-class Collections:
-    """The collections that a query uses, each looked up once, and which of them it has written to."""
+class CollectionResolver:
+    """Resolves each collection of a query once, and tracks which ones it reads and writes."""
 
     def __init__(self, store: Store, parameters: Parameters) -> None:
         self._store = store
         self._parameters = parameters
         self.found: dict[str, Collection | None] = {}
-        """Every collection that was looked for, and what was found."""
+        """Every collection name that was resolved, with the result."""
         self.graphs: dict[str, Graph | None] = {}
-        """Every graph that was looked for, likewise."""
+        """The same for graphs."""
         self.read: dict[str, Collection] = {}
         self.written: dict[str, Collection] = {}
 
@@ -59,18 +59,16 @@ class Collections:
         return self.found[name]
 
     def graph(self, name: str, at: int) -> Graph:
-        """Return a graph by its name; `at` is where that stands."""
+        """Return a graph by name; `at` is the name's source offset."""
         if name not in self.graphs:
             self.graphs[name] = self._store.graph(name)
         found = self.graphs[name]
         if found is None:
-            raise QueryError(
-                Number.GRAPH_NOT_FOUND, f"there is no graph {name} in the namespace {self._store.namespace}", at
-            )
+            raise QueryError(Number.GRAPH_NOT_FOUND, f"graph {name} not found in namespace {self._store.namespace}", at)
         return found
 
-    def named(self, node: Name | BindCollection) -> Collection:
-        """Return the collection that stands in the text."""
+    def require(self, node: Name | BindCollection) -> Collection:
+        """Return the collection that a node names; raises an error if it does not exist."""
         name = self._name(node)
         found = self.find(name)
         if found is None:
@@ -79,57 +77,57 @@ class Collections:
             hint = f"; did you mean {close[0]}?" if close else ""
             raise QueryError(
                 Number.COLLECTION_NOT_FOUND,
-                f"there is no collection {name} in the namespace {self._store.namespace}{hint}",
+                f"collection {name} not found in namespace {self._store.namespace}{hint}",
                 node.at,
             )
         return found
 
-    def reading(self, node: Name | BindCollection) -> Collection:
-        """Return a collection that is read here."""
-        found = self.named(node)
-        self._refuse_written(found, node)
+    def for_read(self, node: Name | BindCollection) -> Collection:
+        """Resolve a collection for reading."""
+        found = self.require(node)
+        self._check_not_written(found, node)
         self.read[found.name] = found
         return found
 
-    def writing(self, node: Name | BindCollection, *, creates: bool = False) -> Collection:
-        """Return a collection that is written here; `creates`: the first write may make it (see `store.Collection`)."""
-        found = self._made_by_writing(node) if creates else self.named(node)
-        self._refuse_written(found, node)
+    def for_write(self, node: Name | BindCollection, *, creates: bool = False) -> Collection:
+        """Resolve a collection for writing. With `creates`, it need not exist yet (see `store.Collection`)."""
+        found = self._find_or_placeholder(node) if creates else self.require(node)
+        self._check_not_written(found, node)
         self.written[found.name] = found
         return found
 
-    def _made_by_writing(self, node: Name | BindCollection) -> Collection:
+    def _find_or_placeholder(self, node: Name | BindCollection) -> Collection:
         name = self._name(node)
         return self.find(name) or Collection(0, name, self._store.namespace, _MODEL)
 
     def _name(self, node: Name | BindCollection) -> str:
         return node.name if isinstance(node, Name) else self._parameters.collection(node)
 
-    def _refuse_written(self, collection: Collection, node: Node) -> None:
+    def _check_not_written(self, collection: Collection, node: Node) -> None:
         if collection.name in self.written:
             raise QueryError(
                 Number.ACCESS_AFTER_MODIFICATION,
-                f"{collection.name} was changed by this query before; use a second query to read or change it again",
+                f"{collection.name} was already modified by this query; use a second query to read or modify it again",
                 node.at,
             )
 
 
 class Resolver:
-    """Turns expressions of the tree into those of a plan."""
+    """Converts syntax tree expressions to plan expressions."""
 
     def __init__(
-        self, scopes: Scopes, parameters: Parameters, collections: Collections, build: Callable[[Query], Block]
+        self, scopes: Scopes, parameters: Parameters, collections: CollectionResolver, build: Callable[[Query], Block]
     ) -> None:
-        """Prepare; `build` makes the plan of a subquery."""
+        """`build` plans a subquery."""
         self._scopes = scopes
         self._parameters = parameters
         self._collections = collections
         self._build = build
         self.score: Callable[[Call], Node | None] = lambda _: None
-        """Returns what a call means that scores a document; None if it does not."""
+        """Resolves a call to a relevance scorer; returns None for any other call."""
 
     def __call__(self, node: Node) -> Node:
-        """Return an expression with everything in it found."""
+        """Return an expression with all names resolved."""
         match node:
             case Name():
                 return self._name(node)
@@ -137,7 +135,7 @@ class Resolver:
                 return self._parameters.value(node)
             case BindCollection():
                 raise QueryError(
-                    Number.COLLECTION_USED_IN_EXPRESSION, f"@@{node.name} is a collection; it has no value", node.at
+                    Number.COLLECTION_USED_IN_EXPRESSION, f"@@{node.name} is a collection, not a value", node.at
                 )
             case Subquery():
                 return Subplan(block=self._build(node.query), at=node.at)
@@ -149,16 +147,18 @@ class Resolver:
                     value = Attribute(of=value, name=name, at=node.at)
                 return value
             case Member(Bind() as key, value):
-                literal = self._parameters.literal(key, "the name of an attribute")
+                literal = self._parameters.literal(key, "an attribute name")
                 if not isinstance(literal.value, str):
-                    raise QueryError(Number.BIND_PARAMETER_TYPE, f"@{key.name} has to be a text", key.at)
+                    raise QueryError(Number.BIND_PARAMETER_TYPE, f"@{key.name} must be a string", key.at)
                 return Member(key=literal, value=self(value), at=node.at)
-            case Binary(operator, left, right) if operator in _COMPARISONS and (_is_end(left) or _is_end(right)):
-                return Binary(operator=operator, left=self._end(left), right=self._end(right), at=node.at)
+            case Binary(operator, left, right) if operator in _COMPARISONS and (
+                _is_endpoint(left) or _is_endpoint(right)
+            ):
+                return Binary(operator=operator, left=self._endpoint(left), right=self._endpoint(right), at=node.at)
         return map_children(node, self)
 
-    def _end(self, node: Node) -> Node:
-        """Return a side of a comparison with the end of an edge, which may be spelt in several ways."""
+    def _endpoint(self, node: Node) -> Node:
+        """Normalize one side of a comparison with `_from` or `_to`, since references have several spellings."""
         resolved = self(node)
         if isinstance(resolved, Literal) and not isinstance(resolved.value, str):
             return resolved
@@ -171,11 +171,11 @@ class Resolver:
         if self._collections.find(node.name) is not None:
             raise QueryError(
                 Number.COLLECTION_USED_IN_EXPRESSION,
-                f"{node.name} is a collection; FOR ... IN {node.name} goes through its documents",
+                f"{node.name} is a collection, not a value; use FOR ... IN {node.name} to read its documents",
                 node.at,
             )
-        hint = self._scopes.alike(node.name, [])
-        raise QueryError(Number.COLLECTION_NOT_FOUND, f"there is no variable or collection {node.name}{hint}", node.at)
+        hint = self._scopes.suggest(node.name, [])
+        raise QueryError(Number.COLLECTION_NOT_FOUND, f"unknown variable or collection {node.name}{hint}", node.at)
 
     def _call(self, node: Call) -> Node:
         function = function_of(node)
@@ -188,7 +188,7 @@ class Resolver:
         for position, argument in enumerate(arguments):
             if position in function.collections and self._is_collection(argument):
                 assert isinstance(argument, Name | BindCollection)
-                resolved.append(CollectionName(collection=self._collections.reading(argument), at=argument.at))
+                resolved.append(CollectionName(collection=self._collections.for_read(argument), at=argument.at))
             else:
                 resolved.append(self(argument))
         return Call(name=function.name, arguments=tuple(resolved), at=node.at)
@@ -198,21 +198,21 @@ class Resolver:
 
 
 def function_of(node: Call) -> Function:
-    """Return the function that is called; raises an error if there is none, or the number of arguments is wrong."""
+    """Return the called function; raises an error if it is unknown or the number of arguments is wrong."""
     function = FUNCTIONS.get(node.name)
     if function is None:
         if "::" in node.name:
-            raise QueryError(Number.FUNCTION_NOT_FOUND, f"there is no user function {node.name}", node.at)
+            raise QueryError(Number.FUNCTION_NOT_FOUND, f"unknown user function {node.name}", node.at)
         close = get_close_matches(node.name, FUNCTIONS, 1, 0.7)
         hint = f"; did you mean {close[0]}?" if close else ""
-        raise QueryError(Number.FUNCTION_NAME_UNKNOWN, f"there is no function {node.name}{hint}", node.at)
+        raise QueryError(Number.FUNCTION_NAME_UNKNOWN, f"unknown function {node.name}{hint}", node.at)
     given, least, most = len(node.arguments), function.arguments_min, function.arguments_max
     if given < least or (most is not None and given > most):
-        wanted = f"{least}" if least == most else f"at least {least}" if most is None else f"{least} to {most}"
+        expected = f"{least}" if least == most else f"at least {least}" if most is None else f"{least} to {most}"
         raise QueryError(
             Number.FUNCTION_ARGUMENT_NUMBER_MISMATCH,
-            f"{function.name}({', '.join(function.parameters)}) takes {wanted} argument"
-            f"{'' if wanted == '1' else 's'}, not {given}",
+            f"{function.name}({', '.join(function.parameters)}) takes {expected} argument"
+            f"{'' if expected == '1' else 's'}, not {given}",
             node.at,
         )
     return function

@@ -1,7 +1,7 @@
-"""Which variables are visible where.
+"""Variable scoping.
 
-A block is a query or subquery: it sees the variables of those around it. Its own are of two kinds: those from before
-its first FOR, which stay, and those of its loops, which end at a COLLECT.
+A block (a query or subquery) sees the variables of the enclosing blocks. Its own variables are of two kinds: those
+declared before its first FOR, which stay visible, and loop variables, which a COLLECT hides.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.steps import Variable
 
 _PSEUDO = ("OLD", "NEW")
-"""Every change of data makes these anew."""
+"""Every write operation redeclares these."""
 
 
 class _Frame:
@@ -23,7 +23,7 @@ class _Frame:
 
 
 class Scopes:
-    """The variables that are visible at one place of the text, from the outermost block to the innermost."""
+    """The stack of scopes at one point of the query, outermost first."""
 
     def __init__(self) -> None:
         self._frames: list[_Frame] = []
@@ -44,14 +44,14 @@ class Scopes:
             frame.loops = {}
 
     def new(self, name: str, at: int = 0) -> Variable:
-        """Return a variable that nobody can name yet."""
+        """Create a variable without adding it to a scope."""
         return Variable(id=next(self._ids), name=name, at=at)
 
     def declare(self, name: str, at: int) -> Variable:
-        """Make a variable, which from here on can be named."""
+        """Create a variable and add it to the current scope."""
         if name not in _PSEUDO and self.find(name) is not None:
             raise QueryError(
-                Number.VARIABLE_REDECLARED, f"there is a variable {name} already; give this one another name", at
+                Number.VARIABLE_REDECLARED, f"variable {name} is already declared; choose another name", at
             )
         variable = self.new(name, at)
         frame = self._frames[-1]
@@ -67,20 +67,20 @@ class Scopes:
                 return frame.before[name]
         return None
 
-    def collected(self) -> list[Variable]:
+    def collectable(self) -> list[Variable]:
         """Return the variables that a COLLECT gathers: those of the loops, or without a loop all of the block."""
         frame = self._frames[-1]
         found = frame.before if frame.loops is None else frame.loops
         return [variable for name, variable in found.items() if not name.startswith("#")]
 
     def end_loops(self) -> None:
-        """End the variables of the loops: a COLLECT has put their rows together."""
+        """Hide the loop variables after a COLLECT."""
         frame = self._frames[-1]
         if frame.loops is not None:
             frame.loops = {}
 
-    def alike(self, name: str, others: list[str]) -> str:
-        """Return a hint at a name that may have been meant, to stand behind a complaint; empty if there is none."""
+    def suggest(self, name: str, others: list[str]) -> str:
+        """Return a "did you mean" suffix for an error message; empty if no name is close."""
         known = [*others]
         for frame in self._frames:
             known += [*frame.before, *(frame.loops or ())]

@@ -1,6 +1,6 @@
-"""A plan: steps through which rows pass, and the nodes that stand in their expressions beside those of the tree.
+"""The nodes of a plan: steps, through which rows flow, and the expression nodes that replace names.
 
-Nothing here is a name any more: variables have numbers, parameters and collections are found.
+All names are resolved: variables have ids, and collections are catalog entries.
 """
 
 from __future__ import annotations
@@ -11,18 +11,18 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
 
-# In expressions
+# Expressions
 
 
 class Variable(Node, frozen=True):
-    """The value of a variable. Two of the same name have different numbers."""
+    """A reference to a variable. Distinct variables with the same name have different ids."""
 
     id: int
     name: str
 
 
 class Parameter(Node, frozen=True):
-    """The value of a parameter, which differs from run to run; `kind` is the name of its Python type."""
+    """A bind parameter, supplied at run time; `kind` is the name of its Python type."""
 
     name: str
     kind: str
@@ -35,7 +35,7 @@ class CollectionName(Node, frozen=True):
 
 
 class Subplan(Node, frozen=True):
-    """A subquery: the array of its rows. `once`: it is the same for all rows around it."""
+    """A subquery, which evaluates to the array of its rows. `once`: it is uncorrelated and evaluated once."""
 
     block: Block
     once: bool = False
@@ -45,16 +45,16 @@ class Subplan(Node, frozen=True):
 
 
 class Step(Node, frozen=True, kw_only=True):
-    """Something that rows pass through. `note` says, for explain, how it is done where that is not plain."""
+    """Base class of plan operators. `note` is an optional remark for EXPLAIN."""
 
     note: str = ""
 
 
 class IndexRange(Node, frozen=True):
-    """The part of a collection that an index leads to.
+    """A range of a secondary index.
 
-    `equal` are the values of its first fields, with `is_list` set for an IN list; `low` and `high` are the
-    bounds of the field behind them.
+    `equal` are the values of its leading fields, with `is_list` set for an IN list; `low` and `high` bound the next
+    field.
     """
 
     index: Index
@@ -63,16 +63,16 @@ class IndexRange(Node, frozen=True):
     low: Node | None = None
     high: Node | None = None
     limit: int | None = None
-    """Only the first rows in the order of the field behind `equal` are of interest, so many."""
+    """If set, the scan is in index order and only this many rows are needed."""
     descending: bool = False
     alternatives: tuple[IndexRange, ...] = ()
-    """Other indexes, which may lead to fewer: that depends on the values, and shows when it is run."""
+    """Other usable indexes. The most selective depends on the values, so it is chosen at run time."""
 
 
 class GeoRange(Node, frozen=True):
-    """The part of a collection that is in or at a shape, or so many metres around a place: an index leads to it.
+    """The region of a geo index that covers a shape, or `radius` meters around a point.
 
-    With `limit`, so many of the nearest are of interest, by the distance that `measure` gives.
+    With `limit`, only that many nearest documents are needed, by the distance function `measure`.
     """
 
     index: Index
@@ -83,30 +83,30 @@ class GeoRange(Node, frozen=True):
 
 
 class KnnSearch(Node, frozen=True):
-    """The order in which documents are read whose vectors are compared with one: the nearest first."""
+    """A nearest-neighbor access method: documents are read in order of similarity to `target`."""
 
     attribute: str
     target: Node
     metric: OneOf["cosine", "product", "distance"]
     limit: int
-    """Only so many rows in this order are of interest."""
+    """The number of rows needed."""
     options: Node | None = None
-    """What a search that may miss some of them was told; None: it may not."""
+    """The options of an approximate search; None for an exact one."""
 
 
 class SemiJoin(Node, frozen=True):
-    """Attributes of a document whose values are looked for in a collection that is joined later."""
+    """A semi-join filter: attributes whose values must be keys in the hash table of a later join."""
 
     attributes: tuple[str, ...]
     variable: int
-    """The number of the variable of that collection."""
+    """The id of the joined collection's variable."""
 
 
 class FullTextMatch(Node, frozen=True):
-    """The words that documents must have to meet the conditions behind a scan.
+    """A full-text access method: the terms that documents must contain to pass the filters after a scan.
 
-    `query`, and `weights` that say what each adds to the score, are arrays (see `execution.worded`). With a `formula`
-    the best documents come first, and only so many are of interest.
+    `query` and the scoring `weights` are array expressions (see `execution.fulltext_search`). With a `formula`,
+    documents are read best first and only `limit` rows are needed.
     """
 
     attributes: tuple[str, ...]
@@ -117,66 +117,66 @@ class FullTextMatch(Node, frozen=True):
 
 
 class Scan(Step, frozen=True):
-    """Each document of a collection."""
+    """Reads the documents of a collection. The optimizer sets the optional fields to choose an access method."""
 
     variable: Variable
     collection: Collection
     key: Node | None = None
-    """Only the documents with this key, or one of these if it is an array."""
+    """Key lookup: a key, or an array of keys."""
     build_keys: tuple[Node, ...] = ()
-    """Only the documents for which these expressions, of the document alone, equal those of `joined_to`."""
+    """Hash join: the key expressions over this scan's document."""
     probe_keys: tuple[Node, ...] = ()
-    """Expressions of earlier rows, as many."""
+    """The corresponding expressions over the outer row."""
     build_filters: tuple[Node, ...] = ()
-    """Conditions behind it that are checked while it is read to be joined, and then no more."""
+    """Later filters that are applied while building the hash table, and not again."""
     semi_joins: tuple[SemiJoin, ...] = ()
-    """Collections that are joined later: documents without a match there may be left out at once."""
+    """Documents without a match in these later joins may be dropped during the scan."""
     index_range: IndexRange | GeoRange | None = None
-    """Where its documents are found, if they are few. Others may be there, too: the conditions stay."""
+    """An index to use if it is selective. It may return false positives, so the filters remain."""
     knn: KnnSearch | None = None
     fulltext: FullTextMatch | None = None
     is_volatile: bool = False
-    """Whether the query writes the collection between two rows, so that nothing read of it may be kept."""
+    """Whether the query writes the collection between rows, so that reads of it must not be cached."""
 
 
 class Unnest(Step, frozen=True):
-    """Each member of an array."""
+    """Produces one row per element of an array."""
 
     variable: Variable
     source: Node
 
 
 class EdgeSource(Node, frozen=True):
-    """A collection of edges that a search follows: from `_from` to `_to` (OUTBOUND), back (INBOUND), or both ways."""
+    """An edge collection and its direction: `_from` to `_to` (OUTBOUND), the reverse (INBOUND), or both."""
 
     collection: Collection
     direction: OneOf["OUTBOUND", "INBOUND", "ANY"]
     from_index: Index | None = None
-    """Leads to the edges that begin at a vertex, if the search needs them and there is such an index."""
+    """The index for a vertex's outgoing edges, if one exists and the search needs it."""
     to_index: Index | None = None
-    """The same for those that end there."""
+    """The same for incoming edges."""
 
 
 class EdgeWeight(Node, frozen=True):
-    """What an edge weighs: the number in an attribute, or where there is none a default."""
+    """The weight of an edge: a numeric attribute, with a default for edges that lack it."""
 
     attribute: str
-    """Empty: each weighs the default."""
+    """If empty, every edge has the default weight."""
     default: float = 1
 
 
 class WalkOptions(Node, frozen=True):
-    """How a traversal goes through a graph."""
+    """The visiting order and uniqueness constraints of a traversal."""
 
     order: OneOf["dfs", "bfs", "weighted"] = "dfs"
     unique_vertices: OneOf["none", "path", "global"] = "none"
     unique_edges: OneOf["none", "path"] = "path"
     vertex_collections: tuple[str, ...] = ()
-    """Only vertices of these collections are reached; empty: of any."""
+    """Only vertices of these collections are visited; if empty, of any."""
 
 
 class GraphSearch(Step, frozen=True, kw_only=True):
-    """What searches of a graph have in common: `variables` for what they find, in the order of the text."""
+    """Base class of graph searches. `variables` receive the results, in source order."""
 
     variables: tuple[Variable, ...]
     start: Node
@@ -187,60 +187,60 @@ class GraphSearch(Step, frozen=True, kw_only=True):
 
 
 class Traversal(GraphSearch, frozen=True, kw_only=True):
-    """Each path of `low` to `high` edges from a vertex on: where it ends, its last edge, and the path itself."""
+    """Produces a row for each path of `low` to `high` edges from `start`: its last vertex, last edge and path."""
 
     options: WalkOptions
     prune: Node | None = None
-    """Where this is true, no path goes on."""
+    """Paths are not extended where this is true."""
     pruned: Variable | None = None
-    """Has the value of `prune`."""
+    """Receives the value of `prune`."""
 
 
 class PathSearch(GraphSearch, frozen=True, kw_only=True):
-    """Paths from one vertex to another: of the first the vertices and edges one by one, of other kinds whole paths."""
+    """Finds paths between two vertices. SHORTEST_PATH produces a row per vertex, other kinds a row per path."""
 
     kind: OneOf["SHORTEST_PATH", "ALL_SHORTEST_PATHS", "K_SHORTEST_PATHS", "K_PATHS"]
     end: Node
 
 
 class Filter(Step, frozen=True):
-    """Only rows that meet a condition."""
+    """Keeps the rows that satisfy a predicate."""
 
     condition: Node
 
 
 class Compute(Step, frozen=True):
-    """One more variable."""
+    """Adds a computed variable to each row."""
 
     variable: Variable
     value: Node
 
 
 class OrderKey(Node, frozen=True):
-    """What rows are sorted by."""
+    """A sort key."""
 
     value: Node
     descending: bool = False
 
 
 class Sort(Step, frozen=True):
-    """Rows in order; with a `limit` only the first of them are of interest."""
+    """Sorts rows. With a `limit` it is a top-k sort."""
 
     keys: tuple[OrderKey, ...]
     limit: int | None = None
 
 
 class Limit(Step, frozen=True):
-    """Leave out `offset` rows, then let `count` pass (None: all)."""
+    """Skips `offset` rows and keeps the next `count` (None: all)."""
 
     offset: int
     count: int | None
     full_count: bool = False
-    """Whether the rows that do not pass are counted, for `full_count`."""
+    """Whether dropped rows are counted too."""
 
 
 class Group(Node, frozen=True):
-    """A variable by which rows are grouped."""
+    """A grouping key."""
 
     variable: Variable
     value: Node
@@ -255,27 +255,27 @@ class AggregateCall(Node, frozen=True):
 
 
 class IntoField(Node, frozen=True):
-    """An attribute that each row of a group becomes in the array of `INTO`."""
+    """An attribute of the objects that `INTO` collects."""
 
     name: str
     value: Node
 
 
 class Collect(Step, frozen=True):
-    """Rows put together into groups, which come in the order of their keys."""
+    """Hash aggregation. Groups are produced in key order."""
 
     groups: tuple[Group, ...]
     aggregates: tuple[AggregateCall, ...] = ()
     into: Variable | None = None
     members: tuple[IntoField, ...] = ()
     projection: Node | None = None
-    """What a row becomes instead of an object with `members`."""
-    stage: OneOf["whole", "first", "last"] = "whole"
-    """first: aggregates are given as far as the rows of one place go; last: those of all places are put together."""
+    """The value collected for each row, in place of an object with `members`."""
+    stage: OneOf["complete", "partial", "final"] = "complete"
+    """In a split plan, each fragment computes partial aggregates and the final stage merges them."""
 
 
 class Window(Step, frozen=True):
-    """Rows with aggregates over their neighbours: so many rows, or (`of`) those whose value is so near."""
+    """Adds aggregates over a sliding frame, bounded by row counts or by distance in the value of `of`."""
 
     preceding: int | float | str
     following: int | float | str
@@ -284,14 +284,14 @@ class Window(Step, frozen=True):
 
 
 class Result(Step, frozen=True):
-    """The value that a row becomes."""
+    """Produces the result value of each row."""
 
     value: Node
     distinct: bool = False
 
 
 class ModifyOptions(Node, frozen=True):
-    """How documents are changed."""
+    """The options of a write operation."""
 
     ignore_errors: bool = False
     keep_null: bool = True
@@ -299,25 +299,25 @@ class ModifyOptions(Node, frozen=True):
     ignore_revisions: bool = True
     overwrite: OneOf["conflict", "ignore", "update", "replace"] = "conflict"
     version_attribute: str = ""
-    """A document is left as it is unless the change has a greater number in this attribute."""
+    """If set, a document is written only if the new value of this attribute is greater."""
     exclusive: bool = False
 
 
 class ExampleField(Node, frozen=True):
-    """An attribute, by the names that lead to it, and the value that it must have."""
+    """An attribute path of an UPSERT example, and its required value."""
 
     path: tuple[str, ...]
     value: Node
 
 
 class Modify(Step, frozen=True):
-    """A document of a collection written for each row.
+    """Writes one document per row.
 
-    insert            `document`
-    update, replace   `document` into the one that `key` names (None: that of `document` itself)
-    remove            the one that `key` names
-    upsert            `document`, if no document is like `examples` or met by `matching`; else that one is changed by
-                      `update`, which may use `old`
+    insert            inserts `document`
+    update, replace   applies `document` to the one identified by `key` (None: by `document` itself)
+    remove            deletes the one identified by `key`
+    upsert            applies `update`, which may use `old`, to the first match of `examples` or `matching`;
+                      inserts `document` if there is none
     """
 
     kind: OneOf["insert", "update", "replace", "remove", "upsert"]
@@ -331,13 +331,13 @@ class Modify(Step, frozen=True):
     matching: Block | None = None
     update: Node | None = None
     replaces: bool = False
-    """Whether an upsert replaces what it finds, instead of merging."""
+    """Whether an upsert replaces the match instead of merging into it."""
 
 
 class Gather(Step, frozen=True):
-    """Rows of a plan that runs next to the data, from every place that has some of it.
+    """An exchange operator: collects the rows of `fragment` from every data node.
 
-    Each is an array of values for `variables`; one of kind `text` is only ever shown.
+    Each row is an array of values for `variables`. Values of kind `text` are only returned, so they stay raw JSON.
     """
 
     variables: tuple[Variable, ...]
@@ -346,10 +346,10 @@ class Gather(Step, frozen=True):
 
 
 class Block(Node, frozen=True):
-    """A query or subquery: its steps, the last of which gives its rows."""
+    """The plan of a query or subquery: a pipeline of steps."""
 
     steps: tuple[Step, ...]
 
 
 Loop = Scan | Unnest | GraphSearch
-"""A step that may give several rows for one."""
+"""A step that may produce several rows per input row."""

@@ -1,4 +1,4 @@
-"""Which attributes of which collections a query searches with `APPROX_NEAR_*`."""
+"""Finds the collection attributes that a plan searches with `APPROX_NEAR_*`."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ class VectorSearch(NamedTuple):
 
 def vector_searches(block: Block) -> tuple[VectorSearch, ...]:
     """Return the searches of a plan, those of its subqueries included."""
-    every = list(nodes(block))
-    scans = {node.variable.id: node.collection for node in every if isinstance(node, Scan)}
-    computed = {node.variable.id: node.value for node in every if isinstance(node, Compute)}
+    all_nodes = list(nodes(block))
+    scans = {node.variable.id: node.collection for node in all_nodes if isinstance(node, Scan)}
+    computed = {node.variable.id: node.value for node in all_nodes if isinstance(node, Compute)}
     found = []
-    for call in every:
+    for call in all_nodes:
         if not (isinstance(call, Call) and call.name.startswith("APPROX_NEAR_")):
             continue
         for vector, to in (call.arguments[:2], call.arguments[1::-1]):

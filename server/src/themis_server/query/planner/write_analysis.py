@@ -1,4 +1,4 @@
-"""What the writes of a plan mean for its reads, and for evaluating it again after a conflict."""
+"""Analyzes the writes of a plan: which scans they invalidate, and how to retry after a conflict."""
 
 from __future__ import annotations
 
@@ -31,29 +31,29 @@ _RANDOM: Final = frozenset({"RAND", "RANDOM_TOKEN", "UUID"})
 
 
 class IndependentWrite(NamedTuple):
-    """A plan's first write operation, if each of its writes depends on no written document but its own.
+    """A plan's first write operation, if no row's write depends on another written document.
 
-    After a conflict only the documents that are not written yet have to be evaluated again. Later operations begin
-    when this one is complete, and their conflicts cannot change its rows.
+    After a conflict, only the unwritten documents need re-evaluation. Later operations start once it is complete, and
+    their conflicts cannot change its rows.
     """
 
     collection: str
     limit: int | None
-    """How many rows are written at most."""
+    """The maximum number of rows written."""
 
 
-class Writes(NamedTuple):
-    """The writes of a plan, by the names of collections."""
+class WriteSummary(NamedTuple):
+    """The collections that a plan writes and locks, by name."""
 
     collections: frozenset[str]
     exclusive: tuple[str, ...]
     independent: IndependentWrite | None
 
 
-def writes_of(block: Block) -> Writes:
-    """Describe the writes of a plan to which no rule was applied yet."""
-    changes = list(_changes(block))
-    return Writes(
+def summarize_writes(block: Block) -> WriteSummary:
+    """Summarize the writes of an unoptimized plan."""
+    changes = list(_modifications(block))
+    return WriteSummary(
         frozenset({change.collection.name for change in changes}),
         tuple(sorted({change.collection.name for change in changes if change.options.exclusive})),
         _independent(block, changes) if changes else None,
@@ -61,9 +61,9 @@ def writes_of(block: Block) -> Writes:
 
 
 def with_volatile_scans(block: Block) -> Block:
-    """Mark the scans of collections that a subquery writes: those may change between two rows."""
+    """Mark the scans of collections that a subquery writes, since these may change between rows."""
     outermost = {id(step) for step in block.steps}
-    names = {change.collection.name for change in _changes(block) if id(change) not in outermost}
+    names = {change.collection.name for change in _modifications(block) if id(change) not in outermost}
 
     def marked(node: Node) -> Node:
         if isinstance(node, Scan) and node.collection.name in names:
@@ -73,7 +73,7 @@ def with_volatile_scans(block: Block) -> Block:
     return map_children(block, marked) if names else block
 
 
-def _changes(block: Block) -> Iterator[Modify]:
+def _modifications(block: Block) -> Iterator[Modify]:
     return (node for node in nodes(block) if isinstance(node, Modify))
 
 
@@ -82,14 +82,14 @@ def _independent(block: Block, changes: Sequence[Modify]) -> IndependentWrite | 
     change = next((step for step in block.steps if isinstance(step, Modify)), None)
     if change is None or change.kind in ("insert", "upsert"):
         return None
-    name, written = change.collection.name, [one.collection.name for one in changes]
+    name, written = change.collection.name, [other.collection.name for other in changes]
     scan = next((step for step in before if isinstance(step, Scan) and step.collection.name == name), None)
-    if scan is None or written.count(name) > 1 or not _names(change.key or change.document, scan.variable):
+    if scan is None or written.count(name) > 1 or not _identifies(change.key or change.document, scan.variable):
         return None
     others = [node for step in (*before, change) for node in nodes(step) if node is not scan and node is not change]
-    if any(isinstance(node, Modify) or any(_may_read(node, one) for one in written) for node in others):
+    if any(isinstance(node, Modify) or any(_may_read(node, other) for other in written) for node in others):
         return None
-    # A random value that several documents share would differ for those that are evaluated again.
+    # A random value shared by several documents would differ for those that are re-evaluated.
     shared = takewhile(lambda step: step is not scan, before)
     if any(isinstance(node, Call) and node.name in _RANDOM for step in shared for node in nodes(step)):
         return None
@@ -113,8 +113,8 @@ def _may_read(node: Node, collection: str) -> bool:
     return isinstance(node, GraphSearch)
 
 
-def _names(key: Node | None, document: Variable) -> bool:
-    """Whether an expression is sure to name the document that a variable has."""
+def _identifies(key: Node | None, document: Variable) -> bool:
+    """Whether a key expression is certain to identify the document in a variable."""
     match key:
         case Variable(id=found) | Attribute(Variable(id=found), "_key"):
             return found == document.id
@@ -123,5 +123,5 @@ def _names(key: Node | None, document: Variable) -> bool:
                 if not isinstance(member, Member) or not isinstance(member.key, Literal):
                     return False
                 if member.key.value == "_key":
-                    return _names(member.value, document)
+                    return _identifies(member.value, document)
     return False

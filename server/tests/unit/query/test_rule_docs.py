@@ -1,0 +1,65 @@
+"""The documentation of the optimizer rules matches the code: the reference page and the EXPLAIN examples."""
+
+from __future__ import annotations
+
+import inspect
+import re
+from pathlib import Path
+from random import Random
+from textwrap import indent
+
+import pytest
+
+from server.tests.unit.query.asking import NOW_MS, SpreadStore
+from server.tests.unit.query.memory_store import MemoryStore
+from themis_server.query.codegen import projection
+from themis_server.query.engine import Statement, explain
+from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RULE_NAMES, RULES, RUN_AT_THE_DATA
+from themis_server.query.optimizer.fragmentation import split_plan
+from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
+
+PAGE = Path(__file__).parents[4] / "docs/reference/optimizer-rules.md"
+IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
+    LARGEST_FIRST: order_joins,
+    RUN_AT_THE_DATA: split_plan,
+    READ_USED_ATTRIBUTES: projection,
+}
+
+
+def example_store(rule: str) -> MemoryStore:
+    """Return the collections that the examples use."""
+    store = SpreadStore(3) if rule == RUN_AT_THE_DATA else MemoryStore()
+    for name, count in (("users", 100), ("orders", 900), ("items", 500), ("shops", 200)):
+        store.create(name, [{"_key": f"k{number}"} for number in range(count)])
+    store.create("knows", [{"_key": "k", "_from": "users/k0", "_to": "users/k1"}], model="graph")
+    store.index("items", "price")
+    store.index("shops", "at", is_geo=True)
+    store.index("knows", "_from")
+    return store
+
+
+def example(rule: str, query: str) -> str:
+    """Return a query with its plans without and with a rule, as a docstring shows them."""
+    before, after = [
+        indent(
+            explain(Statement(query, rules=rules), example_store(rule), now_ms=NOW_MS, random=Random(0)).text, "    "
+        )
+        for rules in ((f"-{rule}",), ())
+    ]
+    plans = f"Plan:\n{after}" if rule == READ_USED_ATTRIBUTES else f"Before:\n{before}\nAfter:\n{after}"
+    return f"Query:\n{indent(query, '    ')}\n\n{plans}"
+
+
+def test_the_reference_page_lists_exactly_the_rules() -> None:
+    listed = re.findall(r"^\| `([a-z-]+)` \|", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+
+    assert sorted(listed) == sorted(RULE_NAMES)
+
+
+@pytest.mark.parametrize("rule", sorted(RULE_NAMES))
+def test_the_docstring_of_a_rule_shows_real_plans_and_its_limits(rule: str) -> None:
+    docstring = inspect.getdoc(IMPLEMENTATIONS[rule]) or ""
+    query = inspect.cleandoc(docstring.partition("Query:")[2].partition("\n\n")[0])
+
+    assert example(rule, query) in docstring
+    assert "Does not apply" in docstring
