@@ -175,7 +175,7 @@ errors:
     remedy: Correct the query or its parameters.
     retryable: "no"
     example:
-      detail: 'there is no variable or collection "flight"; did you mean flights?'
+      detail: 'unknown variable or collection flight; did you mean flights?'
       error_num: 1203
       line: 1
       column: 10
@@ -199,7 +199,7 @@ errors:
     remedy: Correct the query, or guard it against such data.
     retryable: "no"
     example:
-      detail: "FOR needs an array or a collection, this is a number"
+      detail: "FOR requires an array or a collection, got a number"
       error_num: 1563
       line: 1
       column: 10

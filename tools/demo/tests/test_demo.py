@@ -85,7 +85,7 @@ def test_questions_are_answered(loaded: Demo) -> None:
     assert re.search(r"N328AA +1986 +255 +939101\n", loaded.output)
     assert re.search(r"11 +3 +1 +2\n", loaded.output)
     assert re.search(r"EGE +Skiing .* +3\n +MTJ +Skiing .* +3\n +DEN .* +3\n", loaded.output)
-    assert "finds its way among 224 edges" in loaded.output.partition("Its plan:")[2]
+    assert "graph search over 224 edges" in loaded.output.partition("Its plan:")[2]
     assert "Warning" not in loaded.output
 
 
@@ -197,7 +197,7 @@ def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_i
     assert new is not None
     assert 0 < int(new[1].replace(",", "")) < 367_687
     assert "have uuids and no names" in answer.stdout
-    assert "finds its way among 224 edges" in answer.stdout
+    assert "graph search over 224 edges" in answer.stdout
 
 
 def _shown(command: list[str]) -> str:

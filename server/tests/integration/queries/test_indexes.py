@@ -168,7 +168,7 @@ def test_stored_values_answer_as_the_documents_do(things: Asking) -> None:
     for row, is_covered in (("[d.g, d.n]", True), ("[d.n, d.tags]", False), ("[d.n, d._rev]", False), ("d", False)):
         text = f"FOR d IN things FILTER d.g < 30 RETURN {row}"
         plan = things.client.call("queryExplain", {"namespace": NAMESPACE, "query": text}, expect=200).json()
-        assert ("from its stored values" in plan["text"]) == is_covered
+        assert ("covering index" in plan["text"]) == is_covered
         assert things.rows(text) == things.rows(text, options={"cache": False, "optimizer": {"rules": ["-all"]}})
     assert things.client.call("verifyIndex", index="g", expect=200, **WHERE).json()["sound"]
     for wrong in ([], ["a.b"], ["tags[*]"], ["_key"], [""]):

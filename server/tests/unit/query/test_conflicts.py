@@ -247,7 +247,7 @@ def test_a_committed_write_that_follows_no_more_is_a_conflict(inserted: str) -> 
     store = counters("a")
     before_write(store, 1, ADD_TEN)
     condition = "true" if "left" in inserted else "d.n == 0"
-    with pytest.raises(QueryError, match="already written to log") as raised:
+    with pytest.raises(QueryError, match="earlier writes to log") as raised:
         ask(f"FOR d IN c FILTER {condition} INSERT {inserted} INTO log UPDATE d WITH {{n: d.n + 1}} IN c", store)
     assert raised.value.number is Number.CONFLICT
     assert (numbers(store), rows("RETURN LENGTH(log)", store)) == ([10], [1])
@@ -257,7 +257,7 @@ def test_a_query_that_has_written_too_much_to_remember_is_not_evaluated_again(mo
     monkeypatch.setattr(write_log, "LOG_BYTES_MAX", 10)
     store = counters("a")
     before_write(store, 1, ADD_TEN)
-    with pytest.raises(QueryError, match="cannot be evaluated again"):
+    with pytest.raises(QueryError, match="cannot be retried"):
         ask("FOR d IN c INSERT {} INTO log UPDATE d WITH {n: d.n + 1} IN c", store)
     assert rows("RETURN LENGTH(log)", store) == [1]
 
@@ -267,7 +267,7 @@ def test_a_write_without_a_before_image_is_never_repeated(monkeypatch: pytest.Mo
     store = counters()
     store.create("large", [{"_key": key, "text": "x" * 3000} for key in KEYS])
     before_write(store, 3, "FOR d IN large UPDATE d WITH {seen: true} IN large")
-    with pytest.raises(QueryError, match="cannot be evaluated again"):
+    with pytest.raises(QueryError, match="cannot be retried"):
         ask("FOR d IN (FOR e IN large RETURN e) REMOVE d IN large", store)
 
 
@@ -470,7 +470,7 @@ def test_what_outgrows_the_journal_is_still_never_written_twice(monkeypatch: pyt
     monkeypatch.setattr(journal, "RECORD_BYTES_MAX", 100)
     store = counters()
     assert len(ask(KEYED[0], store, idempotency_key="whole").rows) == 12
-    with pytest.raises(QueryError, match="carried out in full"):
+    with pytest.raises(QueryError, match="completed under this Idempotency-Key"):
         ask(KEYED[0], store, idempotency_key="whole", seed=2)
     before_write(store, 1, crash)
     with pytest.raises(Crash):

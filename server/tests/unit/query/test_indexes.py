@@ -134,8 +134,8 @@ def test_a_plan_that_reads_everything_says_what_the_indexes_need() -> None:
         question = Statement(f"FOR p IN people FILTER {condition} RETURN p", {})
         return explain(question, people(has_indexes=True), now_ms=0, random=Random(0)).text
 
-    assert "needs a value or a range for city;" in plan("p.age > 30")
-    assert "needs a value or a range for likes[*];" in plan("p.age > 30")
+    assert "needs an equality or range predicate on city;" in plan("p.age > 30")
+    assert "needs an equality or range predicate on likes[*];" in plan("p.age > 30")
     assert "needs" not in plan("p.city == 'Bonn'")
 
 

@@ -98,7 +98,7 @@ def test_the_largest_collection_is_gone_through_and_the_others_looked_into() -> 
     plan, rules = explained(text, shelf())
 
     assert plan.index("FOR m IN many") < plan.index("FOR f IN few")
-    assert "all 20 documents, only a, n, if a will be joined" in plan
+    assert "full scan of 20 documents, only a, n, semi-join filter on a" in plan
     assert LARGEST_FIRST in rules
 
 
@@ -124,7 +124,7 @@ def test_what_is_asked_of_the_inner_documents_alone_is_asked_once() -> None:
 
     plan, rules = explained(text, shelf())
 
-    assert "in memory, before it is joined" in plan
+    assert "applied while building the hash table" in plan
     assert "filter-before-joining" in rules
 
 

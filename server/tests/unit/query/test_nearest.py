@@ -120,11 +120,11 @@ def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
 @pytest.mark.parametrize(
     ("steps", "problem"),
     [
-        ("SORT APPROX_NEAR_L2(d.v, [1, 2, -3]) LIMIT 2", "has 3 dimensions, those in 'v' have"),
+        ("SORT APPROX_NEAR_L2(d.v, [1, 2, -3]) LIMIT 2", "has 3 dimensions, but those in 'v' have"),
         ("SORT APPROX_NEAR_COSINE([1, 2], d.w) DESC LIMIT 2", "no document of 'things' has a vector in 'w'"),
         ("LET to = [1, 2, 3] FILTER APPROX_NEAR_L2(d.v, to) < 5", "has 3 dimensions"),
         ("FILTER d.v.x != null SORT APPROX_NEAR_L2(d.v.x, [1, 2]) LIMIT 2", "has a vector in 'v.x'"),
-        ("SORT APPROX_NEAR_INNER_PRODUCT(d.v, null) DESC", "is no array of numbers"),
+        ("SORT APPROX_NEAR_INNER_PRODUCT(d.v, null) DESC", "is not an array of numbers"),
         ("SORT APPROX_NEAR_L2(d.w, [1, 2]) LIMIT 1 REMOVE d IN things", "has a vector in 'w'"),
     ],
 )

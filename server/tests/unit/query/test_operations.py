@@ -158,7 +158,7 @@ def test_a_join_by_several_values_looks_for_all_of_them_at_once() -> None:
     assert ask(joined, store, rules=["-all"]).rows == ["Alice", "Cem", "Dana"]
     plan = ask(joined, store, profile=True).answer.explain
     assert plan is not None
-    assert "by p.city and p.age, found in memory" in str(plan())
+    assert "hash join on p.city and p.age" in str(plan())
 
 
 def test_signs_nest_as_deep_as_programs_may_and_are_refused_beyond() -> None:

@@ -143,7 +143,7 @@ def test_scores_are_the_same_over_several_places() -> None:
 
 
 def test_what_cannot_be_scored_is_refused() -> None:
-    with pytest.raises(QueryError, match="needs the variable of a FOR with a SEARCH") as raised:
+    with pytest.raises(QueryError, match="requires the variable of a FOR with a SEARCH") as raised:
         ask("FOR d IN texts SORT BM25(d) RETURN d")
     assert raised.value.number == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
     with pytest.raises(QueryError, match="there is no analyzer text_xx"):
@@ -152,7 +152,7 @@ def test_what_cannot_be_scored_is_refused() -> None:
         ask('FOR d IN texts SEARCH PHRASE(d.a, "b", @name) RETURN d', name="text_xx")
     with pytest.raises(QueryError, match="NGRAM_MATCH with these arguments is not supported"):
         ask('FOR d IN texts SEARCH NGRAM_MATCH(d.a, "b", 1) RETURN d')
-    with pytest.raises(QueryError, match="SEARCH looks through a collection"):
+    with pytest.raises(QueryError, match="SEARCH requires a FOR over a collection"):
         ask("FOR d IN [1] SEARCH d == 1 RETURN d")
 
 

@@ -8,7 +8,7 @@ from typing import Any, Final, Generic, TypeVar
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import by_uuid
+from themis_server.query.execution.scan import load_by_uuid
 from themis_server.query.graph.edge_documents import SizedDocument
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -100,7 +100,7 @@ class _CollectionLoader:
     def of(self, uuids: list[bytes]) -> Iterable[bytes | None]:
         if self._all is None and self._looked_up > _LOOKUPS_MAX:
             if (count := self._run.store.count(self._collection)) <= _LOOKUPS_MAX * _FULL_SCAN_FACTOR:
-                self._all = by_uuid(self._run, self._collection, count)
+                self._all = load_by_uuid(self._run, self._collection, count)
             self._looked_up = -_LOOKUPS_MAX * _FULL_SCAN_FACTOR
         if self._all is not None:
             return map(self._all.get, uuids)

@@ -45,9 +45,7 @@ class Subplan(Node, frozen=True):
 
 
 class Step(Node, frozen=True, kw_only=True):
-    """Base class of plan operators. `note` is an optional remark for EXPLAIN."""
-
-    note: str = ""
+    """Base class of plan operators."""
 
 
 class IndexRange(Node, frozen=True):
