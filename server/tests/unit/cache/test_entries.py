@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, patch, put
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
@@ -25,7 +25,7 @@ class _Shard:
     def __init__(self, bytes_max: int = 1 << 20) -> None:
         self.engine = MemoryEngine()
         self.cache = EntityCache(self.engine, bytes_max)
-        self.fed = Fed(CoherentEngine(self.engine, self.cache))
+        self.fed = MachineHarness(CoherentEngine(self.engine, self.cache))
 
     def having(self, value: object, index: int = 1, shards: tuple[int, ...] = (SHARD,)) -> list[int] | None:
         found = self.cache.lookup_entry(shards, 1, index, encode_sortable(value), _MANY)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, put
+from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, put
 from themis_server.derived import feed_position, manifest, recovery
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
@@ -60,7 +60,7 @@ class _Node:
 
     def go_on_from(self, content: dict[bytes, bytes], by_rules: int = rules.NEWEST) -> None:
         self.state = _State(content)
-        self.fed = Fed(self.state, by_rules=by_rules)
+        self.fed = MachineHarness(self.state, by_rules=by_rules)
 
     def start(self, bytes_max: int = 1000, made_by: str = "", replay_s: float = 0, renew_s: float = 60) -> None:
         self.state.watches.clear()

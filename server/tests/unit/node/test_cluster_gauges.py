@@ -8,7 +8,7 @@ import msgspec
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from server.tests.unit.replication.network import Member, Network, putting
+from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.clock import ManualClock
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
@@ -346,6 +346,6 @@ def test_a_voter_lags_if_it_lacks_entries_committed_before_the_last_collection()
 
 def write_many(network: Network, leader: Member, count: int) -> None:
     for number in range(count):
-        leader.propose(1, putting(number))
+        leader.propose(1, put_command(number))
         network.step(0)
     network.step(1, turns=8)

@@ -41,7 +41,7 @@ def identity(node_id: str, *, cluster: str = "prod", instance: str = "9" * 32) -
     return Identity(cluster, node_id, ids.raft_id(node_id), instance, 1, "0")
 
 
-class Stranger:
+class RawClient:
     """A connection that says what a test wants."""
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -49,7 +49,7 @@ class Stranger:
         self.writer = writer
 
     @classmethod
-    async def dial(cls, node: PeerNode, first: bytes, tls: ssl.SSLContext | None) -> Stranger:
+    async def dial(cls, node: PeerNode, first: bytes, tls: ssl.SSLContext | None) -> RawClient:
         sock = socket.create_connection(("127.0.0.1", node.port))
         sock.setblocking(False)
         sock.send(first)
@@ -96,55 +96,55 @@ async def node(certs: Certificates, request: pytest.FixtureRequest) -> AsyncIter
             await connected(started, good)
 
 
-async def greeted(node: PeerNode, certs: Certificates, kind: bytes, node_id: str = "x") -> Stranger:
-    stranger = await Stranger.dial(node, preamble(kind), certs.tls(node_id).client)
-    stranger.writer.write(framed(encode_hello(identity(node_id))))
-    assert isinstance(await stranger.greeting(), Hello)
-    return stranger
+async def authenticated(node: PeerNode, certs: Certificates, kind: bytes, node_id: str = "x") -> RawClient:
+    client = await RawClient.dial(node, preamble(kind), certs.tls(node_id).client)
+    client.writer.write(framed(encode_hello(identity(node_id))))
+    assert isinstance(await client.greeting(), Hello)
+    return client
 
 
 @pytest.mark.parametrize("first", [b"GET / HTTP/1.1\r\n\r\n", b"THEMIS\x02R", b"THEMIS\x01X", bytes(8), b"\xff" * 4000])
 async def test_a_connection_without_the_preamble_is_closed(node: PeerNode, first: bytes) -> None:
-    stranger = await Stranger.dial(node, first, None)
+    client = await RawClient.dial(node, first, None)
 
-    assert await stranger.ended()
+    assert await client.ended()
     assert node.counters.bad_preambles == 1
-    stranger.close()
+    client.close()
 
 
 @pytest.mark.parametrize("node", [PeerLimits()], ids=["with-its-own-limits"], indirect=True)
 async def test_who_says_too_little_is_closed_in_time(node: PeerNode) -> None:
     said = [b"", b"THEM", preamble(KIND_RAFT), preamble(KIND_CALLS), preamble(KIND_RAFT) + b"\x16"]
-    strangers = [await Stranger.dial(node, first, None) for first in said]
+    strangers = [await RawClient.dial(node, first, None) for first in said]
 
-    for stranger in strangers:
-        assert await stranger.ended()
-        stranger.close()
+    for client in strangers:
+        assert await client.ended()
+        client.close()
     assert node.counters.greeting_late + node.call_counters.greeting_late == len(said)
 
 
 @pytest.mark.parametrize("node", [PeerLimits()], ids=["with-its-own-limits"], indirect=True)
 async def test_who_says_it_byte_by_byte_has_no_more_time(node: PeerNode, certs: Certificates) -> None:
-    stranger = await Stranger.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
+    client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
     hello = framed(encode_hello(identity("x")))
     for at in range(len(hello)):
-        stranger.writer.write(hello[at : at + 1])
+        client.writer.write(hello[at : at + 1])
         await asyncio.sleep(1.5 * node.limits.connect_timeout_s / len(hello))
 
-    assert await stranger.ended()
+    assert await client.ended()
     assert node.counters.greeting_late == 1
-    stranger.close()
+    client.close()
 
 
 async def test_the_door_is_not_crowded(node: PeerNode, certs: Certificates) -> None:
-    idle = [await Stranger.dial(node, b"", None) for _ in range(20)]
+    idle = [await RawClient.dial(node, b"", None) for _ in range(20)]
     await until(lambda: node.counters.crowded_out == 14)
     assert node.listener is not None
     assert node.listener.limiter.waiting == 6
-    for stranger in idle[6:]:
-        assert await stranger.ended()
-    for stranger in idle:
-        stranger.close()
+    for client in idle[6:]:
+        assert await client.ended()
+    for client in idle:
+        client.close()
     await until(lambda: node.listener is not None and node.listener.limiter.waiting == 0)
 
 
@@ -165,14 +165,14 @@ async def test_no_tls_and_no_certificate_and_one_of_another_authority_are_refuse
 
     for number, kind in ((2, KIND_RAFT), (4, KIND_CALLS)):
         for context in (anonymous, foreign):
-            stranger = await Stranger.dial(node, preamble(kind), context)
-            assert await stranger.ended()
-            stranger.close()
+            client = await RawClient.dial(node, preamble(kind), context)
+            assert await client.ended()
+            client.close()
         assert node.counters.tls_failed + node.call_counters.tls_failed == number
-    plain = await Stranger.dial(node, preamble(KIND_RAFT) + framed(encode_hello(identity("x"))), None)
+    plain = await RawClient.dial(node, preamble(KIND_RAFT) + framed(encode_hello(identity("x"))), None)
     assert await plain.ended()
     with pytest.raises((ssl.SSLError, ConnectionError)):
-        await Stranger.dial(node, preamble(KIND_RAFT), old)
+        await RawClient.dial(node, preamble(KIND_RAFT), old)
     assert node.counters.tls_failed + node.call_counters.tls_failed == 6
     plain.close()
 
@@ -183,14 +183,14 @@ async def test_a_client_s_certificate_is_none_of_a_node(node: PeerNode, certs: C
     context.check_hostname = False
     context.load_verify_locations(issued.ca)
     context.load_cert_chain(issued.certificate, issued.key)
-    stranger = await Stranger.dial(node, preamble(KIND_RAFT), context)
-    stranger.writer.write(framed(encode_hello(identity("ann"))))
+    client = await RawClient.dial(node, preamble(KIND_RAFT), context)
+    client.writer.write(framed(encode_hello(identity("ann"))))
 
-    refusal = await stranger.greeting()
+    refusal = await client.greeting()
     assert isinstance(refusal, Rejection)
     assert refusal.code == "certificate_mismatch"
     assert node.counters.refused == {"certificate_mismatch": 1}
-    stranger.close()
+    client.close()
 
 
 @pytest.mark.parametrize(
@@ -204,15 +204,15 @@ async def test_a_client_s_certificate_is_none_of_a_node(node: PeerNode, certs: C
 async def test_a_node_is_who_its_certificate_says(
     node: PeerNode, certs: Certificates, hello: Identity, code: str
 ) -> None:
-    stranger = await Stranger.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
-    stranger.writer.write(framed(encode_hello(hello)))
+    client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
+    client.writer.write(framed(encode_hello(hello)))
 
-    refusal = await stranger.greeting()
+    refusal = await client.greeting()
     assert isinstance(refusal, Rejection)
     assert refusal.code == code
     assert node.counters.refused == {code: 1}
-    assert await stranger.ended()
-    stranger.close()
+    assert await client.ended()
+    client.close()
 
 
 async def test_a_certificate_of_another_cluster_is_refused(node: PeerNode, certs: Certificates, tmp_path: Path) -> None:
@@ -223,36 +223,36 @@ async def test_a_certificate_of_another_cluster_is_refused(node: PeerNode, certs
     context.load_verify_locations(issued.ca)
     context.load_cert_chain(issued.certificate, issued.key)
     for cluster, code in (("prod", "certificate_mismatch"), ("test", "wrong_cluster")):
-        stranger = await Stranger.dial(node, preamble(KIND_CALLS), context)
-        stranger.writer.write(framed(encode_hello(identity("x", cluster=cluster))))
-        refusal = await stranger.greeting()
+        client = await RawClient.dial(node, preamble(KIND_CALLS), context)
+        client.writer.write(framed(encode_hello(identity("x", cluster=cluster))))
+        refusal = await client.greeting()
         assert isinstance(refusal, Rejection)
         assert refusal.code == code
-        stranger.close()
+        client.close()
 
 
 async def test_a_refusal_can_be_read_to_its_end_before_the_node_hangs_up(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(link, "_LINGER_S", 60.0)
     async with PeerNode("a", None, LIMITS) as node:
-        stranger = await Stranger.dial(node, preamble(KIND_RAFT), None)
-        stranger.writer.write(framed(encode_hello(identity("x", cluster="test"))) + bytes(100))
-        assert isinstance(await stranger.greeting(), Rejection)
-        assert await stranger.ended()
+        client = await RawClient.dial(node, preamble(KIND_RAFT), None)
+        client.writer.write(framed(encode_hello(identity("x", cluster="test"))) + bytes(100))
+        assert isinstance(await client.greeting(), Rejection)
+        assert await client.ended()
         assert node.listener is not None
         assert node.listener.limiter.waiting == 1, "it waits for the other side"
-        stranger.close()
+        client.close()
         await until(lambda: node.listener is not None and node.listener.limiter.waiting == 0)
 
 
 @pytest.mark.parametrize("code", ["unknown_node", "stale_epoch", "removed_node"])
 async def test_whom_the_topology_refuses_is_told_by_name(node: PeerNode, certs: Certificates, code: str) -> None:
     node.refusals["x"] = msgspec.convert([code, "said the topology"], Rejection)
-    stranger = await Stranger.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
-    stranger.writer.write(framed(encode_hello(identity("x"))))
+    client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
+    client.writer.write(framed(encode_hello(identity("x"))))
 
-    assert await stranger.greeting() == node.refusals["x"]
+    assert await client.greeting() == node.refusals["x"]
     assert node.counters.refused == {code: 1}
-    stranger.close()
+    client.close()
 
 
 @pytest.mark.parametrize(
@@ -267,12 +267,12 @@ async def test_whom_the_topology_refuses_is_told_by_name(node: PeerNode, certs: 
     ],
 )
 async def test_what_is_no_greeting_ends_the_connection(node: PeerNode, certs: Certificates, first: bytes) -> None:
-    stranger = await Stranger.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
-    stranger.writer.write(first)
+    client = await RawClient.dial(node, preamble(KIND_RAFT), certs.tls("x").client)
+    client.writer.write(first)
 
-    assert await stranger.ended()
+    assert await client.ended()
     assert node.counters.bad_frames == 1
-    stranger.close()
+    client.close()
 
 
 CALL = encode_call(1, 60, "t.slow", b"")
@@ -298,33 +298,33 @@ async def test_frames_that_break_the_protocol_end_a_connection_for_calls(
         return payload
 
     node.handlers["t.slow"] = slow
-    stranger = await greeted(node, certs, KIND_CALLS)
-    stranger.writer.write(after)
+    client = await authenticated(node, certs, KIND_CALLS)
+    client.writer.write(after)
 
-    assert await stranger.ended()
+    assert await client.ended()
     assert node.call_counters.bad_frames == 1
     await until(lambda: node.call_counters.connections == 0)
-    stranger.close()
+    client.close()
 
 
 @pytest.mark.parametrize("after", [header((1 << 20) + 1), b"\xff\xff\xff\xff"])
 async def test_frames_that_are_too_large_end_a_raft_stream(node: PeerNode, certs: Certificates, after: bytes) -> None:
-    stranger = await greeted(node, certs, KIND_RAFT)
-    stranger.writer.write(framed(b"an envelope"))
+    client = await authenticated(node, certs, KIND_RAFT)
+    client.writer.write(framed(b"an envelope"))
     await until(lambda: len(node.envelopes) == 1)
-    stranger.writer.write(framed(b"dropped with what is behind it") + after)
+    client.writer.write(framed(b"dropped with what is behind it") + after)
 
-    assert await stranger.ended()
+    assert await client.ended()
     assert node.counters.bad_frames == 1
     assert [payload for _, payload in node.envelopes] == [b"an envelope"]
-    stranger.close()
+    client.close()
 
 
 async def test_half_a_frame_is_never_delivered(node: PeerNode, certs: Certificates) -> None:
-    stranger = await greeted(node, certs, KIND_RAFT)
-    stranger.writer.write(framed(b"whole") + framed(b"half of it")[:-4])
+    client = await authenticated(node, certs, KIND_RAFT)
+    client.writer.write(framed(b"whole") + framed(b"half of it")[:-4])
     await until(lambda: len(node.envelopes) == 1)
-    stranger.close()
+    client.close()
     await until(lambda: node.counters.connections == 0)
 
     assert [payload for _, payload in node.envelopes] == [b"whole"]
@@ -342,49 +342,49 @@ async def large(_: Identity, payload: bytes) -> bytes:
 async def test_who_reads_slowly_keeps_its_connection_and_nothing_more_is_begun_for_it(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
-        stranger = await greeted(node, certs, KIND_CALLS)
+        client = await authenticated(node, certs, KIND_CALLS)
         asked = 0
         while node.call_counters.calls_served == asked:  # until the sockets are full, and half of what may wait does
             asked += 1
-            stranger.writer.write(framed(encode_call(asked, 60, "t.large", b"")))
+            client.writer.write(framed(encode_call(asked, 60, "t.large", b"")))
             await _answered(node, asked)
-        answers = [await stranger.answer() for _ in range(asked)]
-        stranger.writer.write(framed(encode_call(asked + 1, 60, "t.large", b"")))
+        answers = [await client.answer() for _ in range(asked)]
+        client.writer.write(framed(encode_call(asked + 1, 60, "t.large", b"")))
 
         assert {type(answer) for answer in answers[:-1]} == {Response}
         assert answers[-1].id == asked
         assert isinstance(answers[-1], Busy)
-        assert await stranger.answer() == Response(asked + 1, bytes(ANSWER_BYTES))
-        stranger.close()
+        assert await client.answer() == Response(asked + 1, bytes(ANSWER_BYTES))
+        client.close()
 
 
 async def test_answers_that_come_all_at_once_are_no_more_than_may_wait(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
-        stranger = await greeted(node, certs, KIND_CALLS)
-        stranger.writer.write(b"".join(framed(encode_call(number, 60, "t.large", b"")) for number in range(1, 21)))
-        answers = [await stranger.answer() for _ in range(20)]
+        client = await authenticated(node, certs, KIND_CALLS)
+        client.writer.write(b"".join(framed(encode_call(number, 60, "t.large", b"")) for number in range(1, 21)))
+        answers = [await client.answer() for _ in range(20)]
 
         assert [type(answer) for answer in answers] == [Response] * 5 + [Failure] * 15
-        stranger.close()
+        client.close()
 
 
 async def test_who_calls_on_and_reads_no_answers_is_hung_up_on(certs: Certificates) -> None:
     async with PeerNode("a", certs.tls("a"), SLOW) as node:
         node.handlers["t.large"] = large
-        stranger = await greeted(node, certs, KIND_CALLS)
+        client = await authenticated(node, certs, KIND_CALLS)
         (served,) = node.service._connections.values()
-        stranger.reader._transport.pause_reading()  # type: ignore[attr-defined]
+        client.reader._transport.pause_reading()  # type: ignore[attr-defined]
         most = number = 0
         while node.call_counters.connections:
             assert number < 200_000, "nobody hung up"
-            stranger.writer.write(
+            client.writer.write(
                 b"".join(framed(encode_call(number + more, 60, "t.large", b"")) for more in range(1, 1001))
             )
             number += 1000
             await asyncio.sleep(0.001)
             most = max(most, served._link.outbox.queued_bytes)
-        stranger.close()
+        client.close()
 
     assert most <= SLOW.queue_bytes_max + SLOW.frame_bytes_max + 1000
 
@@ -466,10 +466,10 @@ async def test_mangled_streams_cost_a_connection_each_and_nothing_else() -> None
                 data[chance.randrange(len(data))] = chance.randrange(256)
             if chance.random() < 0.3:
                 del data[chance.randrange(len(data)) :]
-            stranger = await Stranger.dial(node, bytes(data), None)
-            stranger.writer.write_eof()
-            assert await stranger.ended()
-            stranger.close()
+            client = await RawClient.dial(node, bytes(data), None)
+            client.writer.write_eof()
+            assert await client.ended()
+            client.close()
         counted = [node.counters, node.call_counters]
         assert sum(each.bad_frames for each in counted) > 20
         assert node.counters.bad_preambles > 5
@@ -484,9 +484,9 @@ async def test_mangled_streams_cost_a_connection_each_and_nothing_else() -> None
 async def test_a_flood_of_handshakes_is_closed_before_tls_begins_and_counted(certs: Certificates) -> None:
     limits = PeerLimits(connects_per_address_burst=8, connects_per_address_per_s=0.001)
     async with PeerNode("a", certs.tls("a"), limits) as flooded:
-        strangers = [await Stranger.dial(flooded, b"", None) for _ in range(30)]
+        strangers = [await RawClient.dial(flooded, b"", None) for _ in range(30)]
         await until(lambda: flooded.counters.too_fast == 22)
-        for stranger in strangers[8:]:
-            assert await stranger.ended()
-        for stranger in strangers:
-            stranger.close()
+        for client in strangers[8:]:
+            assert await client.ended()
+        for client in strangers:
+            client.close()

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 import msgspec
 
 import themis_native
-from server.tests.unit.replication.turning import Notes, by_handle, content
+from server.tests.unit.replication.harness import RecordingObserver, by_handle, content
 from themis_server.clock import ManualClock
 from themis_server.peer.hello import VERSION_MAX
 from themis_server.replication.driver import Driver, DriverLimits, Work
@@ -32,7 +32,7 @@ TIMING = RaftTiming(election_ticks=10, heartbeat_ticks=2, tick_s=0.05)
 _pairs = msgspec.msgpack.Decoder(list[tuple[bytes, bytes]])
 
 
-def putting(number: int, document: bytes = b"{}") -> bytes:
+def put_command(number: int, document: bytes = b"{}") -> bytes:
     """Return the encoded command that puts entity `number`."""
     return encode_command(Mutate((Write(WriteOp.PUT, 1, number.to_bytes(16), document, None),), 1 << 20))
 
@@ -49,13 +49,13 @@ def keys_of(group: int) -> list[tuple[bytes, bytes]]:
 
 
 @dataclass
-class Copy(StagedContent):
+class FakeStagedContent(StagedContent):
     """The whole content of a snapshot."""
 
     pairs: list[tuple[bytes, bytes]]
 
 
-class Copies:
+class FakeSnapshotManager:
     """Snapshots as copies of a group's keys. It stands for the real ones, whose tests are their own."""
 
     def __init__(self, log: MemoryEngine, state: MemoryEngine) -> None:
@@ -86,7 +86,7 @@ class Copies:
     def install(
         self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
-        assert isinstance(staged, Copy)
+        assert isinstance(staged, FakeStagedContent)
         for _ in range(self.slices):
             yield
         for _ in keys_of(group):
@@ -142,7 +142,7 @@ class Member:
         self.node_id = node_id
         self.log, self.state = MemoryEngine(), MemoryEngine()
         self.clock = network.clock
-        self.notes = Notes()
+        self.notes = RecordingObserver()
         self.completions: list[Completion] = []
         self.removed: list[int] = []
         self._handles = 0
@@ -156,7 +156,7 @@ class Member:
         groups = [self.replica(group) for group in log.groups()]
         groups += [self.replica(group, voters) for group, voters in (genesis or {}).items()]
         self.outbox = Outbox()
-        self.snapshots = Copies(self.log, self.state)
+        self.snapshots = FakeSnapshotManager(self.log, self.state)
         self.driver = Driver(
             log,
             self.state,
@@ -269,7 +269,9 @@ class Network:
         for group, to, message, manifest in snapshots:
             ok = self.reaches(sender, to)
             if ok:
-                works[to].snapshots.append(ReceivedSnapshot(group, sender, message, Copy(_pairs.decode(manifest))))
+                works[to].snapshots.append(
+                    ReceivedSnapshot(group, sender, message, FakeStagedContent(_pairs.decode(manifest)))
+                )
             member.driver.snapshot_sent(group, to, ok)
 
     def reaches(self, sender: int, to: int) -> bool:

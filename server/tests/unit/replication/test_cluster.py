@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.turning import GROUP, Cluster, Turned, content, putting, stored, succeeded
+from server.tests.unit.replication.harness import GROUP, Cluster, DriverHarness, content, put_command, stored, succeeded
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope, decode
 from themis_server.replication.group import NotLeader, OutcomeUnknown
@@ -16,14 +16,14 @@ def cluster() -> Cluster:
     return Cluster()
 
 
-def written(cluster: Cluster, leader: Turned, *numbers: int) -> list[object]:
+def written(cluster: Cluster, leader: DriverHarness, *numbers: int) -> list[object]:
     """Write entities through a leader and let the cluster settle; return what the writers were told."""
-    handles = leader.propose(*[putting(number, b'{"n":%d}' % number) for number in numbers])
+    handles = leader.propose(*[put_command(number, b'{"n":%d}' % number) for number in numbers])
     cluster.settle()
     return [leader.answers.get(handle) for handle in handles]
 
 
-def held(node: Turned, *numbers: int) -> list[bool]:
+def held(node: DriverHarness, *numbers: int) -> list[bool]:
     return [stored(node.state, number) == b'{"n":%d}' % number for number in numbers]
 
 
@@ -59,7 +59,7 @@ def test_nothing_is_acknowledged_before_another_node_has_it(cluster: Cluster) ->
     leader = cluster.elect()
     cluster.cut = {leader.node_id}
 
-    (handle,) = leader.propose(putting(1))
+    (handle,) = leader.propose(put_command(1))
     for _ in range(3):
         cluster.step()
 
@@ -81,7 +81,7 @@ def test_after_the_leader_is_killed_another_has_all_that_was_acknowledged(cluste
 
 def test_a_write_is_safe_from_the_moment_it_is_acknowledged(cluster: Cluster) -> None:
     leader = cluster.elect()
-    (handle,) = leader.propose(putting(1, b'{"n":1}'))
+    (handle,) = leader.propose(put_command(1, b'{"n":1}'))
     while handle not in leader.answers:
         cluster.step(ticks=0)
     assert succeeded(leader.answers[handle])
@@ -136,7 +136,7 @@ def test_a_node_that_was_away_catches_up(cluster: Cluster) -> None:
 def test_a_deposed_leader_never_calls_an_overwritten_proposal_a_success(cluster: Cluster) -> None:
     deposed = cluster.elect()
     cluster.cut = {deposed.node_id}
-    (lost,) = deposed.propose(putting(1, b'{"n":1}'))
+    (lost,) = deposed.propose(put_command(1, b'{"n":1}'))
     successor = cluster.elect()
     assert all(map(succeeded, written(cluster, successor, 2)))
     assert lost not in deposed.answers
@@ -152,7 +152,7 @@ def test_a_deposed_leader_never_calls_an_overwritten_proposal_a_success(cluster:
 def test_what_a_new_leader_overwrote_is_gone_from_the_disk_of_the_old_one(cluster: Cluster) -> None:
     deposed = cluster.elect()
     cluster.cut = {deposed.node_id}
-    overwritten = [deposed.propose(putting(number))[0] for number in range(10)]
+    overwritten = [deposed.propose(put_command(number))[0] for number in range(10)]
     cluster.elect()  # it logs one entry, where the other logged ten
 
     cluster.cut = set()
@@ -168,7 +168,7 @@ def test_what_a_new_leader_overwrote_is_gone_from_the_disk_of_the_old_one(cluste
 def test_a_write_of_a_deposed_leader_that_reached_a_follower_is_acknowledged_by_nobody_else(cluster: Cluster) -> None:
     # The entry is on two of three nodes, but the leader dies before it learns so: it may be committed by the next.
     leader = cluster.elect()
-    (handle,) = leader.propose(putting(1, b'{"n":1}'))
+    (handle,) = leader.propose(put_command(1, b'{"n":1}'))
     cluster.step(ticks=0)
     cluster.kill(leader.node_id)
     successor = cluster.elect()
@@ -184,7 +184,7 @@ def test_a_leader_elected_again_keeps_old_and_new_proposals_apart(cluster: Clust
     # places. Who waits for the second must not be told what became of the first.
     first = cluster.elect()
     cluster.cut = {first.node_id}
-    lost = [first.propose(putting(number))[0] for number in range(10)]
+    lost = [first.propose(put_command(number))[0] for number in range(10)]
     interim = cluster.elect()
     cluster.cut = set()
     while first.group.raft.term < interim.group.raft.term:
@@ -193,7 +193,7 @@ def test_a_leader_elected_again_keeps_old_and_new_proposals_apart(cluster: Clust
     while not first.group.is_leader:
         cluster.step()
 
-    kept = [first.propose(putting(number, b'{"n":%d}' % number))[0] for number in range(20, 30)]
+    kept = [first.propose(put_command(number, b'{"n":%d}' % number))[0] for number in range(20, 30)]
     cluster.settle()
 
     assert held(first, *range(20, 30)) == [True] * 10
@@ -239,7 +239,7 @@ def test_a_stale_leader_cannot_read_past_its_successor(cluster: Cluster) -> None
 
 def test_a_barrier_waits_until_what_was_acknowledged_is_applied(cluster: Cluster) -> None:
     leader = cluster.elect()
-    leader.propose(putting(1, b'{"n":1}'))
+    leader.propose(put_command(1, b'{"n":1}'))
 
     leader.turn(Work(barriers=[(GROUP, "read")]))
     while "read" not in leader.answers:
@@ -283,7 +283,7 @@ def test_the_log_of_a_leader_and_its_messages_are_on_their_way_at_the_same_time(
 
     leader.log.sync = noting  # type: ignore[method-assign]
     leader.outbox.envelopes.clear()
-    leader.propose(putting(1))
+    leader.propose(put_command(1))
 
     assert sorted(sent_before) == sorted(set(cluster.nodes) - {leader.node_id})
 
@@ -300,7 +300,7 @@ def test_a_follower_answers_only_when_its_log_is_durable(cluster: Cluster) -> No
         sync()
 
     follower.log.sync = noting  # type: ignore[method-assign]
-    leader.propose(putting(1))
+    leader.propose(put_command(1))
     cluster.step(ticks=0)
 
     assert sent_before == [[]]
@@ -320,7 +320,7 @@ def test_a_node_that_speaks_for_another_one_is_not_believed(cluster: Cluster) ->
     leader = cluster.elect()
     follower, other = (node for node in cluster.nodes.values() if node is not leader)
     leader.outbox.envelopes.clear()
-    (handle,) = leader.propose(putting(1))
+    (handle,) = leader.propose(put_command(1))
     appending = Work()
     for to, envelope in leader.outbox.envelopes:
         if to == follower.node_id:
@@ -344,7 +344,7 @@ def test_a_message_whose_kind_cannot_be_seen_is_refused(cluster: Cluster) -> Non
     leader = cluster.elect()
     follower = next(node for node in cluster.nodes.values() if node is not leader)
     leader.outbox.envelopes.clear()
-    leader.propose(putting(1))
+    leader.propose(put_command(1))
     (messages,) = [decode(envelope).messages for to, envelope in leader.outbox.envelopes if to == follower.node_id]
     ((_, (append,)),) = messages
     index = follower.group.raft.last_index

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.network import Member, Network, putting
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.replication.driver import Work
 
 GROUP = 1
@@ -32,7 +32,7 @@ def acknowledged(network: Network, number: int) -> Member:
     """Write an entity, and carry messages to and fro without a tick until it is acknowledged."""
     network.step(0, turns=3)  # no heartbeat is on its way: its answer would have the leader say more
     leader = network.leader(GROUP)
-    (handle,) = leader.propose(GROUP, putting(number))
+    (handle,) = leader.propose(GROUP, put_command(number))
     for _ in range(10):
         if succeeded(leader.answers.get(handle)):
             return leader

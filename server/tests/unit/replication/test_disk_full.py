@@ -6,18 +6,18 @@ from collections.abc import Callable
 
 import pytest
 
-from server.tests.unit.replication.turning import GROUP, Turned, putting, stored, succeeded
+from server.tests.unit.replication.harness import GROUP, DriverHarness, put_command, stored, succeeded
 from themis_server.replication.driver import Work
 from themis_server.replication.group import Completion, OutcomeUnknown, Proposal, Stalled
 from themis_server.storage import keys
 from themis_server.storage.engine import DiskFull, EngineError, Overlay
 from themis_server.storage.memory import MemoryEngine
 
-Which = Callable[[Turned], MemoryEngine]
+Which = Callable[[DriverHarness], MemoryEngine]
 DISKS = [pytest.param(lambda node: node.log, id="log"), pytest.param(lambda node: node.state, id="state")]
 
 
-class Stalling(Turned):
+class StallingDriver(DriverHarness):
     """A node whose disk becomes full, and which does in the meantime what its thread would do."""
 
     def __init__(self) -> None:
@@ -42,7 +42,7 @@ class Stalling(Turned):
 
 @pytest.mark.parametrize("disk", DISKS)
 def test_a_write_that_meets_a_full_disk_takes_effect_once_there_is_space(disk: Which) -> None:
-    node = Stalling()
+    node = StallingDriver()
     disk(node).full = True
 
     node.put(1, b'{"a":1}')
@@ -54,20 +54,20 @@ def test_a_write_that_meets_a_full_disk_takes_effect_once_there_is_space(disk: W
 
 
 def test_who_waits_for_the_log_is_told_at_once_that_the_outcome_is_unknown() -> None:
-    node = Stalling()
+    node = StallingDriver()
     node.log.full = True
 
-    (handle,) = node.propose(putting(1))
+    (handle,) = node.propose(put_command(1))
 
     assert [(done.handle, type(done.result)) for done in node.during] == [(handle, OutcomeUnknown)]
     assert isinstance(node.answers[handle], OutcomeUnknown)  # and is not told anything else afterwards
 
 
 def test_a_write_that_is_committed_when_the_state_finds_no_space_is_acknowledged_after_it_is_there() -> None:
-    node = Stalling()
+    node = StallingDriver()
     node.state.full = True
 
-    (handle,) = node.propose(putting(1))
+    (handle,) = node.propose(put_command(1))
 
     assert node.during == []
     assert succeeded(node.answers[handle])
@@ -76,9 +76,9 @@ def test_a_write_that_is_committed_when_the_state_finds_no_space_is_acknowledged
 
 @pytest.mark.parametrize("disk", DISKS)
 def test_what_arrives_during_the_stall_is_refused_and_does_not_happen(disk: Which) -> None:
-    node = Stalling()
+    node = StallingDriver()
     disk(node).full = True
-    node.arriving = Work(proposals={GROUP: [Proposal(putting(2), "late")]}, barriers=[(GROUP, "read")])
+    node.arriving = Work(proposals={GROUP: [Proposal(put_command(2), "late")]}, barriers=[(GROUP, "read")])
 
     node.put(1)
 
@@ -89,7 +89,7 @@ def test_what_arrives_during_the_stall_is_refused_and_does_not_happen(disk: Whic
 
 @pytest.mark.parametrize("disk", DISKS)
 def test_after_the_stall_everything_is_as_before(disk: Which) -> None:
-    node = Stalling()
+    node = StallingDriver()
     assert succeeded(node.put(1))
     disk(node).full = True
     node.put(2)
@@ -103,7 +103,7 @@ def test_after_the_stall_everything_is_as_before(disk: Which) -> None:
 
 @pytest.mark.parametrize("disk", DISKS)
 def test_a_crash_during_the_stall_loses_nothing_that_was_acknowledged(disk: Which) -> None:
-    node = Stalling()
+    node = StallingDriver()
     assert succeeded(node.put(1))
     disk(node).full = True
 
@@ -119,7 +119,7 @@ def test_a_crash_during_the_stall_loses_nothing_that_was_acknowledged(disk: Whic
 
 
 def test_a_compaction_that_meets_a_full_disk_waits_too() -> None:
-    node = Stalling()
+    node = StallingDriver()
     for number in range(5):
         node.put(number)
     due = node.driver.compaction_due(idle=True)
@@ -135,7 +135,7 @@ def test_a_compaction_that_meets_a_full_disk_waits_too() -> None:
 
 
 def test_another_error_is_no_full_disk() -> None:
-    node = Stalling()
+    node = StallingDriver()
 
     def fail(overlay: Overlay) -> None:
         raise EngineError("the disk failed")
@@ -148,7 +148,7 @@ def test_another_error_is_no_full_disk() -> None:
 
 
 def test_without_a_way_to_wait_a_full_disk_is_an_error() -> None:
-    node = Turned()
+    node = DriverHarness()
     node.log.full = True
 
     with pytest.raises(DiskFull):

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.turning import GROUP, Journaled, Turned, content, putting, stored, succeeded
+from server.tests.unit.replication.harness import (
+    GROUP,
+    DriverHarness,
+    JournalingEngine,
+    content,
+    put_command,
+    stored,
+    succeeded,
+)
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.group import Completion, NotLeader, Proposal, Stalled
 from themis_server.replication.log import Log
@@ -14,7 +22,7 @@ from themis_server.storage.engine import CorruptionError, EngineError, Overlay
 
 
 def test_the_only_voter_leads_from_the_start() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     (status,) = node.driver.status()
 
@@ -23,7 +31,7 @@ def test_the_only_voter_leads_from_the_start() -> None:
 
 
 def test_a_proposal_is_committed_applied_and_answered_in_one_turn() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     result = node.put(1, b'{"a":1}')
 
@@ -33,9 +41,9 @@ def test_a_proposal_is_committed_applied_and_answered_in_one_turn() -> None:
 
 
 def test_proposals_of_a_turn_share_an_entry_and_are_answered_each() -> None:
-    node = Turned()
+    node = DriverHarness()
 
-    handles = node.propose(putting(1), putting(2), putting(1, expect=(0,)))
+    handles = node.propose(put_command(1), put_command(2), put_command(1, expect=(0,)))
 
     results = [node.answers[handle] for handle in handles]
     assert [result.outcomes[0].status for result in results if isinstance(result, MutateResult)] == [
@@ -47,10 +55,10 @@ def test_proposals_of_a_turn_share_an_entry_and_are_answered_each() -> None:
 
 
 def test_an_entry_grows_only_to_its_limit() -> None:
-    node = Turned(limits=DriverLimits(entry_bytes_max=400))
+    node = DriverHarness(limits=DriverLimits(entry_bytes_max=400))
 
     handles = node.propose(
-        *[putting(number, b'{"a":"%b"}' % (b"x" * 100)) for number in range(5)], putting(9, b"x" * 999)
+        *[put_command(number, b'{"a":"%b"}' % (b"x" * 100)) for number in range(5)], put_command(9, b"x" * 999)
     )
 
     assert all(succeeded(node.answers[handle]) for handle in handles)
@@ -59,10 +67,10 @@ def test_an_entry_grows_only_to_its_limit() -> None:
 
 def test_one_log_write_serves_a_whole_turn() -> None:
     journal: list[str] = []
-    node = Turned(log=Journaled("log", journal), state=Journaled("state", journal))
+    node = DriverHarness(log=JournalingEngine("log", journal), state=JournalingEngine("state", journal))
     journal.clear()
 
-    node.propose(*[putting(number) for number in range(100)])
+    node.propose(*[put_command(number) for number in range(100)])
 
     assert journal.count("log sync") == 1
     assert journal.count("state write") == 1
@@ -70,7 +78,7 @@ def test_one_log_write_serves_a_whole_turn() -> None:
 
 def test_a_turn_without_work_touches_no_disk() -> None:
     journal: list[str] = []
-    node = Turned(log=Journaled("log", journal), state=Journaled("state", journal))
+    node = DriverHarness(log=JournalingEngine("log", journal), state=JournalingEngine("state", journal))
     journal.clear()
 
     for _ in range(50):
@@ -82,7 +90,7 @@ def test_a_turn_without_work_touches_no_disk() -> None:
 def acknowledged_before_the_sync(limits: DriverLimits) -> list[str]:
     """Write through a driver; return what was delivered or applied before the log was synced."""
     journal: list[str] = []
-    node = Turned(log=Journaled("log", journal), state=Journaled("state", journal), limits=limits)
+    node = DriverHarness(log=JournalingEngine("log", journal), state=JournalingEngine("state", journal), limits=limits)
     wrong: list[str] = []
     for number in range(5):
         journal.clear()
@@ -104,7 +112,7 @@ def test_the_check_above_notices_a_sync_that_is_skipped() -> None:
 
 
 def test_what_was_acknowledged_survives_a_crash() -> None:
-    node = Turned()
+    node = DriverHarness()
     for number in range(20):
         assert succeeded(node.put(number, b'{"n":%d}' % number))
 
@@ -114,7 +122,7 @@ def test_what_was_acknowledged_survives_a_crash() -> None:
 
 
 def test_the_test_above_notices_a_log_that_is_not_synced() -> None:
-    node = Turned(limits=DriverLimits(sync=False))
+    node = DriverHarness(limits=DriverLimits(sync=False))
     assert succeeded(node.put(1))
 
     node.crash()
@@ -123,7 +131,7 @@ def test_the_test_above_notices_a_log_that_is_not_synced() -> None:
 
 
 def test_a_replay_gives_the_state_that_was_lost_byte_for_byte() -> None:
-    node = Turned()
+    node = DriverHarness()
     for number in range(10):
         node.clock.advance(1)
         node.put(number % 3, b'{"n":%d}' % number)
@@ -138,7 +146,7 @@ def test_a_replay_gives_the_state_that_was_lost_byte_for_byte() -> None:
 
 
 def test_many_crashes_in_a_row_lose_nothing_and_double_nothing() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     for number in range(10):
         assert succeeded(node.put(number))
@@ -152,7 +160,7 @@ def test_many_crashes_in_a_row_lose_nothing_and_double_nothing() -> None:
 
 
 def test_versions_rise_through_a_crash_and_a_clock_that_goes_back() -> None:
-    node = Turned()
+    node = DriverHarness()
     before = node.put(1)
     node.crash()
     node.clock.set_unix_ms(node.clock.unix_ms() - 3_600_000)
@@ -167,12 +175,12 @@ def test_versions_rise_through_a_crash_and_a_clock_that_goes_back() -> None:
 # Compaction
 
 
-def applied(node: Turned) -> int:
+def applied(node: DriverHarness) -> int:
     return node.driver.status()[0].applied
 
 
 def test_a_log_is_compacted_when_it_is_long_or_the_node_idle() -> None:
-    node = Turned(limits=DriverLimits(compact_entries=10))
+    node = DriverHarness(limits=DriverLimits(compact_entries=10))
 
     for number in range(5):
         node.put(number)
@@ -185,14 +193,14 @@ def test_a_log_is_compacted_when_it_is_long_or_the_node_idle() -> None:
 
 
 def test_many_bytes_make_a_log_long_too() -> None:
-    node = Turned(limits=DriverLimits(compact_bytes=1000))
+    node = DriverHarness(limits=DriverLimits(compact_bytes=1000))
 
     node.put(1, b'{"a":"%b"}' % (b"x" * 1000))
 
     assert node.driver.compaction_due(idle=False) == {GROUP: applied(node)}
 
 
-def compacted(node: Turned, *, sync_state: bool = True) -> None:
+def compacted(node: DriverHarness, *, sync_state: bool = True) -> None:
     """Do what the thread does: learn what is due, sync the state, compact."""
     due = node.driver.compaction_due(idle=True)
     if sync_state:
@@ -202,7 +210,7 @@ def compacted(node: Turned, *, sync_state: bool = True) -> None:
 
 @pytest.mark.parametrize("log_synced", [True, False])
 def test_after_compaction_a_crash_still_loses_nothing(log_synced: bool) -> None:
-    node = Turned()
+    node = DriverHarness()
     for number in range(10):
         node.put(number)
 
@@ -217,7 +225,7 @@ def test_after_compaction_a_crash_still_loses_nothing(log_synced: bool) -> None:
 
 
 def test_compaction_removes_entries_from_the_disk() -> None:
-    node = Turned()
+    node = DriverHarness()
     for number in range(10):
         node.put(number)
     held = len(list(node.log.scan(*keys.log_range(GROUP, 0, 1000))))
@@ -230,7 +238,7 @@ def test_compaction_removes_entries_from_the_disk() -> None:
 
 
 def test_a_state_that_lost_what_the_log_no_longer_holds_does_not_start() -> None:
-    node = Turned()
+    node = DriverHarness()
     node.put(1)
     compacted(node, sync_state=False)
     node.log.sync()
@@ -240,15 +248,15 @@ def test_a_state_that_lost_what_the_log_no_longer_holds_does_not_start() -> None
 
 
 def test_a_state_without_its_log_does_not_start() -> None:
-    node = Turned()
+    node = DriverHarness()
     node.put(1)
 
     with pytest.raises(CorruptionError, match=r"has applied entry \d+, but its log is missing"):
-        Turned(state=node.state)
+        DriverHarness(state=node.state)
 
 
 def test_a_state_ahead_of_its_log_does_not_start() -> None:
-    node = Turned()
+    node = DriverHarness()
     for number in range(3):
         node.put(number)
     overlay = Overlay(node.log)
@@ -264,7 +272,7 @@ def test_a_state_ahead_of_its_log_does_not_start() -> None:
 
 
 def test_an_error_of_the_log_is_not_survived() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     def fail() -> None:
         raise EngineError("the disk failed")
@@ -277,10 +285,10 @@ def test_an_error_of_the_log_is_not_survived() -> None:
 
 
 def test_what_was_only_queued_did_not_happen() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     abandoned = node.driver.abandon(
-        Work(proposals={GROUP: [Proposal(putting(1), "write")]}, barriers=[(GROUP, "read")]), Stalled()
+        Work(proposals={GROUP: [Proposal(put_command(1), "write")]}, barriers=[(GROUP, "read")]), Stalled()
     )
 
     assert [(handle, type(result)) for handle, result in abandoned] == [("write", Stalled), ("read", Stalled)]
@@ -288,7 +296,7 @@ def test_what_was_only_queued_did_not_happen() -> None:
 
 
 def test_who_does_not_lead_makes_no_proposal() -> None:
-    node = Turned(voters=(1, 2, 3))
+    node = DriverHarness(voters=(1, 2, 3))
 
     assert isinstance(node.put(1), NotLeader)
 
@@ -297,7 +305,7 @@ def test_who_does_not_lead_makes_no_proposal() -> None:
 
 
 def test_a_read_barrier_of_the_only_voter_is_reached_at_once() -> None:
-    node = Turned()
+    node = DriverHarness()
 
     done = node.turn(Work(barriers=[(GROUP, "read")]))
 

@@ -21,7 +21,7 @@ LAST = 1000
 
 
 @dataclass
-class Known:
+class FakeProgress:
     """What a leader knows of a replica."""
 
     match: int = LAST
@@ -41,9 +41,9 @@ def members(*voters: int, learners: tuple[int, ...] = ()) -> Members:
 
 
 def step(
-    now: themis_native.ConfState, desired: Members, me: int = 1, **lags: Known
+    now: themis_native.ConfState, desired: Members, me: int = 1, **lags: FakeProgress
 ) -> MembershipChange | LeaderTransfer | None:
-    progress = {node: Known() for node in active_members(now).all}
+    progress = {node: FakeProgress() for node in active_members(now).all}
     progress |= {int(node[1:]): known for node, known in lags.items()}
     return next_step(me, now, desired, progress, LAST)  # type: ignore[arg-type]
 
@@ -95,33 +95,38 @@ def test_the_next_step(
 
 
 @pytest.mark.parametrize(
-    "lags", [Known(match=LAST - 100), Known(recent_active=False), Known(match=0, state="snapshot")]
+    "lags", [FakeProgress(match=LAST - 100), FakeProgress(recent_active=False), FakeProgress(match=0, state="snapshot")]
 )
-def test_nobody_votes_before_it_has_caught_up_and_nobody_goes_before_that(lags: Known) -> None:
+def test_nobody_votes_before_it_has_caught_up_and_nobody_goes_before_that(lags: FakeProgress) -> None:
     assert step(state(1, 2, 3, learners=(4,)), members(1, 2, 4), n4=lags) is None
 
 
 def test_who_never_answered_has_not_caught_up_with_a_short_log_either() -> None:
-    progress = {1: Known(5), 2: Known(0, commit=0)}
+    progress = {1: FakeProgress(5), 2: FakeProgress(0, commit=0)}
 
     assert next_step(1, state(1, learners=(2,)), members(1, 2), progress, 5) is None  # type: ignore[arg-type]
 
 
 def test_an_answer_from_before_the_last_change_counts_for_nothing() -> None:
-    progress = {1: Known(), 2: Known(commit=500)}
+    progress = {1: FakeProgress(), 2: FakeProgress(commit=500)}
 
     assert next_step(1, state(1, learners=(2,)), members(1, 2), progress, LAST, 501) is None  # type: ignore[arg-type]
     assert next_step(1, state(1, learners=(2,)), members(1, 2), progress, LAST, 500) is not None  # type: ignore[arg-type]
 
 
 def test_a_few_entries_are_no_lag() -> None:
-    assert step(state(1, learners=(2,)), members(1, 2), n2=Known(match=LAST - 10)) == MembershipChange(
+    assert step(state(1, learners=(2,)), members(1, 2), n2=FakeProgress(match=LAST - 10)) == MembershipChange(
         (("add_voter", 2),)
     )
 
 
 def test_leadership_goes_to_who_has_most_and_is_heard() -> None:
-    progress = {1: Known(), 2: Known(match=10), 3: Known(match=20), 4: Known(match=LAST, recent_active=False)}
+    progress = {
+        1: FakeProgress(),
+        2: FakeProgress(match=10),
+        3: FakeProgress(match=20),
+        4: FakeProgress(match=LAST, recent_active=False),
+    }
 
     found = best_successor(1, frozenset({1, 2, 3, 4}), progress)  # type: ignore[arg-type]
 

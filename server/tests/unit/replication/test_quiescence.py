@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.network import Member, Network, putting
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.replication.driver import Work
 from themis_server.replication.envelope import NODE_HEARTBEAT, Envelope, decode
 
@@ -67,7 +67,7 @@ def test_a_write_wakes_a_group_and_it_sleeps_again(network: Network) -> None:
     put_to_sleep(network)
     leader = network.leader(1)
 
-    (handle,) = leader.propose(1, putting(1))
+    (handle,) = leader.propose(1, put_command(1))
     network.run(3)
 
     assert succeeded(leader.answers[handle])
@@ -80,7 +80,7 @@ def test_a_write_wakes_a_group_and_it_sleeps_again(network: Network) -> None:
 def test_a_leader_does_not_let_its_group_sleep_while_a_member_lags(network: Network) -> None:
     leader, behind = network.leader(1), follower_of(network)
     network.cut = {(leader.node_id, behind.node_id)}
-    leader.propose(1, putting(1))
+    leader.propose(1, put_command(1))
 
     network.run(60)
 
@@ -162,7 +162,7 @@ def test_a_lost_notice_is_made_good(network: Network) -> None:
 
     lost: list[int] = []
     leader = network.leader(1)
-    leader.propose(1, putting(1))
+    leader.propose(1, put_command(1))
     network.lose = is_notice
     network.until(lambda: bool(lost))
     network.lose = lambda sender, to, envelope: False
@@ -191,7 +191,7 @@ def test_who_is_told_to_sleep_by_somebody_else_than_its_leader_does_not(network:
     follower, leader = follower_of(network), network.leader(1)
     liar = next(m for m in network.members.values() if m not in (follower, leader))
     view = follower.driver.views[1]
-    leader.propose(1, putting(1))
+    leader.propose(1, put_command(1))
     network.run(3)
     assert not view.quiesced
     commit = follower.driver.groups[1].raft.commit
@@ -207,7 +207,7 @@ def test_the_only_voter_never_needs_a_clock() -> None:
     network = Network((1,), {1: (1,)})
 
     network.run(100)
-    (handle,) = network[1].propose(1, putting(1))
+    (handle,) = network[1].propose(1, put_command(1))
 
     assert succeeded(network[1].answers[handle])
     assert network[1].driver.views[1].quiesced

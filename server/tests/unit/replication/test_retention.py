@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from server.tests.unit.replication.network import Network, putting
+from server.tests.unit.replication.network import Network, put_command
 from themis_server.replication.driver import DriverLimits
 from themis_server.replication.retention import LogSize, compact_to
 
@@ -68,7 +68,7 @@ def test_what_follows_a_snapshot_on_its_way_is_kept_longer() -> None:
 
 def written(network: Network, count: int) -> None:
     for number in range(count):
-        network.leader(1).propose(1, putting(number, b'{"a":"%b"}' % (b"x" * 4000)))
+        network.leader(1).propose(1, put_command(number, b'{"a":"%b"}' % (b"x" * 4000)))
         network.step()
     network.run(4)
 

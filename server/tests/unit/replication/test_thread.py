@@ -11,7 +11,7 @@ from contextlib import suppress
 
 import pytest
 
-from server.tests.unit.replication.turning import GROUP, Notes, putting, stored, succeeded
+from server.tests.unit.replication.harness import GROUP, RecordingObserver, put_command, stored, succeeded
 from themis_server.clock import SystemClock
 from themis_server.replication import thread as thread_module
 from themis_server.replication.driver import Driver, DriverLimits
@@ -28,13 +28,13 @@ from themis_server.storage.memory import MemoryEngine
 DEADLINE_S = 10.0
 
 
-class Running:
+class ThreadHarness:
     """A driver thread on two memory engines; keeps what it delivers and what ended it."""
 
     def __init__(self, limits: DriverLimits, tick_ms: int = 5, **engines: MemoryEngine) -> None:
         self.log, self.state = engines.get("log", MemoryEngine()), engines.get("state", MemoryEngine())
         self.delivered: dict[object, object] = {}
-        self.notes = Notes()
+        self.notes = RecordingObserver()
         self.fatal: queue.SimpleQueue[BaseException] = queue.SimpleQueue()
         self._arrived = threading.Condition()
         self.waiting = 0
@@ -65,7 +65,7 @@ class Running:
             self._arrived.notify_all()
 
     def put(self, number: int) -> None:
-        self.thread.propose(GROUP, putting(number), number)
+        self.thread.propose(GROUP, put_command(number), number)
 
     def result(self, handle: object) -> object:
         """Wait for what became of a handle."""
@@ -81,7 +81,7 @@ def until(reached: Callable[[], bool]) -> None:
         threading.Event().wait(0.002)
 
 
-Start = Callable[..., Running]
+Start = Callable[..., ThreadHarness]
 
 
 @pytest.fixture
@@ -89,14 +89,14 @@ def start(monkeypatch: pytest.MonkeyPatch) -> Iterator[Start]:
     """Start driver threads; maintenance and the look for disk space come round quickly. All are stopped afterwards."""
     monkeypatch.setattr(thread_module, "_MAINTENANCE_S", 0.01)
     monkeypatch.setattr(thread_module, "_SPACE_CHECK_S", 0.01)
-    started: list[Running] = []
+    started: list[ThreadHarness] = []
 
     def make(
         limits: DriverLimits | None = None,
         tick_ms: int = 5,
         **engines: MemoryEngine,
-    ) -> Running:
-        running = Running(limits or DriverLimits(), tick_ms, **engines)
+    ) -> ThreadHarness:
+        running = ThreadHarness(limits or DriverLimits(), tick_ms, **engines)
         running.thread.start()
         started.append(running)
         return running
@@ -171,7 +171,7 @@ def test_proposals_of_many_threads_are_answered_each_once(start: Start) -> None:
     assert sum(running.notes.log_writes) <= 400
 
 
-def looked_up(running: Running) -> None:
+def looked_up(running: ThreadHarness) -> None:
     """Let the loop look at what was asked for before."""
     came_round = threading.Event()
     running.thread.loop.call_soon_threadsafe(came_round.set)
@@ -271,7 +271,7 @@ def test_stop_finishes_what_was_queued(start: Start) -> None:
 
 
 def test_stop_is_harmless_when_nothing_was_started(monkeypatch: pytest.MonkeyPatch) -> None:
-    Running(DriverLimits()).thread.stop()
+    ThreadHarness(DriverLimits()).thread.stop()
 
 
 def test_stopping_twice_is_stopping_once(start: Start) -> None:
@@ -495,7 +495,14 @@ class Trio:
         groups = [Group(g, node, [1, 2, 3], DataMachine(g, state), None, RaftTiming(tick_s=0.01)) for g in (1, 2, 3, 4)]
         return DriverThread(
             lambda wait: Driver(
-                Log(log), state, groups, SystemClock(), Notes(), DriverLimits(), Wire(node, self.threads), wait
+                Log(log),
+                state,
+                groups,
+                SystemClock(),
+                RecordingObserver(),
+                DriverLimits(),
+                Wire(node, self.threads),
+                wait,
             ),
             state,
             tick_ms=10,
@@ -523,7 +530,7 @@ def test_three_threads_replicate_and_one_that_stops_hands_over_first() -> None:
     trio = Trio()
     try:
         for group in (1, 2, 3, 4):
-            trio.threads[trio.leader(group)].propose(group, putting(group), ("write", group))
+            trio.threads[trio.leader(group)].propose(group, put_command(group), ("write", group))
         until(lambda: len(trio.delivered) == 4)
         assert all(succeeded(result) for result in trio.delivered.values())
         stopping = trio.leader(1)

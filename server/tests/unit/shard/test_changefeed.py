@@ -6,7 +6,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, leads_all
-from server.tests.unit.statemachine.feeding import NOW_MS, SHARD, Fed, put
+from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, put
 from themis_server.shard import changefeed
 from themis_server.statemachine import version
 from themis_server.statemachine.command import TrimEvents
@@ -20,7 +20,7 @@ def events(engine: Reader, shard: int = SHARD) -> int:
 
 @pytest.mark.parametrize(("oldest_ms", "left"), [(0, 3), (NOW_MS, 3), (NOW_MS + 1, 2), (NOW_MS + 9999, 0)])
 def test_events_go_by_the_time_of_their_write_and_nothing_else_does(oldest_ms: int, left: int) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     for number in range(3):
         fed.now_ms = NOW_MS + 1000 * number
         fed.one(put(number))
@@ -33,7 +33,7 @@ def test_events_go_by_the_time_of_their_write_and_nothing_else_does(oldest_ms: i
 
 
 def test_what_was_forgotten_is_remembered_and_never_more_than_there_was() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, last = fed.one(put(1))
 
     fed.entry(TrimEvents(last + 999))

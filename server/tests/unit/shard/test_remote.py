@@ -16,7 +16,7 @@ from themis_server.shard.wire import DropPart, DropResult, ShardRequest, ShardRe
 ASK = ShardRequest(1, 500, (DropPart(1, (2,)), DropPart(2, (2,))))
 
 
-class Line:
+class FakeCalls:
     def __init__(self, answer: Callable[[], bytes]) -> None:
         self._answer = answer
         self.timeout_s = 0.0
@@ -28,7 +28,7 @@ class Line:
 
 
 def host(answer: Callable[[], bytes]) -> RemoteHost:
-    return RemoteHost(PeerAddress("node-2", 2, "127.0.0.1", 1), Line(answer))
+    return RemoteHost(PeerAddress("node-2", 2, "127.0.0.1", 1), FakeCalls(answer))
 
 
 def failing(error: Exception) -> RemoteHost:
@@ -39,7 +39,7 @@ def failing(error: Exception) -> RemoteHost:
 
 
 async def test_the_patience_of_the_caller_crosses_the_wire() -> None:
-    line = Line(lambda: encode(ShardResponse([DropResult(), DropResult()])))
+    line = FakeCalls(lambda: encode(ShardResponse([DropResult(), DropResult()])))
 
     assert await RemoteHost(PeerAddress("node-2", 2, "127.0.0.1", 1), line).drop(ASK) == [DropResult(), DropResult()]
     assert 0.5 < line.timeout_s < 0.7

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.statemachine.feeding import SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, patch, put
 from themis_server.statemachine import collection_stats, events, rules, version
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -21,16 +21,16 @@ from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 
 
-def stored(fed: Fed, uuid: int, collection: int = 1) -> tuple[int, bytes] | None:
+def stored(fed: MachineHarness, uuid: int, collection: int = 1) -> tuple[int, bytes] | None:
     raw = fed.engine.get(keys.entity_prefix(SHARD, collection) + uuid.to_bytes(16))
     return None if raw is None else (values.version_of(raw), values.document_of(raw))
 
 
-def count(fed: Fed, collection: int = 1) -> int:
+def count(fed: MachineHarness, collection: int = 1) -> int:
     return collection_stats.decode(fed.engine.get(keys.count(SHARD, collection))).entities
 
 
-def happened(fed: Fed) -> list[tuple[int, ChangeEvent | DropEvent]]:
+def happened(fed: MachineHarness) -> list[tuple[int, ChangeEvent | DropEvent]]:
     pairs = fed.engine.scan(keys.event(SHARD, 0), keys.event(SHARD, 2**64 - 1))
     return [(int.from_bytes(key[-8:]), events.decode(raw)) for key, raw in pairs]
 
@@ -39,7 +39,7 @@ def happened(fed: Fed) -> list[tuple[int, ChangeEvent | DropEvent]]:
 
 
 def test_the_first_put_creates_and_the_next_replaces() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     created, replaced = fed.one(put(1, b'{"a":1}')), fed.one(put(1, b'{"a":2}'))
 
@@ -48,7 +48,7 @@ def test_the_first_put_creates_and_the_next_replaces() -> None:
 
 
 def test_a_document_is_kept_as_it_came() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.one(put(1, b'{ "b" : 1.0,\n"a":1 }'))
 
@@ -57,7 +57,7 @@ def test_a_document_is_kept_as_it_came() -> None:
 
 
 def test_a_delete_removes_and_names_a_version_of_its_own() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, created = fed.one(put(1))
 
     status, deleted = fed.one(delete(1))
@@ -68,14 +68,14 @@ def test_a_delete_removes_and_names_a_version_of_its_own() -> None:
 
 @pytest.mark.parametrize("write", [delete(1), patch(1, b"{}")])
 def test_what_does_not_exist_can_be_neither_patched_nor_deleted(write: Write) -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     assert fed.one(write) == (Status.NOT_FOUND, 0)
     assert happened(fed) == []
 
 
 def test_a_patch_merges_into_what_is_stored() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.one(put(1, b'{"a":1,"b":{"c":1}}'))
 
     status, patched = fed.one(patch(1, b'{"a":null,"b":{"d":2}}'))
@@ -85,7 +85,7 @@ def test_a_patch_merges_into_what_is_stored() -> None:
 
 
 def test_a_patch_cannot_grow_a_document_beyond_the_limit() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, created = fed.one(put(1, b'{"a":"%b"}' % (b"x" * 80)))
 
     assert fed.one(patch(1, b'{"b":"%b"}' % (b"x" * 80))) == (Status.DOCUMENT_TOO_LARGE, created)
@@ -94,7 +94,7 @@ def test_a_patch_cannot_grow_a_document_beyond_the_limit() -> None:
 
 
 def test_writes_of_one_command_see_each_other_and_end_each_by_itself() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     outcomes = fed.mutate(put(1), put(1, expect=(0,)), patch(1, b'{"a":1}'), delete(1), delete(1), put(2)).outcomes
 
@@ -110,7 +110,7 @@ def test_writes_of_one_command_see_each_other_and_end_each_by_itself() -> None:
 
 
 def test_commands_of_one_entry_see_each_other() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     first, second = fed.entry(Mutate((put(1),), 100), Mutate((put(1),), 100))
 
@@ -124,13 +124,13 @@ def test_commands_of_one_entry_see_each_other() -> None:
 
 
 def test_a_version_is_the_time_of_its_entry() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     assert fed.one(put(1))[1] == version.from_unix_ms(fed.now_ms)
 
 
 def test_versions_rise_through_deletion_and_re_creation_while_the_clock_goes_back() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     seen = []
 
     for write in (put(1), delete(1), put(1), put(1), delete(1), put(1)):
@@ -141,18 +141,18 @@ def test_versions_rise_through_deletion_and_re_creation_while_the_clock_goes_bac
 
 
 def test_versions_rise_through_a_restart_while_the_clock_goes_back() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, before = fed.one(put(1))
     fed.one(delete(1))
 
-    again = Fed(fed.engine)
+    again = MachineHarness(fed.engine)
     again.now_ms = fed.now_ms - 3_600_000
 
     assert again.one(put(1))[1] > before
 
 
 def test_more_writes_than_a_millisecond_has_versions_borrow_from_the_next() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     outcomes = fed.mutate(*[put(uuid) for uuid in range(5000)]).outcomes
 
@@ -160,7 +160,7 @@ def test_more_writes_than_a_millisecond_has_versions_borrow_from_the_next() -> N
 
 
 def test_a_write_that_fails_uses_up_no_version() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, created = fed.one(put(1))
 
     fed.one(put(1, expect=(0,)))
@@ -183,7 +183,7 @@ def test_a_write_that_fails_uses_up_no_version() -> None:
     ],
 )
 def test_what_a_precondition_allows(expect: tuple[int, ...] | None, on_missing: bool, on_present: bool) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.one(put(2))
 
     missing, present = fed.mutate(put(1, expect=expect), put(2, expect=expect)).outcomes
@@ -194,7 +194,7 @@ def test_what_a_precondition_allows(expect: tuple[int, ...] | None, on_missing: 
 
 @pytest.mark.parametrize("op", WriteOp)
 def test_every_kind_of_write_goes_through_at_the_version_it_names_and_at_no_other(op: WriteOp) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, first = fed.one(put(1))
     _, second = fed.one(put(1))
 
@@ -206,7 +206,7 @@ def test_every_kind_of_write_goes_through_at_the_version_it_names_and_at_no_othe
 
 
 def test_a_precondition_on_what_is_missing_fails_rather_than_not_finds() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     assert fed.one(delete(1, expect=(5,))) == (Status.PRECONDITION_FAILED, 0)
     assert fed.one(patch(1, b"{}", expect=(-1,))) == (Status.PRECONDITION_FAILED, 0)
@@ -216,7 +216,7 @@ def test_a_precondition_on_what_is_missing_fails_rather_than_not_finds() -> None
 
 
 def test_a_count_follows_what_is_there() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.mutate(put(1), put(2), put(2), put(3), delete(3), delete(4), put(1, collection=2))
     fed.mutate(delete(1))
@@ -225,7 +225,7 @@ def test_a_count_follows_what_is_there() -> None:
 
 
 def test_each_write_is_an_event_at_its_version() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     created, patched, deleted = fed.mutate(put(1), patch(1, b"{}"), delete(1)).outcomes
 
@@ -237,7 +237,7 @@ def test_each_write_is_an_event_at_its_version() -> None:
 
 
 def test_events_of_a_collection_without_a_change_feed_are_kept_and_not_shown() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     _, version = fed.one(Write(WriteOp.PUT, 1, (1).to_bytes(16), b"{}", emit_event=False))
 
@@ -245,7 +245,7 @@ def test_events_of_a_collection_without_a_change_feed_are_kept_and_not_shown() -
 
 
 def test_a_drop_is_one_event_at_a_version_of_its_own() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, put_at = fed.one(put(1))
 
     fed.entry(DropCollection(1))
@@ -255,7 +255,7 @@ def test_a_drop_is_one_event_at_a_version_of_its_own() -> None:
 
 
 def test_a_drop_removes_every_entity_of_its_collection_and_no_other() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.mutate(put(1), put(2), put(1, collection=2))
 
     fed.entry(DropCollection(1))
@@ -265,18 +265,18 @@ def test_a_drop_removes_every_entity_of_its_collection_and_no_other() -> None:
 
 
 def test_a_write_after_the_drop_is_refused_also_after_a_restart() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.one(put(1))
     fed.entry(DropCollection(1))
 
-    for machine in (fed, Fed(fed.engine)):
+    for machine in (fed, MachineHarness(fed.engine)):
         assert machine.one(put(1)) == (Status.COLLECTION_DROPPED, 0)
         assert machine.one(delete(1)) == (Status.COLLECTION_DROPPED, 0)
     assert (stored(fed, 1), count(fed)) == (None, 0)
 
 
 def test_a_drop_hits_what_the_same_entry_wrote_before_it() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.entry(Mutate((put(1),), 100), DropCollection(1), Mutate((put(2),), 100))
 
@@ -284,7 +284,7 @@ def test_a_drop_hits_what_the_same_entry_wrote_before_it() -> None:
 
 
 def test_a_drop_made_twice_is_made_once() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.one(put(1))
     fed.entry(DropCollection(1))
     before = fed.content()
@@ -299,7 +299,7 @@ def test_a_drop_made_twice_is_made_once() -> None:
 
 
 def test_the_applied_index_is_in_the_write_that_carries_the_effects() -> None:
-    fed = Fed(by_rules=rules.FIRST)
+    fed = MachineHarness(by_rules=rules.FIRST)
     overlay = Overlay(fed.engine)
 
     fed.machine.apply(7, 3, b"", overlay)
@@ -312,4 +312,4 @@ def test_the_applied_index_is_in_the_write_that_carries_the_effects() -> None:
 
 def test_an_entry_that_is_not_for_data_stops_the_machine() -> None:
     with pytest.raises(UnreadableEntry, match="shard 1 received a LeaseGrant"):
-        Fed().entry(LeaseGrant(0, 1))
+        MachineHarness().entry(LeaseGrant(0, 1))

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.command import DropCollection, Mutate, MutateResult, Status, Write, WriteOp
 from themis_server.statemachine.patch import merge
@@ -80,7 +80,7 @@ class Model:
 def test_the_machine_behaves_as_the_model(
     history: list[tuple[int, list[tuple[WriteOp, int, bytes, bytes, str]] | int]],
 ) -> None:
-    fed, model = Fed(), Model()
+    fed, model = MachineHarness(), Model()
 
     for moved_ms, what in history:
         fed.now_ms += moved_ms
@@ -142,7 +142,7 @@ commands = st.one_of(
 def test_the_same_entries_give_the_same_bytes_however_they_are_split_into_writes_and_restarts(
     history: list[tuple[int, list[Mutate | DropCollection]]], data: st.DataObject
 ) -> None:
-    one, other = Fed(), Fed()
+    one, other = MachineHarness(), MachineHarness()
     overlay = Overlay(other.engine)
 
     for moved_ms, commands in history:
@@ -153,7 +153,7 @@ def test_the_same_entries_give_the_same_bytes_however_they_are_split_into_writes
         assert other.apply_into(overlay, *commands) == expected
         if data.draw(st.booleans()):
             other.engine.write(overlay)
-            restarted = Fed(other.engine)
+            restarted = MachineHarness(other.engine)
             restarted.now_ms = other.now_ms
             other, overlay = restarted, Overlay(restarted.engine)
     other.engine.write(overlay)
@@ -171,15 +171,15 @@ def test_the_model_notices_a_version_that_does_not_rise() -> None:
 
 
 def test_outcomes_are_answered_in_the_order_of_the_writes() -> None:
-    result = Fed().mutate(*[Write(WriteOp.PUT, 1, n.to_bytes(16), b"{}") for n in (3, 1, 2)])
+    result = MachineHarness().mutate(*[Write(WriteOp.PUT, 1, n.to_bytes(16), b"{}") for n in (3, 1, 2)])
 
     assert isinstance(result, MutateResult)
     assert [outcome.version for outcome in result.outcomes] == sorted(outcome.version for outcome in result.outcomes)
 
 
 def test_memory_and_rocksdb_end_up_with_the_same_bytes(tmp_path: Path) -> None:
-    memory = Fed()
-    rocks = Fed(RocksEngine(tmp_path, Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20))
+    memory = MachineHarness()
+    rocks = MachineHarness(RocksEngine(tmp_path, Role.STATE, block_cache_bytes=1 << 20, write_buffer_bytes=1 << 20))
 
     for fed in (memory, rocks):
         fed.mutate(put(1), put(2), put(3, collection=2), digest=b"k" * 16, fingerprint=b"f", expires_ms=fed.now_ms + 9)

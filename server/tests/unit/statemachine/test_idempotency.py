@@ -6,7 +6,7 @@ from unittest import mock
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, Fed, delete, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, NOW_MS, SHARD, MachineHarness, delete, put
 from themis_server.statemachine import idempotency
 from themis_server.statemachine.command import (
     CompareAndSwap,
@@ -27,7 +27,7 @@ HOUR_MS = 3_600_000
 
 
 def send(
-    fed: Fed,
+    fed: MachineHarness,
     *writes: Write,
     digest: bytes = DIGEST,
     fingerprint: bytes = b"same",
@@ -38,7 +38,7 @@ def send(
     return result
 
 
-def records(fed: Fed) -> set[bytes]:
+def records(fed: MachineHarness) -> set[bytes]:
     """Return the digests that are remembered, having checked that both ways to them agree with the count."""
     by_digest = {key[3:] for key, _ in fed.engine.scan(keys.idempotency(SHARD, b""), keys.idempotency(SHARD + 1, b""))}
     by_expiry = [key[11:] for key, _ in fed.engine.scan(*keys.idempotency_expiry_range(SHARD))]
@@ -48,7 +48,7 @@ def records(fed: Fed) -> set[bytes]:
 
 
 def test_a_repeated_request_is_answered_as_the_first_and_writes_nothing() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     first = send(fed, put(1), delete(2))
     before = fed.content()
 
@@ -61,7 +61,7 @@ def test_a_repeated_request_is_answered_as_the_first_and_writes_nothing() -> Non
 
 
 def test_a_request_that_failed_fails_the_same_way_again() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     send(fed, delete(1))
     fed.one(put(1))
 
@@ -72,7 +72,7 @@ def test_a_request_that_failed_fails_the_same_way_again() -> None:
 
 
 def test_another_request_under_the_same_key_is_refused_and_writes_nothing() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     send(fed, put(1))
 
     other = send(fed, put(2), fingerprint=b"other")
@@ -82,7 +82,7 @@ def test_another_request_under_the_same_key_is_refused_and_writes_nothing() -> N
 
 
 def test_a_retry_in_the_very_same_entry_is_a_retry() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     command = Mutate((put(1),), DOCUMENT_BYTES_MAX, DIGEST, b"f", NOW_MS + HOUR_MS)
 
     first, again = fed.entry(command, command)
@@ -92,17 +92,17 @@ def test_a_retry_in_the_very_same_entry_is_a_retry() -> None:
 
 
 def test_a_restart_forgets_no_request() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     send(fed, put(1))
 
-    again = send(Fed(fed.engine), put(1))
+    again = send(MachineHarness(fed.engine), put(1))
 
     assert isinstance(again, MutateResult)
     assert again.replayed
 
 
 def test_a_record_is_kept_until_it_expires_and_not_longer() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     send(fed, put(1), expires_ms=NOW_MS + 10)
 
     fed.now_ms = NOW_MS + 9
@@ -118,7 +118,7 @@ def test_a_record_is_kept_until_it_expires_and_not_longer() -> None:
 
 
 def test_expired_records_are_removed_two_a_write() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     for number in range(6):
         send(fed, digest=number.to_bytes(16), expires_ms=NOW_MS + 10)
 
@@ -132,7 +132,7 @@ def test_expired_records_are_removed_two_a_write() -> None:
 
 
 def test_beyond_the_greatest_number_of_records_the_first_to_expire_goes() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     for number in (3, 1, 2):
         send(fed, digest=number.to_bytes(16), expires_ms=NOW_MS + number, records_max=3)
 
@@ -142,7 +142,7 @@ def test_beyond_the_greatest_number_of_records_the_first_to_expire_goes() -> Non
 
 
 def test_a_lowered_limit_is_reached_step_by_step() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     for number in range(10):
         send(fed, digest=number.to_bytes(16))
 
@@ -154,7 +154,7 @@ def test_a_lowered_limit_is_reached_step_by_step() -> None:
     assert counts == [9, 8, 7, 6, 5, 5, 5]
 
 
-class Counting(MemoryEngine):
+class CountingEngine(MemoryEngine):
     """An engine that counts how often something was searched for."""
 
     scans = 0
@@ -165,16 +165,16 @@ class Counting(MemoryEngine):
 
 
 def test_records_that_make_room_are_not_searched_for_each_time() -> None:
-    fed = Fed(Counting())
+    fed = MachineHarness(CountingEngine())
     for number in range(3000):
         send(fed, digest=number.to_bytes(16), expires_ms=NOW_MS + number, records_max=100)
 
-    assert isinstance(fed.engine, Counting)
+    assert isinstance(fed.engine, CountingEngine)
     assert fed.engine.scans < 30
     assert records(fed) == {number.to_bytes(16) for number in range(2900, 3000)}
 
 
-class Searching(idempotency.ExpiryQueue):
+class ScanningExpiryQueue(idempotency.ExpiryQueue):
     """What `Expiries` stands for: a search from the beginning, each time."""
 
     def first(self, overlay: Overlay, count: int) -> list[bytes]:
@@ -189,11 +189,11 @@ def test_the_records_that_expire_next_are_the_same_as_by_a_search(
     history: list[tuple[int, int, int, int]], restart_at: int
 ) -> None:
     with mock.patch.object(idempotency, "_PREFETCH", 3):
-        feds = Fed(), Fed()
-        feds[1].machine._expiries = Searching(SHARD)  # type: ignore[attr-defined]
+        feds = MachineHarness(), MachineHarness()
+        feds[1].machine._expiries = ScanningExpiryQueue(SHARD)  # type: ignore[attr-defined]
         for at, (number, kept_ms, passed_ms, records_max) in enumerate(history):
             if at == restart_at:
-                feds = Fed(feds[0].engine), feds[1]
+                feds = MachineHarness(feds[0].engine), feds[1]
                 feds[0].now_ms = feds[1].now_ms
             for fed in feds:
                 fed.now_ms += passed_ms
@@ -203,7 +203,7 @@ def test_the_records_that_expire_next_are_the_same_as_by_a_search(
 
 
 def test_without_a_key_nothing_is_remembered() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.mutate(put(1))
 
@@ -220,7 +220,7 @@ requests = st.tuples(
 
 @given(st.lists(requests, max_size=25))
 def test_requests_are_answered_as_by_a_dictionary_with_expiry(history: list[tuple[bytes, bytes, int, int]]) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     model: dict[bytes, tuple[bytes, int, MutateResult]] = {}
 
     for digest, fingerprint, kept_ms, passed_ms in history:
@@ -240,7 +240,7 @@ def test_requests_are_answered_as_by_a_dictionary_with_expiry(history: list[tupl
 
 @given(st.lists(st.tuples(st.integers(0, 9), st.integers(0, 50)), max_size=30), st.integers(0, 4))
 def test_there_are_never_more_records_than_allowed(history: list[tuple[int, int]], records_max: int) -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     for number, kept_ms in history:
         send(fed, digest=number.to_bytes(16), expires_ms=NOW_MS + 1 + kept_ms, records_max=records_max)
@@ -248,7 +248,9 @@ def test_there_are_never_more_records_than_allowed(history: list[tuple[int, int]
         assert len(records(fed)) <= records_max
 
 
-def swap(fed: Fed, expected: bytes, value: bytes, fingerprint: bytes = b"same") -> tuple[int, bytes] | KeyReused:
+def swap(
+    fed: MachineHarness, expected: bytes, value: bytes, fingerprint: bytes = b"same"
+) -> tuple[int, bytes] | KeyReused:
     check, change = Write(WriteOp.CHECK, 0, DIGEST, b""), CompareAndSwap(idempotency.checksum(expected), value)
     (result,) = fed.entry(Mutate((check,), DOCUMENT_BYTES_MAX, DIGEST, fingerprint, NOW_MS + HOUR_MS, swap=change))
     assert isinstance(result, MutateResult | KeyReused)
@@ -256,18 +258,18 @@ def swap(fed: Fed, expected: bytes, value: bytes, fingerprint: bytes = b"same") 
 
 
 def test_a_record_is_swapped_only_from_the_value_that_it_has() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     assert swap(fed, b"other", b"one") == (Status.PRECONDITION_FAILED, b"")
     assert records(fed) == set()
     assert swap(fed, b"", b"one") == (Status.CHECKED, b"")
     assert swap(fed, b"", b"two") == (Status.PRECONDITION_FAILED, b"one")
     assert swap(fed, b"one", b"two", b"another request") == KeyReused()
     assert swap(fed, b"one", b"two") == (Status.CHECKED, b"")
-    assert swap(Fed(fed.engine), b"one", b"three") == (Status.PRECONDITION_FAILED, b"two")
+    assert swap(MachineHarness(fed.engine), b"one", b"three") == (Status.PRECONDITION_FAILED, b"two")
     assert records(fed) == {DIGEST}
 
 
 def test_no_record_is_swapped_while_replicas_may_be_of_the_release_before() -> None:
-    fed = Fed(by_rules=2)
+    fed = MachineHarness(by_rules=2)
     assert swap(fed, b"", b"one") == (Status.RULES_TOO_OLD, b"")
     assert records(fed) == set()

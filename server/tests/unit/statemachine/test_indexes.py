@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import OVERFLOW_ENTRY, EntryExtractor, Index
 from themis_server.statemachine.command import BackfillIndex, Command, DropCollection, Mutate, SetIndexes, Write
@@ -21,16 +21,16 @@ BY_A = Index(1, ("a",))
 BY_TAG = Index(2, ("tags[*]", "a"), True)
 
 
-def layout(fed: Fed, collection: int = 1) -> layouts.IndexLayout:
+def layout(fed: MachineHarness, collection: int = 1) -> layouts.IndexLayout:
     return layouts.decode(fed.engine.get(keys.indexes(SHARD, collection)))
 
 
-def entries(fed: Fed, index: int, collection: int = 1) -> list[bytes]:
+def entries(fed: MachineHarness, index: int, collection: int = 1) -> list[bytes]:
     prefix = keys.index_prefix(SHARD, collection, index)
     return [key[len(prefix) :] for key, _ in fed.engine.scan(prefix, keys.after_prefix(prefix))]
 
 
-def is_exact(fed: Fed) -> None:
+def is_exact(fed: MachineHarness) -> None:
     """Compare every index with what the documents say."""
     found = dict(fed.engine.scan(*keys.entries_range(SHARD, 1)))
     wanted = set()
@@ -44,7 +44,7 @@ def is_exact(fed: Fed) -> None:
 
 
 def test_what_is_written_has_its_entries_at_once() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (BY_A,)))
     assert layout(fed).built[0].is_complete, "there was nothing to build"
 
@@ -73,7 +73,7 @@ _MEMBERS = st.lists(st.tuples(st.sampled_from(["a", "b", "\\u0061", "_from"]), _
 def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int, Any]]) -> None:
     """Simple values are written by compiled code and the others by Python, also one over the other."""
     indexes = (BY_A, Index(2, ("b",), True), Index(3, ("b", "a")), Index(4, ("a", "b"), True), Index(5, ("_from",)))
-    fed = Fed()
+    fed = MachineHarness()
     for turn, (number, members) in enumerate(writes):
         text = ", ".join([f'"{name}": {value}' for name, value in members or ()])
         fed.entry(Mutate((delete(number) if members is None else put(number, f"{{{text}}}".encode()),), 1 << 20))
@@ -87,7 +87,7 @@ def test_entries_are_the_same_however_values_are_spelled(writes: list[tuple[int,
 
 
 def test_stored_values_tell_null_from_nothing() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (Index(1, ("a",), stored=("b",)),)))
 
     for document in (b'{"a":1,"b":null}', b'{"a":1}', b'{"a":1,"b":2}'):
@@ -98,7 +98,7 @@ def test_stored_values_tell_null_from_nothing() -> None:
 
 
 def test_a_failed_atomic_command_leaves_no_entries() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (BY_A,)))
     fed.mutate(put(1, b'{"a":1}'))
 
@@ -109,7 +109,7 @@ def test_a_failed_atomic_command_leaves_no_entries() -> None:
 
 
 def test_an_older_revision_changes_nothing_and_a_dropped_index_leaves_nothing() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (BY_A,)))
     fed.mutate(put(1, b'{"a":1,"tags":["x","y"]}'))
     fed.entry(SetIndexes(1, 4, "app", ()))
@@ -129,7 +129,7 @@ def test_an_older_revision_changes_nothing_and_a_dropped_index_leaves_nothing() 
 
 
 def test_a_document_with_too_many_members_has_one_entry() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetIndexes(1, 5, "app", (BY_TAG,)))
 
     fed.mutate(put(1, b'{"a":1,"tags":[%b]}' % b",".join([b"%d" % number for number in range(2000)])))
@@ -148,7 +148,7 @@ def test_a_document_with_too_many_members_has_one_entry() -> None:
     ],
 )
 def test_a_build_makes_the_entries_that_a_write_removes(document: bytes) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.mutate(put(1, document))
     fed.entry(SetIndexes(1, 5, "app", (BY_A, BY_TAG)), BackfillIndex(1, 1, 10), BackfillIndex(1, 2, 10))
     assert entries(fed, 1)
@@ -162,7 +162,7 @@ def test_a_build_makes_the_entries_that_a_write_removes(document: bytes) -> None
 @pytest.mark.parametrize("seed", range(40))
 def test_it_is_exact_after_every_step_of_a_build(seed: int) -> None:
     random = Random(seed)
-    fed = Fed()
+    fed = MachineHarness()
     revision = 0
 
     def write() -> Write:

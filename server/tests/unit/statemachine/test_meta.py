@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.statemachine.feeding import Fed
+from server.tests.unit.statemachine.harness import MachineHarness
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import (
     Command,
@@ -21,7 +21,7 @@ from themis_server.storage.engine import Engine
 from themis_server.storage.memory import MemoryEngine
 
 
-class Metadata(Fed):
+class Metadata(MachineHarness):
     """A metadata machine fed by hand."""
 
     def __init__(self, engine: Engine | None = None) -> None:

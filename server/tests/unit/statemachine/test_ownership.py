@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, put
 from themis_server._generated.placement import HASH_MAX, TokenTable, build_token_table, key_hash
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.statemachine.command import (
@@ -33,7 +33,7 @@ def without(uuid: int) -> tuple[tuple[int, int], ...]:
     return (0, hash_of(uuid) - 1), (hash_of(uuid) + 1, HASH_MAX)
 
 
-def write(fed: Fed, *uuids: int, table_epoch: int = 0, **of: Any) -> Result:
+def write(fed: MachineHarness, *uuids: int, table_epoch: int = 0, **of: Any) -> Result:
     writes = tuple([put(uuid) for uuid in uuids])
     (result,) = fed.entry(Mutate(writes, DOCUMENT_BYTES_MAX, table_epoch=table_epoch, **of))
     return result
@@ -44,7 +44,7 @@ def test_exactly_the_owner_by_the_token_table_takes_a_key(shards: list[str], uui
     table = TokenTable(build_token_table(shards, 5))
     takes = []
     for shard in shards:
-        fed = Fed()
+        fed = MachineHarness()
         fed.entry(SetOwnership(Ownership(1, 1, tuple(table.ranges(shard)))))
         takes.append(isinstance(write(fed, uuid), MutateResult))
 
@@ -52,7 +52,7 @@ def test_exactly_the_owner_by_the_token_table_takes_a_key(shards: list[str], uui
 
 
 def test_a_command_with_a_key_that_has_moved_is_refused_whole_and_forgotten() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))))
     before = fed.machine.state.last_version
     known: dict[str, Any] = {"digest": b"k" * 16, "fingerprint": b"f", "expires_ms": fed.now_ms + 9000}
@@ -66,7 +66,7 @@ def test_a_command_with_a_key_that_has_moved_is_refused_whole_and_forgotten() ->
 
 
 def test_a_retry_hears_what_was_written_before_the_key_moved() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     known: dict[str, Any] = {"digest": b"k" * 16, "fingerprint": b"f", "expires_ms": fed.now_ms + 9000}
     write(fed, 2, **known)
 
@@ -78,7 +78,7 @@ def test_a_retry_hears_what_was_written_before_the_key_moved() -> None:
 
 
 def test_who_has_placed_a_key_by_a_table_as_new_as_the_ranges_is_believed() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))))
 
     assert isinstance(write(fed, 2, table_epoch=4), WrongShard)
@@ -88,7 +88,7 @@ def test_who_has_placed_a_key_by_a_table_as_new_as_the_ranges_is_believed() -> N
 
 @pytest.mark.parametrize("revision", [0, 1, 3])
 def test_a_change_that_comes_late_twice_or_too_early_changes_nothing(revision: int) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))))
     before = fed.content()
 
@@ -101,14 +101,14 @@ def test_a_change_that_comes_late_twice_or_too_early_changes_nothing(revision: i
 
 
 def test_ranges_hold_after_a_restart() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetOwnership(Ownership(1, 5, without(2))), SetOwnership(Ownership(2, 6, without(3))))
 
-    again = Fed(fed.engine)
+    again = MachineHarness(fed.engine)
 
     assert isinstance(write(again, 2), MutateResult)
     assert write(again, 3) == WrongShard(6)
 
 
 def test_a_shard_that_was_never_told_takes_every_key() -> None:
-    assert isinstance(write(Fed(), 1, 2, 3), MutateResult)
+    assert isinstance(write(MachineHarness(), 1, 2, 3), MutateResult)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, put
 from themis_server.shard import points
 from themis_server.shard.wire import PointsPart
 from themis_server.statemachine.command import (
@@ -32,18 +32,18 @@ def rows(*series: int, bucket: int = DAY) -> tuple[PointRow, ...]:
     return tuple([PointRow(1, bucket, row) for _, row in gathered.rows()])
 
 
-def append(fed: Fed, *writes: Write, to: tuple[int, ...] = (1,), bucket: int = DAY) -> MutateResult:
+def append(fed: MachineHarness, *writes: Write, to: tuple[int, ...] = (1,), bucket: int = DAY) -> MutateResult:
     (result,) = fed.entry(Mutate(writes, DOCUMENT_BYTES_MAX, points=rows(*to, bucket=bucket)))
     assert isinstance(result, MutateResult)
     return result
 
 
-def there(fed: Fed) -> int:
+def there(fed: MachineHarness) -> int:
     return len(points.read(fed.engine, ALL).rows)
 
 
 def test_points_need_their_series() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     assert append(fed).outcomes == ((Status.SERIES_MISSING, 0),)
     assert append(fed, put(2, expect=(0,))).outcomes[-1].status == Status.SERIES_MISSING
@@ -56,12 +56,12 @@ def test_points_need_their_series() -> None:
 
 
 def test_replicas_of_older_rules_take_no_points() -> None:
-    fed = Fed(by_rules=1)
+    fed = MachineHarness(by_rules=1)
     assert append(fed, put(1)).outcomes == ((Status.RULES_TOO_OLD, 0),) * 2
 
 
 def test_a_deleted_series_is_noted_where_there_are_points() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.mutate(put(1), put(2))
     fed.mutate(delete(2))
     assert points.read(fed.engine, ALL).deleted == []
@@ -74,7 +74,7 @@ def test_a_deleted_series_is_noted_where_there_are_points() -> None:
 
 
 def test_a_dropped_collection_has_no_points() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     append(fed, put(1))
     fed.entry(DropCollection(1))
 
@@ -84,7 +84,7 @@ def test_a_dropped_collection_has_no_points() -> None:
 
 
 def test_old_buckets_are_forgotten() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     append(fed, put(1))
     append(fed, bucket=DAY + 1)
 
@@ -94,7 +94,7 @@ def test_old_buckets_are_forgotten() -> None:
 
 
 def test_rows_are_replaced_together_or_not_at_all() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     first = append(fed, put(1)).version
     second = append(fed).version
     many, series = bytes(16), (1).to_bytes(16)
@@ -107,14 +107,14 @@ def test_rows_are_replaced_together_or_not_at_all() -> None:
 
 
 def test_a_shard_takes_no_points_of_series_that_are_another_s() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     append(fed, put(1))
     fed.entry(SetOwnership(Ownership(1, 7, ((5, 5),))))
     assert type(fed.entry(Mutate((), DOCUMENT_BYTES_MAX, points=rows(1)))[0]).__name__ == "WrongShard"
 
 
 def test_reading_goes_on_where_it_ended_and_takes_only_what_is_asked() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     append(fed, put(1), put(2), put(3), to=(1, 2, 3))
     for bucket in (DAY, DAY + 3):
         version = append(fed, to=(1, 2), bucket=bucket).version

@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 import pytest
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.statemachine import collection_stats, rules, version
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -34,17 +34,17 @@ def check(uuid: int, *expect: int) -> Write:
     return Write(WriteOp.CHECK, 1, uuid.to_bytes(16), b"", expect)
 
 
-def together(fed: Fed, *writes: Write, **idempotency: object) -> MutateResult:
+def together(fed: MachineHarness, *writes: Write, **idempotency: object) -> MutateResult:
     return fed.mutate(*writes, atomic=True, **idempotency)
 
 
-def stored(fed: Fed, uuid: int) -> bytes:
+def stored(fed: MachineHarness, uuid: int) -> bytes:
     found = fed.engine.get(keys.entity_prefix(SHARD, 1) + uuid.to_bytes(16))
     assert found is not None
     return found
 
 
-def name(fed: Fed, uuid: int) -> str:
+def name(fed: MachineHarness, uuid: int) -> str:
     return values.name_of(stored(fed, uuid))
 
 
@@ -52,7 +52,7 @@ def name(fed: Fed, uuid: int) -> str:
 
 
 def test_a_name_stays_with_its_entity_through_writes_without_one() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.mutate(named(1, "alice"), put(1, b'{"a":1}'), patch(1, b'{"b":2}'))
 
@@ -60,7 +60,7 @@ def test_a_name_stays_with_its_entity_through_writes_without_one() -> None:
 
 
 def test_an_entity_that_had_no_name_gets_the_one_it_is_written_by() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.one(put(1))
     assert name(fed, 1) == ""
 
@@ -70,7 +70,7 @@ def test_an_entity_that_had_no_name_gets_the_one_it_is_written_by() -> None:
 
 
 def test_a_name_goes_with_its_entity() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     fed.mutate(named(1, "alice"), delete(1), put(1))
 
@@ -81,7 +81,7 @@ def test_a_name_goes_with_its_entity() -> None:
 
 
 def test_writes_that_are_made_together_see_each_other() -> None:
-    fed = Fed()
+    fed = MachineHarness()
 
     outcomes = together(fed, put(1), patch(1, b'{"a":1}'), put(2), delete(2)).outcomes
 
@@ -98,7 +98,7 @@ def test_writes_that_are_made_together_see_each_other() -> None:
     ],
 )
 def test_one_write_that_fails_undoes_all_and_is_the_one_that_is_told(failing: Write, status: Status) -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.mutate(put(1), put(2))
     before = fed.content()
 
@@ -110,7 +110,7 @@ def test_one_write_that_fails_undoes_all_and_is_the_one_that_is_told(failing: Wr
 
 
 def test_what_failed_uses_up_no_version_and_names_none_that_was_never_given() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     first = fed.one(put(1))[1]
 
     failed = together(fed, put(1), put(1, expect=(0,)))
@@ -120,7 +120,7 @@ def test_what_failed_uses_up_no_version_and_names_none_that_was_never_given() ->
 
 
 def test_a_retry_hears_how_an_atomic_command_ended() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     known = {"digest": b"k" * 16, "fingerprint": b"f", "expires_ms": fed.now_ms + 9}
     first = together(fed, put(1), delete(9), **known)
     fed.one(put(9))
@@ -131,7 +131,7 @@ def test_a_retry_hears_how_an_atomic_command_ended() -> None:
 
 
 def test_a_check_writes_nothing() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     version = fed.one(put(1))[1]
 
     outcomes = together(fed, check(1, version), check(7, 0), put(2)).outcomes
@@ -143,12 +143,12 @@ def test_a_check_writes_nothing() -> None:
 # What is kept of collections
 
 
-def tally(fed: Fed, collection: int = 1) -> CollectionStats:
+def tally(fed: MachineHarness, collection: int = 1) -> CollectionStats:
     return collection_stats.decode(fed.engine.get(keys.count(SHARD, collection)))
 
 
 def test_a_collection_from_before_the_rules_has_a_count_and_what_changed_since() -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
     fed.mutate(put(1), put(2))
     assert tally(fed) == CollectionStats(2, is_complete=False)
     fed.entry(ActivateRules(1))
@@ -159,7 +159,7 @@ def test_a_collection_from_before_the_rules_has_a_count_and_what_changed_since()
 
 
 def test_the_bytes_of_a_collection_are_known_once_it_was_empty() -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
     fed.mutate(put(1), put(2, collection=2), delete(2, collection=2))
     fed.entry(ActivateRules(1))
 
@@ -171,7 +171,7 @@ def test_the_bytes_of_a_collection_are_known_once_it_was_empty() -> None:
 
 
 def test_a_tally_is_as_of_the_last_write_and_of_nothing_that_was_taken_back() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     _, version = fed.one(put(1))
 
     together(fed, put(1), put(2), delete(9))
@@ -182,7 +182,7 @@ def test_a_tally_is_as_of_the_last_write_and_of_nothing_that_was_taken_back() ->
 
 
 def test_a_shard_keeps_what_it_was_told_of_a_collection_until_that_is_dropped() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     users = CollectionDescriptor(1, "app", "users")
 
     fed.entry(RegisterCollections((users, CollectionDescriptor(2, "app", "orders"))))
@@ -198,7 +198,7 @@ def test_a_shard_keeps_what_it_was_told_of_a_collection_until_that_is_dropped() 
 
 @pytest.mark.parametrize("new", [Mutate((put(1),), 100, atomic=True), Mutate((put(2), named(1, "a")), 100)])
 def test_before_the_rules_begin_nothing_is_written_that_needs_them(new: Mutate) -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
 
     refused, _, made = fed.entry(new, ActivateRules(1), new)
 
@@ -209,15 +209,15 @@ def test_before_the_rules_begin_nothing_is_written_that_needs_them(new: Mutate) 
 
 
 def test_rules_hold_after_a_restart_and_never_go_back() -> None:
-    fed = Fed(by_rules=1)
+    fed = MachineHarness(by_rules=1)
 
     fed.entry(ActivateRules(0))
 
-    assert Fed(fed.engine, by_rules=FIRST).machine.state.rules == 1
+    assert MachineHarness(fed.engine, by_rules=FIRST).machine.state.rules == 1
 
 
 def test_numbers_keep_their_digits_beside_a_patch_once_the_rules_have_begun() -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
     digits = b'{"n":0.12345678901234567890123}'
     fed.mutate(put(1, digits), put(2, digits))
 
@@ -228,7 +228,7 @@ def test_numbers_keep_their_digits_beside_a_patch_once_the_rules_have_begun() ->
 
 def test_rules_that_are_not_known_stop_the_machine() -> None:
     with pytest.raises(UnreadableEntry, match=f"version {rules.NEWEST + 1}; .* supports up to {rules.NEWEST}"):
-        Fed().entry(ActivateRules(rules.NEWEST + 1))
+        MachineHarness().entry(ActivateRules(rules.NEWEST + 1))
 
 
 # A clock that is far ahead
@@ -236,13 +236,13 @@ def test_rules_that_are_not_known_stop_the_machine() -> None:
 LATE_MS = version.to_unix_ms(version.VERSION_MAX) + 1
 
 
-def events(fed: Fed) -> list[int]:
+def events(fed: MachineHarness) -> list[int]:
     found = fed.engine.scan(keys.event(SHARD, 0), keys.event(SHARD, 2**64 - 1))
     return [int.from_bytes(key[-8:]) for key, _ in found]
 
 
 def test_a_clock_past_2091_does_not_use_up_the_versions() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     (_, before), right_ms = fed.one(put(1)), fed.now_ms
 
     fed.now_ms = LATE_MS
@@ -253,7 +253,7 @@ def test_a_clock_past_2091_does_not_use_up_the_versions() -> None:
 
 
 def test_versions_that_a_clock_has_used_up_are_left_behind_by_the_newer_rules() -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
     right_ms, fed.now_ms = fed.now_ms, LATE_MS
     fed.mutate(put(1), put(2), put(3))
     assert fed.machine.state.last_version > version.VERSION_MAX
@@ -272,7 +272,7 @@ def test_versions_that_a_clock_has_used_up_are_left_behind_by_the_newer_rules() 
 
 
 def test_they_stay_as_long_as_the_clock_cannot_be_believed() -> None:
-    fed = Fed(by_rules=FIRST)
+    fed = MachineHarness(by_rules=FIRST)
     fed.now_ms = LATE_MS
     fed.one(put(1))
     fed.entry(ActivateRules(rules.NEWEST))

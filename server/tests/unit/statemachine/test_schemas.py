@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from server.tests.unit.statemachine.feeding import DOCUMENT_BYTES_MAX, SHARD, Fed, delete, patch, put
+from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
 from themis_server.statemachine.command import (
     VIOLATED,
     DropCollection,
@@ -17,7 +17,7 @@ from themis_server.storage import keys
 
 
 def test_what_an_older_schema_let_pass_is_not_written() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.mutate(put(1))
     fed.entry(SetSchema(1, 7))
 
@@ -32,7 +32,7 @@ def test_what_an_older_schema_let_pass_is_not_written() -> None:
 
 
 def test_a_patch_is_made_only_of_the_version_that_it_was_checked_with() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetSchema(1, 7))
     version = fed.mutate(put(1, b'{"a":1}'), schema=7).outcomes[0].version
 
@@ -46,7 +46,7 @@ def test_a_patch_is_made_only_of_the_version_that_it_was_checked_with() -> None:
 
 
 def test_a_write_that_was_made_is_answered_again_though_it_would_not_conform_any_more() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     key = {"digest": b"d" * 16, "fingerprint": b"f" * 16, "expires_ms": fed.now_ms + 1000}
     made = fed.mutate(put(1), **key)
     fed.entry(SetSchema(1, 7))
@@ -61,10 +61,10 @@ def test_a_write_that_was_made_is_answered_again_though_it_would_not_conform_any
 
 
 def test_a_schema_is_known_after_a_start_and_goes_with_its_collection() -> None:
-    fed = Fed()
+    fed = MachineHarness()
     fed.entry(SetSchema(1, 7), SetSchema(1, 5), SetSchema(2, 3))
 
-    again = Fed(fed.engine, DataMachine(SHARD, fed.engine))
+    again = MachineHarness(fed.engine, DataMachine(SHARD, fed.engine))
 
     assert again.entry(Mutate((put(1),), DOCUMENT_BYTES_MAX)) == [StaleSchema(7)]
     again.entry(DropCollection(1))

@@ -75,7 +75,7 @@ class Snapshot:
     data: bytes
 
 
-def said(manifest: Manifest) -> themis_native.Snapshot:
+def raft_snapshot(manifest: Manifest) -> themis_native.Snapshot:
     """Return what Raft says of a content."""
     return Snapshot(manifest.index, manifest.term, MEMBERS, encode(manifest))  # type: ignore[return-value]
 
@@ -95,7 +95,7 @@ def _field(number: int, value: int | bytes) -> bytes:
     return bytes([number << 3 | 2, len(value)]) + value
 
 
-class Receiving:
+class ReceiverNode:
     """A node that is behind: an old state, a log that ends before the snapshot, other groups beside it."""
 
     def __init__(self, log: Engine | None = None, state: Engine | None = None) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.snapshot.states import GROUP, Receiving, content, pinned, said, staged
+from server.tests.unit.replication.snapshot.states import GROUP, ReceiverNode, content, pinned, raft_snapshot, staged
 from themis_server.replication.log import HardState, Log
 from themis_server.replication.snapshot import destroy as destroy_module
 from themis_server.replication.snapshot.destroy import destroy, reclaim
@@ -18,7 +18,7 @@ LAST = HardState(4, 3, 14)
 SLICES = len(list(destroy(MemoryEngine(), MemoryEngine(), GROUP, LAST)))
 
 
-def is_removed(at: Receiving) -> bool:
+def is_removed(at: ReceiverNode) -> bool:
     """Whether the group is gone; False when it is as it was. Anything else fails."""
     left = {key: value for key, value in content(at.log).items() if key[1:3] == GROUP.to_bytes(2)}
     if Log(at.log).recover(GROUP) is None:
@@ -31,7 +31,7 @@ def is_removed(at: Receiving) -> bool:
 
 
 def test_nothing_is_left_but_the_hard_state() -> None:
-    at = Receiving()
+    at = ReceiverNode()
     beside = at.neighbours()
 
     for _ in destroy(at.log, at.state, GROUP, LAST):
@@ -49,7 +49,7 @@ def test_nothing_is_left_but_the_hard_state() -> None:
 @pytest.mark.parametrize("steps", range(SLICES + 2))
 def test_after_a_crash_at_any_step_it_is_finished_or_never_began(steps: int, keep_log: int, keep_state: int) -> None:
     log, state = MemoryEngine(), MemoryEngine()
-    at = Receiving(log, state)
+    at = ReceiverNode(log, state)
     beside = at.neighbours()
     slices = destroy(log, state, GROUP, LAST)
     for _ in range(steps):
@@ -67,7 +67,7 @@ def test_after_a_crash_at_any_step_it_is_finished_or_never_began(steps: int, kee
 
 def test_the_check_above_notices_a_state_that_is_not_synced(monkeypatch: pytest.MonkeyPatch) -> None:
     log, state = MemoryEngine(), MemoryEngine()
-    at = Receiving(log, state)
+    at = ReceiverNode(log, state)
     monkeypatch.setattr(state, "sync", lambda: None)
 
     for _ in destroy(log, state, GROUP, LAST):
@@ -82,9 +82,9 @@ def test_the_check_above_notices_a_state_that_is_not_synced(monkeypatch: pytest.
 
 def test_a_removal_in_the_middle_of_an_installation_ends_both() -> None:
     for steps in range(1, 6):
-        at = Receiving()
+        at = ReceiverNode()
         content_here = staged(at.state, pinned(full()))
-        slices = install(at.log, at.state, GROUP, content_here, said(content_here.manifest), LAST)
+        slices = install(at.log, at.state, GROUP, content_here, raft_snapshot(content_here.manifest), LAST)
         for _ in range(steps):
             next(slices)
         removal = destroy(at.log, at.state, GROUP, LAST)
@@ -97,7 +97,7 @@ def test_a_removal_in_the_middle_of_an_installation_ends_both() -> None:
 
 
 def full() -> Engine:
-    at = Receiving()
+    at = ReceiverNode()
     return at.state
 
 

@@ -14,11 +14,11 @@ from server.tests.unit.replication.snapshot.states import (
     INDEX,
     MEMBERS,
     TERM,
-    Receiving,
+    ReceiverNode,
     content,
     fill,
     pinned,
-    said,
+    raft_snapshot,
     staged,
 )
 from themis_server.replication.log import HardState, Log, LogStart, RecoveredLog
@@ -44,7 +44,7 @@ def sent() -> tuple[MemoryEngine, Pin]:
     return engine, pinned(engine)
 
 
-class Installing(Receiving):
+class InstallHarness(ReceiverNode):
     """A node that is behind, with a content staged."""
 
     def __init__(self, log: Engine | None = None, state: Engine | None = None) -> None:
@@ -57,7 +57,7 @@ class Installing(Receiving):
             del self.after[key]
 
     def slices(self) -> list[None]:
-        return list(install(self.log, self.state, GROUP, self.staged, said(self.staged.manifest), HARD_STATE))
+        return list(install(self.log, self.state, GROUP, self.staged, raft_snapshot(self.staged.manifest), HARD_STATE))
 
     def is_installed(self) -> bool:
         """Whether the new state is in force; False when the old one is. Anything else fails."""
@@ -76,7 +76,7 @@ class Installing(Receiving):
 
 
 def test_the_state_and_the_beginning_of_the_log_are_those_of_the_snapshot() -> None:
-    at = Installing()
+    at = InstallHarness()
 
     at.slices()
 
@@ -84,16 +84,16 @@ def test_the_state_and_the_beginning_of_the_log_are_those_of_the_snapshot() -> N
 
 
 def test_what_a_group_learnt_about_its_commit_index_is_never_behind_its_log() -> None:
-    at = Installing()
+    at = InstallHarness()
     at.slices()
 
     assert Log(at.log).recover(GROUP) == AFTER  # its hard state said 14, the log begins after 40
 
 
-def crashed(steps: int, keep_log: int, keep_state: int) -> Installing:
+def crashed(steps: int, keep_log: int, keep_state: int) -> InstallHarness:
     """Lose power after so many slices, with a part of what was not synced on the disk all the same."""
-    at = Installing()
-    slices = install(at.log, at.state, GROUP, at.staged, said(at.staged.manifest), HARD_STATE)
+    at = InstallHarness()
+    slices = install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
     for _ in range(steps):
         next(slices, None)
     assert isinstance(at.log, MemoryEngine)
@@ -103,7 +103,7 @@ def crashed(steps: int, keep_log: int, keep_state: int) -> Installing:
     return at
 
 
-SLICES = len(Installing().slices())
+SLICES = len(InstallHarness().slices())
 
 
 @pytest.mark.parametrize("keep_state", [0, 1, 99])
@@ -149,11 +149,11 @@ def test_a_crash_during_the_redo_is_made_good_too(steps: int) -> None:
     ids=["the note is not synced", "nobody looks for notes", "the log begins as before", "the old state stays"],
 )
 def test_the_checks_above_notice_a_planted_fault(
-    plant: Callable[[Installing, pytest.MonkeyPatch], None], monkeypatch: pytest.MonkeyPatch
+    plant: Callable[[InstallHarness, pytest.MonkeyPatch], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    at = Installing()
+    at = InstallHarness()
     plant(at, monkeypatch)
-    slices = install(at.log, at.state, GROUP, at.staged, said(at.staged.manifest), HARD_STATE)
+    slices = install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
     caught = []
     for steps in range(SLICES + 1):
         if steps:
@@ -171,9 +171,9 @@ def test_the_checks_above_notice_a_planted_fault(
     assert caught
 
 
-def copied_in_memory(at: Installing) -> Installing:
+def copied_in_memory(at: InstallHarness) -> InstallHarness:
     """Copy a node with what is synced, what is not, and what is staged."""
-    copy = Installing.__new__(Installing)
+    copy = InstallHarness.__new__(InstallHarness)
     copy.__dict__.update(at.__dict__)
     for name in ("log", "state"):
         engine, new = getattr(at, name), MemoryEngine()
@@ -186,8 +186,8 @@ def copied_in_memory(at: Installing) -> Installing:
 
 @pytest.mark.parametrize("change", [{"index": INDEX + 1}, {"term": TERM + 1}, {"data": b"other"}, {"group": GROUP + 1}])
 def test_a_message_about_other_content_changes_nothing(change: dict[str, object]) -> None:
-    at = Installing()
-    message = said(at.staged.manifest)
+    at = InstallHarness()
+    message = raft_snapshot(at.staged.manifest)
     group = int(str(change.pop("group", GROUP)))
     for name, value in change.items():
         object.__setattr__(message, name, value)
@@ -200,11 +200,11 @@ def test_a_message_about_other_content_changes_nothing(change: dict[str, object]
 
 
 def test_a_content_that_is_gone_changes_nothing() -> None:
-    at = Installing()
+    at = InstallHarness()
     at.state.discard_load(at.staged.load)
 
     with pytest.raises(CorruptionError):
-        install(at.log, at.state, GROUP, at.staged, said(at.staged.manifest), HARD_STATE)
+        install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
 
     assert content(at.state) == at.before
     assert content(at.log) == at.log_before
@@ -219,7 +219,7 @@ def test_a_node_whose_content_is_gone_halfway_does_not_start_as_if_nothing_had_b
 
 
 def test_a_note_that_cannot_be_read_stops_the_start() -> None:
-    at = Installing()
+    at = InstallHarness()
     write = Overlay(at.log)
     write.put(keys.pending_install(GROUP), b"\xc1")
     at.log.write(write)
@@ -230,10 +230,10 @@ def test_a_note_that_cannot_be_read_stops_the_start() -> None:
 
 @pytest.mark.parametrize("full_from", range(SLICES))
 def test_after_a_full_disk_it_is_begun_again(full_from: int) -> None:
-    at = Installing()
+    at = InstallHarness()
     assert isinstance(at.state, MemoryEngine)
     assert isinstance(at.log, MemoryEngine)
-    slices = install(at.log, at.state, GROUP, at.staged, said(at.staged.manifest), HARD_STATE)
+    slices = install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
     for _ in range(full_from):
         next(slices)
     at.state.full = at.log.full = True
@@ -248,7 +248,7 @@ def test_after_a_full_disk_it_is_begun_again(full_from: int) -> None:
 
 
 def test_contents_that_nobody_noted_are_discarded_at_the_start() -> None:
-    at = Installing()
+    at = InstallHarness()
     _, pin = sent()
     other = staged(at.state, pin)
     at.state.bulk_load("4-5-half")
@@ -275,7 +275,7 @@ def test_metadata_is_installed_as_data_is() -> None:
     beside = content(receiving, GROUP)
     arrived = staged(receiving, pinned(sending, 0))
 
-    list(install(MemoryEngine(), receiving, 0, arrived, said(arrived.manifest), HARD_STATE))
+    list(install(MemoryEngine(), receiving, 0, arrived, raft_snapshot(arrived.manifest), HARD_STATE))
 
     assert content(receiving, 0) == content(sending, 0)
     assert receiving.get(keys.TOPOLOGY_KEY) == b"old"  # what this node has seen is its own
@@ -301,8 +301,8 @@ def copied(path: Path, copy: Path) -> None:
 @pytest.mark.parametrize("unsynced_lost", [False, True])
 def test_rocksdb_after_a_crash_at_any_step(tmp_path: Path, unsynced_lost: bool) -> None:
     log, state = opened(tmp_path / "node")
-    at = Installing(log, state)
-    slices = install(at.log, at.state, GROUP, at.staged, said(at.staged.manifest), HARD_STATE)
+    at = InstallHarness(log, state)
+    slices = install(at.log, at.state, GROUP, at.staged, raft_snapshot(at.staged.manifest), HARD_STATE)
     copied(tmp_path / "node", tmp_path / "copy0")
     steps = 0
     for steps, _ in enumerate(slices, 1):

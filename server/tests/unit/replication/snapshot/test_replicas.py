@@ -7,9 +7,9 @@ import random
 import pytest
 
 from server.tests.unit.replication import network as networks
-from server.tests.unit.replication.network import TIMING, Member, putting
-from server.tests.unit.replication.snapshot.carrying import Carried, Carrying, carried
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import TIMING, Member, put_command
+from server.tests.unit.replication.snapshot.harness import SnapshotHarness, SnapshotNetwork, snapshots_of
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.membership import Members
 from themis_server.storage import keys
@@ -20,15 +20,15 @@ SMALL = DriverLimits(compact_bytes=64 << 10, retain_bytes=64 << 10)
 
 @pytest.fixture(autouse=True)
 def _real_snapshots(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(networks, "Copies", Carried)
+    monkeypatch.setattr(networks, "FakeSnapshotManager", SnapshotHarness)
 
 
-def write(network: Carrying, *numbers: int) -> None:
+def write(network: SnapshotNetwork, *numbers: int) -> None:
     """Write entities through whoever leads, again until each is acknowledged."""
     for number in numbers:
         for _ in range(100):
             leader = network.leader(1)
-            (handle,) = leader.propose(1, putting(number, b'{"n":%d,"x":"%b"}' % (number, b"x" * 16_000)))
+            (handle,) = leader.propose(1, put_command(number, b'{"n":%d,"x":"%b"}' % (number, b"x" * 16_000)))
             network.step()
             network.step()
             if succeeded(leader.answers.get(handle)):
@@ -37,7 +37,7 @@ def write(network: Carrying, *numbers: int) -> None:
             raise AssertionError("nobody takes it")
 
 
-def compact(network: Carrying) -> None:
+def compact(network: SnapshotNetwork) -> None:
     for node_id in sorted(network.alive):
         member = network[node_id]
         due = member.driver.compaction_due(idle=True)
@@ -49,14 +49,14 @@ def applied(member: Member) -> int:
     return member.driver.groups[1].machine.state.applied_index
 
 
-def equal(network: Carrying, nodes: tuple[int, ...] = (1, 2, 3)) -> bool:
+def equal(network: SnapshotNetwork, nodes: tuple[int, ...] = (1, 2, 3)) -> bool:
     contents = [network[node_id].content(1) for node_id in nodes]
     return all(content == contents[0] for content in contents)
 
 
-def lagging() -> tuple[Carrying, int]:
+def lagging() -> tuple[SnapshotNetwork, int]:
     """Three replicas, one of which was away for longer than the log reaches back."""
-    network = Carrying((1, 2, 3), {1: (1, 2, 3)}, SMALL)
+    network = SnapshotNetwork((1, 2, 3), {1: (1, 2, 3)}, SMALL)
     write(network, *range(5))
     away = next(node_id for node_id in (1, 2, 3) if network[node_id] is not network.leader(1))
     network.isolate(away)
@@ -71,7 +71,7 @@ def test_a_replica_that_lags_beyond_the_log_gets_the_state_in_chunks_and_goes_on
     network, away = lagging()
 
     network.heal()
-    network.until(lambda: carried(network[away]).installed == 1)
+    network.until(lambda: snapshots_of(network[away]).installed == 1)
     write(network, 60, 61)
     network.run(10)
 
@@ -86,7 +86,7 @@ def test_the_leader_goes_on_writing_while_the_state_is_on_its_way() -> None:
 
     network.heal()
     number = 60
-    while not carried(network[away]).installed:
+    while not snapshots_of(network[away]).installed:
         write(network, number)
         number += 1
     network.run(20)
@@ -101,7 +101,7 @@ def test_chunks_that_get_lost_are_sent_again() -> None:
 
     network.heal()
     network.lose = lambda *_: chance.random() < 1 / 3
-    network.until(lambda: carried(network[away]).installed == 1, 2000)
+    network.until(lambda: snapshots_of(network[away]).installed == 1, 2000)
     network.lose = lambda *_: False
     network.run(20)
 
@@ -147,7 +147,7 @@ def test_a_leader_that_dies_in_the_middle_is_replaced_by_one_that_sends_its_own(
 
 
 def test_a_new_replica_gets_the_state_and_a_vote() -> None:
-    network = Carrying((1, 2, 3, 4), {1: (1, 2, 3)}, SMALL)
+    network = SnapshotNetwork((1, 2, 3, 4), {1: (1, 2, 3)}, SMALL)
     write(network, *range(20))
     network[4].driver.add_group(network[4].replica(1))
     wish = Members(frozenset((1, 2, 4)), frozenset())
@@ -164,7 +164,7 @@ def test_a_new_replica_gets_the_state_and_a_vote() -> None:
 
 
 def test_a_replica_that_is_removed_leaves_nothing_but_its_vote() -> None:
-    network = Carrying((1, 2, 3), {1: (1, 2, 3)}, SMALL)
+    network = SnapshotNetwork((1, 2, 3), {1: (1, 2, 3)}, SMALL)
     write(network, *range(20))
     network.run(10)
     member = network[3]

@@ -9,7 +9,15 @@ from typing import Literal
 
 import pytest
 
-from server.tests.unit.replication.snapshot.states import GROUP, INDEX, MEMBERS, announcement, content, fill, said
+from server.tests.unit.replication.snapshot.states import (
+    GROUP,
+    INDEX,
+    MEMBERS,
+    announcement,
+    content,
+    fill,
+    raft_snapshot,
+)
 from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
@@ -134,7 +142,7 @@ async def test_a_snapshot_goes_from_one_node_to_the_other_and_is_installed(wires
     ((group, sender, message, staged),) = there.arrived
     assert (group, sender, message) == (GROUP, 1, announcement(staged.manifest))
     assert (provided.index, provided.conf_state) == (INDEX, MEMBERS)
-    for _ in there.transfers.install(GROUP, staged, said(staged.manifest), HardState(2, 1, INDEX)):
+    for _ in there.transfers.install(GROUP, staged, raft_snapshot(staged.manifest), HardState(2, 1, INDEX)):
         pass
     assert content(there.state) == content(here.state)
     assert there.state.bulk_loads() == {}

@@ -6,8 +6,8 @@ from copy import deepcopy
 
 import pytest
 
-from server.tests.unit.replication.moves import has_come_true, held, voters, wish, write
-from server.tests.unit.replication.network import Copy, Network, putting
+from server.tests.unit.replication.network import FakeStagedContent, Network, put_command
+from server.tests.unit.replication.reconfiguration import has_converged, held, set_desired_members, voters, write
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope
 from themis_server.replication.membership import Members
@@ -18,9 +18,9 @@ def test_a_cluster_of_one_grows_to_three_under_writes() -> None:
     network = Network((1, 2, 3), {1: (1,)})
     write(network, *range(10))
 
-    wish(network, voters(1, 2, 3))
+    set_desired_members(network, voters(1, 2, 3))
     write(network, *range(10, 20))
-    network.until(lambda: has_come_true(network, voters(1, 2, 3)))
+    network.until(lambda: has_converged(network, voters(1, 2, 3)))
     write(network, *range(20, 25))
     network.run(20)
 
@@ -32,8 +32,8 @@ def test_a_cluster_of_one_grows_to_three_under_writes() -> None:
 
 def test_after_the_growth_the_first_node_can_die() -> None:
     network = Network((1, 2, 3), {1: (1,)})
-    wish(network, voters(1, 2, 3))
-    network.until(lambda: has_come_true(network, voters(1, 2, 3)))
+    set_desired_members(network, voters(1, 2, 3))
+    network.until(lambda: has_converged(network, voters(1, 2, 3)))
     write(network, *range(10))
 
     network.kill(1)
@@ -50,8 +50,8 @@ def test_a_replica_is_replaced(leads: bool) -> None:
     write(network, *range(5))
 
     wanted = voters(*({1, 2, 3, 4} - {goes}))
-    wish(network, wanted)
-    network.until(lambda: has_come_true(network, wanted))
+    set_desired_members(network, wanted)
+    network.until(lambda: has_converged(network, wanted))
     write(network, *range(5, 10))
     network.until(lambda: network[goes].removed == [1])
     network.run(20)
@@ -65,24 +65,24 @@ def test_a_joint_phase_that_does_not_end_by_itself_is_left() -> None:
     leader = network.leader(1)
     goes = next(node for node in (1, 2, 3) if node != leader.node_id)
     wanted = voters(*({1, 2, 3, 4} - {goes}))
-    wish(network, voters(1, 2, 3, learners=(4,)))
-    network.until(lambda: has_come_true(network, voters(1, 2, 3, learners=(4,))))
+    set_desired_members(network, voters(1, 2, 3, learners=(4,)))
+    network.until(lambda: has_converged(network, voters(1, 2, 3, learners=(4,))))
 
     group = leader.driver.groups[1]
     group.raft.propose_conf_change([("add_voter", 4), ("remove", goes)], transition="explicit")
     leader.driver.transfer_leader(1, leader.node_id)  # has the driver look at the group
     network.until(lambda: bool(group.raft.conf_state().voters_outgoing))
-    wish(network, wanted, epoch=2)
+    set_desired_members(network, wanted, epoch=2)
 
-    network.until(lambda: has_come_true(network, wanted))
+    network.until(lambda: has_converged(network, wanted))
 
 
 def test_all_replicas_move_to_other_nodes_one_wish_after_another_coming_true() -> None:
     network = Network(range(1, 7), {1: (1, 2, 3)})
     write(network, *range(10))
 
-    wish(network, voters(4, 5, 6))
-    network.until(lambda: has_come_true(network, voters(4, 5, 6)), 800)
+    set_desired_members(network, voters(4, 5, 6))
+    network.until(lambda: has_converged(network, voters(4, 5, 6)), 800)
     for node in (1, 2, 3):
         network.until(lambda node=node: network[node].removed == [1])  # type: ignore[misc]
     for node in (1, 2, 3):
@@ -94,12 +94,12 @@ def test_all_replicas_move_to_other_nodes_one_wish_after_another_coming_true() -
 
 def test_an_older_wish_changes_nothing() -> None:
     network = Network((1, 2, 3), {1: (1, 2, 3)})
-    wish(network, voters(1, 2, 3), epoch=5)
+    set_desired_members(network, voters(1, 2, 3), epoch=5)
 
-    wish(network, voters(1), epoch=4)
+    set_desired_members(network, voters(1), epoch=4)
     network.run(40)
 
-    assert has_come_true(network, voters(1, 2, 3))
+    assert has_converged(network, voters(1, 2, 3))
     assert network[1].driver.views[1].config_epoch == 5
 
 
@@ -110,9 +110,9 @@ def test_a_dead_member_is_replaced_by_a_living_one() -> None:
     network.kill(dead)
 
     wanted = voters(*({1, 2, 3, 4} - {dead}))
-    wish(network, wanted)
+    set_desired_members(network, wanted)
 
-    network.until(lambda: has_come_true(network, wanted))
+    network.until(lambda: has_converged(network, wanted))
     write(network, 5)
     assert held(network[4], *range(5))
 
@@ -122,7 +122,7 @@ def test_a_member_that_is_not_there_is_waited_for_and_nobody_goes_meanwhile() ->
     network.leader(1)
     network.kill(4)
 
-    wish(network, voters(1, 2, 4))
+    set_desired_members(network, voters(1, 2, 4))
     network.run(100)
 
     view = network.leader(1).driver.views[1]
@@ -131,8 +131,8 @@ def test_a_member_that_is_not_there_is_waited_for_and_nobody_goes_meanwhile() ->
     assert not view.settled
 
     network.restart(4)
-    wish(network, voters(1, 2, 4))
-    network.until(lambda: has_come_true(network, voters(1, 2, 4)))
+    set_desired_members(network, voters(1, 2, 4))
+    network.until(lambda: has_converged(network, voters(1, 2, 4)))
     assert [network[node].driver.views[1].interim_members for node in (1, 2, 4)] == [None] * 3
 
 
@@ -141,12 +141,12 @@ def test_a_new_leader_goes_on_with_the_wish_of_the_old_one() -> None:
     old = network.leader(1)
     write(network, *range(5))
     wanted = voters(*[node for node in (1, 2, 3, 4) if node != old.node_id])
-    wish(network, wanted)
+    set_desired_members(network, wanted)
     network.run(3)
 
     network.kill(old.node_id)
 
-    network.until(lambda: has_come_true(network, wanted))
+    network.until(lambda: has_converged(network, wanted))
     assert held(network[4], *range(5))
 
 
@@ -155,16 +155,16 @@ def test_a_leader_that_dies_in_the_midst_of_a_change_leaves_a_group_that_arrives
     network = Network(range(1, 7), {1: (1, 2, 3)})
     write(network, 1)
     wanted = voters(3, 4, 5)
-    wish(network, wanted)
+    set_desired_members(network, wanted)
     network.run(at)
 
     victim = network.leader(1).node_id
     network.kill(victim)
     network.run(3)
     network.restart(victim)
-    wish(network, wanted)
+    set_desired_members(network, wanted)
 
-    network.until(lambda: has_come_true(network, wanted), 800)
+    network.until(lambda: has_converged(network, wanted), 800)
     write(network, 2)
     assert held(network.leader(1), 1, 2)
 
@@ -173,7 +173,7 @@ def test_whoever_is_left_as_the_only_voter_leads_by_itself() -> None:
     network = Network((1, 2), {1: (1, 2)})
     write(network, 1)
     leader = network.leader(1).node_id
-    wish(network, voters(3 - leader))
+    set_desired_members(network, voters(3 - leader))
     network.until(lambda: network[3 - leader].driver.views[1].members == voters(3 - leader))
     network.kill(leader)
 
@@ -200,7 +200,7 @@ def test_a_group_is_settled_only_when_a_majority_knows_its_members() -> None:
     leader = network.leader(1)
     goes = next(node for node in (1, 2, 3) if node != leader.node_id)
     wanted = voters(*({1, 2, 3, 4} - {goes}))
-    wish(network, wanted)
+    set_desired_members(network, wanted)
     network.until(lambda: leader.driver.views[1].members == wanted)
     assert not leader.driver.views[1].settled
 
@@ -217,7 +217,7 @@ def test_a_membership_that_was_told_to_others_is_not_forgotten_by_a_power_failur
     write(network, 1)
     stays = network.leader(1).node_id
     goes = 3 - stays
-    wish(network, voters(stays))
+    set_desired_members(network, voters(stays))
     network.until(lambda: network[goes].removed == [1])
     network[goes].driver.remove_group(1)
     network.run(10)
@@ -237,15 +237,15 @@ def test_voters_do_not_go_while_too_few_of_those_who_stay_can_go_on() -> None:
     behind, _ = (node for node in (1, 2, 3) if node != leader.node_id)
     network.isolate(behind)
     for number in range(100):
-        leader.propose(1, putting(number))
+        leader.propose(1, put_command(number))
         network.step()
 
-    wish(network, voters(leader.node_id, behind))
+    set_desired_members(network, voters(leader.node_id, behind))
     network.run(20)
 
     assert leader.driver.views[1].members == voters(1, 2, 3)
     network.heal()
-    network.until(lambda: has_come_true(network, voters(leader.node_id, behind)))
+    network.until(lambda: has_converged(network, voters(leader.node_id, behind)))
 
 
 def test_a_member_that_has_lost_everything_is_taken_out_and_in_again() -> None:
@@ -257,10 +257,10 @@ def test_a_member_that_has_lost_everything_is_taken_out_and_in_again() -> None:
     network.members[wiped].log.__init__()  # type: ignore[misc]
     network.members[wiped].state.__init__()  # type: ignore[misc]
     network.restart(wiped)
-    wish(network, voters(1, 2, 3))
+    set_desired_members(network, voters(1, 2, 3))
 
     network.until(lambda: network[wiped].snapshots.installed == 1)
-    network.until(lambda: has_come_true(network, voters(1, 2, 3)))
+    network.until(lambda: has_converged(network, voters(1, 2, 3)))
     write(network, 5)
     network.run(5)
 
@@ -302,7 +302,7 @@ def test_a_replica_that_lags_beyond_the_log_is_sent_a_snapshot_and_goes_on_from_
     network.kill(away)
     for number in range(1, 200):
         leader = network.leader(1)
-        leader.propose(1, putting(number, b'{"n":%d,"a":"%b"}' % (number, b"x" * 4000)))
+        leader.propose(1, put_command(number, b'{"n":%d,"a":"%b"}' % (number, b"x" * 4000)))
         network.step()
     network.run(5)
     leader = network.leader(1)
@@ -327,15 +327,15 @@ def test_a_replica_that_installs_for_long_under_writes_needs_one_snapshot() -> N
     network = Network((1, 2), {1: (1,)}, DriverLimits(retain_bytes=128 << 10, compact_bytes=64 << 10))
     write(network, 0)
     network[2].snapshots.slices = 50
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
 
     for number in range(1, 200):
-        network[1].propose(1, putting(number, b'{"a":"%b"}' % (b"x" * 4000)))
+        network[1].propose(1, put_command(number, b'{"a":"%b"}' % (b"x" * 4000)))
         network.step()
         if number % 10 == 0:
             network[1].state.sync()
             network[1].driver.compact(network[1].driver.compaction_due(idle=False))
-    network.until(lambda: has_come_true(network, voters(1, 2)))
+    network.until(lambda: has_converged(network, voters(1, 2)))
     network.run(10)
 
     assert network[2].snapshots.installed == 1
@@ -346,7 +346,7 @@ def test_while_a_snapshot_is_installed_its_group_is_not_to_be_read_and_others_go
     network = Network((1, 2), {1: (1,), 2: (1, 2)})
     write(network, *range(5))
     network[2].snapshots.slices = 40
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
     view = network[2].driver.views[1]
 
     network.until(lambda: view.installs == 1)
@@ -361,7 +361,7 @@ def test_while_a_snapshot_is_installed_its_group_is_not_to_be_read_and_others_go
 def test_a_snapshot_in_an_envelope_is_refused() -> None:
     network = Network((1, 2), {1: (1,)})
     write(network, 1)
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
     network.until(lambda: bool(network[1].snapshots.sent))
     ((_, _, message, _),) = network[1].snapshots.sent
 
@@ -369,34 +369,39 @@ def test_a_snapshot_in_an_envelope_is_refused() -> None:
 
     assert network[2].driver.counters.refused == 1
     assert network[2].driver.groups[1].is_waiting
-    network.until(lambda: has_come_true(network, voters(1, 2)))
+    network.until(lambda: has_converged(network, voters(1, 2)))
 
 
 def test_a_snapshot_that_another_node_brings_in_the_leader_s_name_is_refused() -> None:
     network = Network((1, 2), {1: (1,)})
     write(network, 1)
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
     network.until(lambda: bool(network[1].snapshots.sent))
     ((_, _, message, _),) = network[1].snapshots.sent
 
-    network[2].turn(Work(snapshots=[ReceivedSnapshot(1, 3, message, Copy([]))]))
+    network[2].turn(Work(snapshots=[ReceivedSnapshot(1, 3, message, FakeStagedContent([]))]))
 
     assert (network[2].driver.counters.refused, network[2].snapshots.discarded) == (1, 1)
     assert network[2].driver.groups[1].is_waiting
-    network.until(lambda: has_come_true(network, voters(1, 2)))
+    network.until(lambda: has_converged(network, voters(1, 2)))
 
 
 def test_a_snapshot_that_is_of_no_use_is_discarded() -> None:
     network = Network((1, 2), {1: (1,)})
     write(network, *range(5))
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
     network.until(lambda: bool(network[1].snapshots.sent))
     kept = list(network[1].snapshots.sent)
-    network.until(lambda: has_come_true(network, voters(1, 2)))
+    network.until(lambda: has_converged(network, voters(1, 2)))
 
     group, _, message, _ = kept[0]
     network[2].turn(
-        Work(snapshots=[ReceivedSnapshot(group, 1, message, Copy([])), ReceivedSnapshot(77, 1, message, Copy([]))])
+        Work(
+            snapshots=[
+                ReceivedSnapshot(group, 1, message, FakeStagedContent([])),
+                ReceivedSnapshot(77, 1, message, FakeStagedContent([])),
+            ]
+        )
     )
 
     assert network[2].snapshots.discarded == 2

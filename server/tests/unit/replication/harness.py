@@ -22,7 +22,7 @@ ELECTION_TICKS = 10
 EVERYTHING = (b"\x00", b"\xff" * 8)
 
 
-def putting(number: int, document: bytes = b"{}", expect: tuple[int, ...] | None = None) -> bytes:
+def put_command(number: int, document: bytes = b"{}", expect: tuple[int, ...] | None = None) -> bytes:
     """Return the encoded command that puts entity `number`."""
     return encode_command(Mutate((Write(WriteOp.PUT, 1, number.to_bytes(16), document, expect),), 1 << 20))
 
@@ -52,7 +52,7 @@ def succeeded(result: object) -> bool:
     return isinstance(result, MutateResult)
 
 
-class Notes:
+class RecordingObserver:
     """An observer that keeps what it is told."""
 
     def __init__(self) -> None:
@@ -70,7 +70,7 @@ class Notes:
         self.stalls.append(full)
 
 
-class Journaled(MemoryEngine):
+class JournalingEngine(MemoryEngine):
     """A memory engine that notes in a journal, shared with others, what is done to it and when."""
 
     def __init__(self, name: str, journal: list[str]) -> None:
@@ -97,7 +97,7 @@ class Outbox:
         self.envelopes.append((to, envelope))
 
 
-class Turned:
+class DriverHarness:
     """One node: two disks that outlive crashes, and a driver that does not."""
 
     def __init__(
@@ -115,7 +115,7 @@ class Turned:
         self.log = MemoryEngine() if log is None else log
         self.state = MemoryEngine() if state is None else state
         self.clock = ManualClock()
-        self.notes = Notes()
+        self.notes = RecordingObserver()
         self.completions: list[Completion] = []
         self._limits = DriverLimits() if limits is None else limits
         self._wait_for_space = wait_for_space
@@ -162,7 +162,7 @@ class Turned:
 
     def put(self, number: int, document: bytes = b"{}") -> object:
         """Put entity `number`; return what became of it so far (None: nothing yet)."""
-        (handle,) = self.propose(putting(number, document))
+        (handle,) = self.propose(put_command(number, document))
         return self.answers.get(handle)
 
     @property
@@ -176,7 +176,7 @@ class Cluster:
 
     def __init__(self, limits: DriverLimits | None = None) -> None:
         ids = (1, 2, 3)
-        self.nodes = {node_id: Turned(node_id, ids, limits=limits) for node_id in ids}
+        self.nodes = {node_id: DriverHarness(node_id, ids, limits=limits) for node_id in ids}
         self.alive = set(ids)
         self.cut: set[int] = set()
         """Nodes that nobody hears and that hear nobody."""
@@ -202,7 +202,7 @@ class Cluster:
         """Let messages come to rest without an election: a few heartbeats."""
         self.run(8)
 
-    def elect(self) -> Turned:
+    def elect(self) -> DriverHarness:
         """Wait until one node leads among those that are heard, and return it."""
         for _ in range(20 * ELECTION_TICKS):
             leaders = [self.nodes[node_id] for node_id in self.alive - self.cut if self.nodes[node_id].group.is_leader]

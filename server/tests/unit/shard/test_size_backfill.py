@@ -17,7 +17,7 @@ from themis_server.storage import keys
 NUMBERS = range(60)
 
 
-class Old(InProcess):
+class LegacyNode(InProcess):
     """A node whose shards go by the first rules until they are told otherwise."""
 
     async def go_by_newest_rules(self) -> None:
@@ -45,7 +45,7 @@ class Old(InProcess):
 
 
 async def test_what_was_there_before_is_added_to_what_changed_since() -> None:
-    async with Old() as node:
+    async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()
         await node.write(b'{"longer":true}')
@@ -59,7 +59,7 @@ async def test_what_was_there_before_is_added_to_what_changed_since() -> None:
 async def test_writes_while_it_is_measured_are_counted_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(size_backfill, "_SLICE", 1)
     monkeypatch.setattr(size_backfill, "_PAUSE_S", 0)
-    async with Old() as node:
+    async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()
 
@@ -73,7 +73,7 @@ async def test_writes_while_it_is_measured_are_counted_once(monkeypatch: pytest.
 
 
 async def test_a_collection_is_measured_once_whoever_does_it() -> None:
-    async with Old() as node:
+    async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()
         one, other = (SizeBackfill(node.state.snapshot) for _ in range(2))

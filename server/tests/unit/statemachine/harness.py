@@ -25,7 +25,7 @@ DOCUMENT_BYTES_MAX = 100
 EVERYTHING = (b"\x00", b"\xff" * 8)
 
 
-class Fed:
+class MachineHarness:
     """An engine and the machine on it, given one entry after the other. A shard goes by the newest rules at once."""
 
     def __init__(

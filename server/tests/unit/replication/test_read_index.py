@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.network import TIMING, Member, Network, putting
+from server.tests.unit.replication.network import TIMING, Member, Network, put_command
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope, LeaderAck, LeaderCheck, ReadIndexRequest, decode, encode
 from themis_server.replication.group import NotLeader
@@ -90,7 +90,7 @@ def test_a_leader_that_was_replaced_in_its_sleep_proves_nothing_and_finds_out(ne
     network.alive.discard(old.node_id)  # it does not notice the time
     network.until(lambda: any(m.driver.groups[1].is_leader for m in network.members.values() if m is not old))
     successor = network.leader(1)
-    successor.propose(1, putting(1, b'{"n":1}'))
+    successor.propose(1, put_command(1, b'{"n":1}'))
     network.run(3)
     network.heal()
     network.alive.add(old.node_id)
@@ -410,7 +410,7 @@ def test_when_the_stream_to_one_breaks_the_others_are_asked_at_once(network: Net
 
 def test_where_writes_are_under_way_all_are_asked(network: Network) -> None:
     leader = network.leader(1)
-    leader.propose(1, putting(1))
+    leader.propose(1, put_command(1))
 
     assert asked_by(leader) == sorted(others_of(leader))
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.replication.moves import has_come_true, held, voters, wish, write
-from server.tests.unit.replication.network import Member, Network, putting
+from server.tests.unit.replication.network import Member, Network, put_command
+from server.tests.unit.replication.reconfiguration import has_converged, held, set_desired_members, voters, write
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope, decode
 from themis_server.replication.group import Busy, NotLeader
@@ -30,7 +30,7 @@ def exchange(leader: Member, come: tuple[int, ...], go: tuple[int, ...]) -> None
     items: list[tuple[ChangeKind, int]] = [("add_voter", node) for node in come]
     items += [("remove", node) for node in go]
     leader.driver.groups[1].raft.propose_conf_change(items, transition="implicit")
-    leader.propose(1, putting(9))
+    leader.propose(1, put_command(9))
 
 
 def test_who_was_taken_out_stays_until_most_of_those_who_remain_know_of_it() -> None:
@@ -63,7 +63,7 @@ def test_a_replica_that_waits_for_its_snapshot_helps_nobody_to_lead() -> None:
     leaves, away = (node for node in (1, 2, 3) if node != stays)
     network.isolate(away)
     write(network, 2)
-    wish(network, voters(stays, 4))
+    set_desired_members(network, voters(stays, 4))
     network.cut = {(away, other) for other in (1, 2, 3, 4)} | {(other, away) for other in (1, 2, 3, 4)}
     network.until(lambda: network[leaves].removed == [1], 800)
     network[leaves].driver.remove_group(1)
@@ -85,8 +85,8 @@ def test_a_replica_that_was_removed_while_it_was_away_learns_it_when_it_is_back(
     away = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
     network.kill(away)
     wanted = voters(*({1, 2, 3, 4} - {away}))
-    wish(network, wanted)
-    network.until(lambda: has_come_true(network, wanted))
+    set_desired_members(network, wanted)
+    network.until(lambda: has_converged(network, wanted))
     term = network.leader(1).driver.views[1].term
 
     network.restart(away)
@@ -101,8 +101,8 @@ def test_it_learns_it_even_if_nobody_of_the_old_members_is_left() -> None:
     write(network, 1)
     away = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
     network.kill(away)
-    wish(network, voters(4, 5, 6))
-    network.until(lambda: has_come_true(network, voters(4, 5, 6)), 800)
+    set_desired_members(network, voters(4, 5, 6))
+    network.until(lambda: has_converged(network, voters(4, 5, 6)), 800)
     for node in {1, 2, 3} - {away}:
         network.kill(node)
 
@@ -134,7 +134,7 @@ def test_a_member_that_lags_tells_a_newcomer_nothing_that_it_believes() -> None:
     leader = network.leader(1).node_id
     lags = next(node for node in (1, 2, 3) if node != leader)
     network.isolate(lags)
-    wish(network, voters(1, 2, 3, 4))
+    set_desired_members(network, voters(1, 2, 3, 4))
     network.until(lambda: network[4].driver.views[1].members == voters(1, 2, 3, 4))
     network.kill(leader)
     network.heal()
@@ -152,7 +152,7 @@ def test_a_replica_is_destroyed_and_its_vote_stays() -> None:
 
     with pytest.raises(Busy):
         follower.driver.remove_group(1)  # it is a member still
-    wish(network, voters(*({1, 2, 3} - {follower.node_id})))
+    set_desired_members(network, voters(*({1, 2, 3} - {follower.node_id})))
     network.until(lambda: follower.removed == [1])
     waits = follower.barrier(1)
     promised = follower.driver.groups[1].hard_state
@@ -177,16 +177,16 @@ def test_a_replica_that_comes_back_starts_from_a_snapshot_and_remembers_its_vote
     leader = network.leader(1).node_id
     goes = next(node for node in (1, 2, 3) if node != leader)
     wanted = voters(*({1, 2, 3} - {goes}))
-    wish(network, wanted, 1)
+    set_desired_members(network, wanted, 1)
     network.until(lambda: network[goes].removed == [1])
     network[goes].driver.remove_group(1)
     with pytest.raises(Busy):
         network[goes].driver.add_group(network[goes].replica(1))
     network.run(10)
 
-    wish(network, voters(1, 2, 3), 2)
+    set_desired_members(network, voters(1, 2, 3), 2)
     assert network[goes].driver.groups[1].raft.term >= 1
-    network.until(lambda: has_come_true(network, voters(1, 2, 3)))
+    network.until(lambda: has_converged(network, voters(1, 2, 3)))
     write(network, 5)
     network.run(5)
 
@@ -196,13 +196,13 @@ def test_a_replica_that_comes_back_starts_from_a_snapshot_and_remembers_its_vote
 def test_a_node_that_restarts_while_a_group_waits_for_its_snapshot_waits_on() -> None:
     network = Network((1, 2), {1: (1,)})
     write(network, *range(5))
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
     network.run(2)
     network.kill(2)
     network.restart(2)
-    wish(network, voters(1, 2))
+    set_desired_members(network, voters(1, 2))
 
-    network.until(lambda: has_come_true(network, voters(1, 2)))
+    network.until(lambda: has_converged(network, voters(1, 2)))
 
     assert held(network[2], *range(5))
 
@@ -240,7 +240,7 @@ def test_who_was_taken_out_and_starts_again_goes_on_asking() -> None:
     goes = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
     wanted = voters(*({1, 2, 3, 4} - {goes}))
     network.lose = lambda sender, to, envelope: to == goes and bool(decode(envelope).gone)
-    wish(network, wanted)
+    set_desired_members(network, wanted)
     network.until(lambda: network[goes].removed == [1])
     network.run(20)
     network[goes].state.sync()
@@ -261,11 +261,11 @@ def test_who_was_taken_out_and_finds_nobody_of_those_who_stayed_asks_who_came_af
     goes = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
     stayed = {1, 2, 3, 4} - {goes}
     network.lose = lambda sender, to, envelope: to == goes and bool(decode(envelope).gone)
-    wish(network, voters(*stayed))
-    network.until(lambda: network[goes].removed == [1] and has_come_true(network, voters(*stayed)))
+    set_desired_members(network, voters(*stayed))
+    network.until(lambda: network[goes].removed == [1] and has_converged(network, voters(*stayed)))
     network.isolate(goes)
-    wish(network, voters(5, 6, 7), 2)
-    network.until(lambda: has_come_true(network, voters(5, 6, 7)), 800)
+    set_desired_members(network, voters(5, 6, 7), 2)
+    network.until(lambda: has_converged(network, voters(5, 6, 7)), 800)
     network.until(lambda: all(network[node].driver.views[1].released for node in stayed))
     for node in stayed:
         network.kill(node)
@@ -282,10 +282,10 @@ def test_a_replica_that_was_taken_out_is_taken_in_again_by_a_snapshot_as_it_is()
     goes = next(node for node in (1, 2, 3) if node != network.leader(1).node_id)
     network.lose = lambda sender, to, envelope: to == goes and bool(decode(envelope).gone)
     stays = {1, 2, 3} - {goes}
-    wish(network, voters(*stays))
+    set_desired_members(network, voters(*stays))
     network.until(lambda: network[goes].removed == [1])
     for number in range(100):
-        network.leader(1).propose(1, putting(number, b'{"a":"%b"}' % (b"x" * 4000)))
+        network.leader(1).propose(1, put_command(number, b'{"a":"%b"}' % (b"x" * 4000)))
         network.step()
     network.run(5)
     leader = network.leader(1)
@@ -294,8 +294,8 @@ def test_a_replica_that_was_taken_out_is_taken_in_again_by_a_snapshot_as_it_is()
     assert not network[goes].driver.views[1].released
 
     wanted = voters(*stays, learners=(goes,))  # a learner: the snapshot is all that tells it so
-    wish(network, wanted, 2)
-    network.until(lambda: has_come_true(network, wanted))
+    set_desired_members(network, wanted, 2)
+    network.until(lambda: has_converged(network, wanted))
     network.run(100)
     write(network, 200)
     network.run(10)

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 import themis_native
-from server.tests.unit.replication.network import TIMING, Member, Network, putting
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import TIMING, Member, Network, put_command
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.elections import RaftTiming, election_timeout
 from themis_server.replication.envelope import Envelope
@@ -90,7 +90,7 @@ def test_the_only_voter_leads_again_after_somebody_who_is_none_made_it_step_down
 
     assert member.driver.views[1].is_leader
     assert member.driver.views[1].term > 50
-    (handle,) = member.propose(1, putting(1))
+    (handle,) = member.propose(1, put_command(1))
     assert succeeded(member.answers[handle])
 
 
@@ -124,10 +124,10 @@ def test_who_does_not_lead_hands_nothing_over_and_nobody_without_a_vote_leads(ne
 def test_during_a_hand_over_a_write_is_refused_with_the_name_of_the_successor(network: Network) -> None:
     leader = network.leader(1)
     to = others(network, leader)[0]
-    (before,) = leader.propose(1, putting(1))
+    (before,) = leader.propose(1, put_command(1))
     leader.driver.transfer_leader(1, to.node_id)
 
-    (refused,) = leader.propose(1, putting(2))
+    (refused,) = leader.propose(1, put_command(2))
 
     result = leader.answers[refused]
     assert isinstance(result, NotLeader)
@@ -145,7 +145,7 @@ def test_a_hand_over_to_a_node_that_is_away_comes_to_nothing_and_writes_go_on(ne
     leader.driver.transfer_leader(1, to.node_id)
 
     network.run(15)
-    (handle,) = leader.propose(1, putting(1))
+    (handle,) = leader.propose(1, put_command(1))
     network.run(4)
 
     assert succeeded(leader.answers[handle])
@@ -154,7 +154,7 @@ def test_a_hand_over_to_a_node_that_is_away_comes_to_nothing_and_writes_go_on(ne
 def test_a_node_that_stops_hands_everything_over_and_no_write_is_lost(network: Network) -> None:
     stopping = network.leader(1)
     led = [group for group in GROUPS if stopping.driver.views[group].is_leader]
-    handles = [stopping.propose(group, putting(1))[0] for group in led]
+    handles = [stopping.propose(group, put_command(1))[0] for group in led]
 
     stopping.driver.hand_over()
     assert stopping.driver.transferable_groups == len(led)
@@ -244,12 +244,12 @@ def test_a_snapshot_that_takes_the_place_of_a_proposal_leaves_its_end_unknown() 
     old = network.leader(1)
     network.run(5)
     network.isolate(old.node_id)
-    (handle,) = old.propose(1, putting(7, b'{"lost":1}'))
+    (handle,) = old.propose(1, put_command(7, b'{"lost":1}'))
     successor = others(network, old)[0]
     network.until(lambda: any(member.driver.views[1].is_leader for member in others(network, old)))
     successor = next(member for member in others(network, old) if member.driver.views[1].is_leader)
     for number in range(100):
-        successor.propose(1, putting(number, b'{"a":"%b"}' % (b"x" * 4000)))
+        successor.propose(1, put_command(number, b'{"a":"%b"}' % (b"x" * 4000)))
         if number % 4 == 0:  # before the deposed leader gives its proposal up
             network.step()
     network.run(5)
@@ -268,7 +268,7 @@ def test_a_snapshot_that_takes_the_place_of_a_proposal_leaves_its_end_unknown() 
 def test_a_proposal_of_a_node_that_stays_cut_off_ends_as_unknown(network: Network) -> None:
     leader = network.leader(1)
     network.isolate(leader.node_id)
-    (handle,) = leader.propose(1, putting(1))
+    (handle,) = leader.propose(1, put_command(1))
 
     network.until(lambda: handle in leader.answers, 140)
 
@@ -281,7 +281,7 @@ def test_a_proposal_of_a_node_that_stays_cut_off_ends_as_unknown(network: Networ
 def test_a_proposal_of_a_node_that_is_cut_off_stays_until_it_is_known(network: Network) -> None:
     leader = network.leader(1)
     network.isolate(leader.node_id)
-    (handle,) = leader.propose(1, putting(1))
+    (handle,) = leader.propose(1, put_command(1))
 
     network.run(100)
     assert handle not in leader.answers
@@ -294,7 +294,7 @@ def test_a_proposal_of_a_node_that_is_cut_off_stays_until_it_is_known(network: N
 
 def test_a_write_that_a_successor_committed_is_acknowledged_by_who_proposed_it(network: Network) -> None:
     leader = network.leader(1)
-    (handle,) = leader.propose(1, putting(1))
+    (handle,) = leader.propose(1, put_command(1))
     network.step()
     network.isolate(leader.node_id)  # the others have the entry, and it cannot learn so
     network.run(60)
@@ -311,7 +311,7 @@ def test_a_write_that_a_successor_committed_is_acknowledged_by_who_proposed_it(n
 def test_a_group_that_is_not_here_has_no_leader_here(network: Network) -> None:
     member = network[1]
 
-    (write,) = member.propose(99, putting(1))
+    (write,) = member.propose(99, put_command(1))
     read = member.barrier(99)
 
     for handle in (write, read):

@@ -25,8 +25,8 @@ from themis_server.storage.memory import MemoryEngine
 CHUNK_BYTES = 16_000
 
 
-class Carried:
-    """A node's `Snapshots`. `Carrying` takes its requests to the other nodes."""
+class SnapshotHarness:
+    """A node's `Snapshots`. `SnapshotNetwork` takes its requests to the other nodes."""
 
     def __init__(self, log: MemoryEngine, state: MemoryEngine) -> None:
         self.log, self.state = log, state
@@ -67,14 +67,14 @@ class Carried:
         self.state.discard_load(staged.load)
 
 
-class Carrying(Network):
+class SnapshotNetwork(Network):
     """A network that carries a request of each snapshot a step, where it gets through."""
 
     def _carry(self, sender: int, member: Member, works: dict[int, Work]) -> None:
         super()._carry(sender, member, works)
         if sender not in self.alive - self.paused:
             return
-        mine = carried(member)
+        mine = snapshots_of(member)
         for (group, to), (leading, pin) in list(mine.senders.items()):
             try:
                 verb, payload = leading.request()
@@ -82,7 +82,7 @@ class Carrying(Network):
                 leading.failure = "lost"
             else:
                 if self.reaches(sender, to) and not self.lose(sender, to, payload):
-                    leading.on_response(carried(self[to]).receiver.handle(verb, sender, payload))
+                    leading.on_response(snapshots_of(self[to]).receiver.handle(verb, sender, payload))
                 else:
                     leading.lost()
             if leading.ended:
@@ -90,7 +90,7 @@ class Carrying(Network):
                 mine.pins.done(pin)
                 member.driver.snapshot_sent(group, to, leading.succeeded)
         for node_id in sorted(self.alive - self.paused):
-            other = carried(self[node_id])
+            other = snapshots_of(self[node_id])
             works[node_id].snapshots += other.arrived
             other.arrived = []
 
@@ -101,7 +101,7 @@ class Carrying(Network):
         super().restart(node_id)
 
 
-def carried(member: Member) -> Carried:
+def snapshots_of(member: Member) -> SnapshotHarness:
     """Return a node's snapshots."""
-    assert isinstance(member.snapshots, Carried)
+    assert isinstance(member.snapshots, SnapshotHarness)
     return member.snapshots

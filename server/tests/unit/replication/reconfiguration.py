@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from server.tests.unit.replication.network import Member, Network, putting
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.replication.group import Busy, NotLeader
 from themis_server.replication.membership import Members
 
 
-def wish(network: Network, members: Members, epoch: int = 1, group: int = 1) -> None:
+def set_desired_members(network: Network, members: Members, epoch: int = 1, group: int = 1) -> None:
     """Tell all nodes whom a group shall consist of, as a change of the topology would."""
     for node_id, member in network.members.items():
         if node_id not in network.alive:
@@ -23,7 +23,7 @@ def voters(*ids: int, learners: tuple[int, ...] = ()) -> Members:
     return Members(frozenset(ids), frozenset(learners))
 
 
-def has_come_true(network: Network, members: Members, group: int = 1) -> bool:
+def has_converged(network: Network, members: Members, group: int = 1) -> bool:
     """Whether the members are the wished ones and all that run know it."""
     return all(
         group in network[node].driver.groups
@@ -39,7 +39,7 @@ def write(network: Network, *numbers: int, group: int = 1) -> None:
     for number in numbers:
         for _ in range(100):
             leader = network.leader(group)
-            (handle,) = leader.propose(group, putting(number, b'{"n":%d}' % number))
+            (handle,) = leader.propose(group, put_command(number, b'{"n":%d}' % number))
             network.until(lambda leader=leader, handle=handle: handle in leader.answers)  # type: ignore[misc]
             if succeeded(leader.answers[handle]):
                 break

@@ -13,7 +13,7 @@ from random import Random
 import msgspec
 import pytest
 
-from server.tests.unit.statemachine.feeding import NOW_MS, SHARD, Fed, delete, put
+from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
 from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
 from server.tests.unit.statemachine.test_points import DAY, rows
 from themis_server.indexes.secondary.entries import Index
@@ -102,7 +102,7 @@ def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(t
     engine, written = MemoryEngine(), Overlay(MemoryEngine())
     written.pending.update(_applied_before(_log(Random(7), 2), tmp_path))
     engine.write(written)
-    fed = Fed(engine, by_rules=2)
+    fed = MachineHarness(engine, by_rules=2)
     fed.entry(*[BackfillIndex(1, index.number, 100) for index in _INDEXES])
     before = [entries(fed, index.number) for index in _INDEXES]
 
@@ -114,7 +114,7 @@ def test_new_rules_rebuild_the_geo_indexes_of_the_release_before_and_no_others(t
         fed.entry(BackfillIndex(1, 1, 2), ActivateRules(rules.GEO_SHAPES))
         fed.mutate(put(number, msgspec.json.encode({"at": _CLOCKWISE})), delete(39 - number), schema=3)
         is_exact(fed)
-        fed = Fed(engine) if number % 7 == 3 else fed  # a restart
+        fed = MachineHarness(engine) if number % 7 == 3 else fed  # a restart
     assert layout(fed).built[0].is_complete
     levels_before, levels = ({entry[0] for entry in found} for found in (before[0], entries(fed, 1)))
     assert 1 in levels_before, "clockwise polygons were read by every lookup"

@@ -6,8 +6,8 @@ from math import inf
 
 import pytest
 
-from server.tests.unit.replication.network import TIMING, Member, Network, putting
-from server.tests.unit.replication.turning import succeeded
+from server.tests.unit.replication.harness import succeeded
+from server.tests.unit.replication.network import TIMING, Member, Network, put_command
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import decode, kind_of
 from themis_server.replication.group import NotLeader
@@ -36,7 +36,7 @@ def carries(kind: int, envelope: bytes) -> bool:
 
 def test_a_follower_reads_what_was_acknowledged_before(network: Network) -> None:
     leader, (follower, _) = network.leader(1), followers(network)
-    (written,) = leader.propose(1, putting(1, b'{"n":1}'))
+    (written,) = leader.propose(1, put_command(1, b'{"n":1}'))
     network.until(lambda: written in leader.answers)
     assert follower.document(1, 1) is None, "it is a hard case only if the follower does not have it yet"
 
@@ -164,7 +164,7 @@ def test_a_learner_reads_too_and_its_barrier_ends_when_it_is_cut_off() -> None:
     for node in (1, 2):
         network[node].driver.set_members(1, Members(frozenset({1}), frozenset({2})), 1)
     network.until(lambda: network[1].driver.views[1].settled and network[2].driver.views[1].leader == 1)
-    network[1].propose(1, putting(1, b'{"n":1}'))
+    network[1].propose(1, put_command(1, b'{"n":1}'))
 
     read = network[2].barrier(1)
     network.until(lambda: read in network[2].answers)
@@ -280,7 +280,7 @@ def test_a_leader_that_a_change_takes_out_has_no_lease_for_the_last_voter_needs_
     leader.driver.groups[1].raft.propose_conf_change(
         [("add_learner", leader.node_id), ("remove", other.node_id)], transition="implicit"
     )
-    leader.propose(1, putting(1))
+    leader.propose(1, put_command(1))
     for _ in range(60):
         leader.barrier(1)
         network.step()
@@ -304,7 +304,7 @@ def test_the_lease_is_shorter_than_what_voters_promise() -> None:
 
 def test_a_leader_serves_no_lease_from_a_state_that_lacks_what_was_acknowledged() -> None:
     network, old = leased()
-    (written,) = old.propose(1, putting(1, b'{"n":1}'))
+    (written,) = old.propose(1, put_command(1, b'{"n":1}'))
     network.until(lambda: written in old.answers)
     assert succeeded(old.answers[written])
     network.kill(old.node_id)

@@ -20,7 +20,7 @@ from themis_server.timeseries.rows import MULTI_SERIES
 HOSTS = [f"h{number}" for number in range(30)]
 
 
-class Measured(SeriesNode):
+class CompactingNode(SeriesNode):
     """A node with series."""
 
     async def append(self, days: int, *, part_bytes_max: int = 1 << 20) -> None:
@@ -52,7 +52,7 @@ class Measured(SeriesNode):
 
 async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(point_compaction, "_ROWS", 2)
-    async with Measured() as node:
+    async with CompactingNode() as node:
         await node.append(3, part_bytes_max=2000)  # in several commands
         await node.append(2)
         before = await node.read()
@@ -66,7 +66,7 @@ async def test_packed_points_are_the_same(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 async def test_old_points_go_when_that_is_asked_for() -> None:
-    async with Measured() as node:
+    async with CompactingNode() as node:
         await node.append(4)
         (collection,) = node.catalog.by_id.values()
         options = msgspec.structs.replace(CollectionOptions(), points_retention_days=2)
