@@ -285,7 +285,7 @@ class Call:
 
 
 def decode_percent(text: str) -> str:
-    """Return `text` with its percent-escapes decoded; bad escapes and bad UTF-8 are refused, not replaced."""
+    """Return `text` with its percent-escapes decoded; bad escapes and bad UTF-8 are rejected, not replaced."""
     if not text.isascii():
         raise ThemisServerError(ErrorCode.BAD_REQUEST, "the path or query has bytes that must be percent-encoded")
     if "%" not in text:

@@ -56,11 +56,11 @@ class Cors:
             )
 
     def is_preflight(self, request: Request) -> bool:
-        """Whether a request asks, by OPTIONS, what a page of another origin may do."""
+        """Whether a request is a CORS preflight."""
         return self.enabled and request.method == "OPTIONS" and "Access-Control-Request-Method" in request.headers
 
     def preflight(self, request: Request, methods: list[str]) -> Response:
-        """Answer a preflight; `head` adds the origin."""
+        """Respond to a preflight; `head` adds the origin."""
         if not self._allows(request):
             return Response(204)
         return Response(

@@ -25,7 +25,7 @@ class LocalHosts:
         self._known: set[str] = set()
 
     def check(self, headers: Mapping[str, str]) -> None:
-        """Refuse a request for another host. HTTP/1.0 has no Host, and no browser sends it."""
+        """Reject a request for another host. HTTP/1.0 has no Host, and no browser sends it."""
         given = headers.get("Host")
         if given is None or given in self._known:
             return

@@ -15,6 +15,7 @@ from msgspec import Meta, Struct, field
 
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
 from themis_server.config.file_sections import Files
+from themis_server.config.query_sections import Query
 
 __all__ = [
     "Catalog",
@@ -28,6 +29,7 @@ __all__ = [
     "Metadata",
     "Node",
     "Peer",
+    "Query",
     "Raft",
     "Shards",
     "Storage",
@@ -462,117 +464,6 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = True
-
-
-class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """Resource limits for queries. Each query runs in its own worker process."""
-
-    running_max: Annotated[
-        int, Meta(ge=1, le=1024, description="Maximum queries running concurrently; further ones are queued.")
-    ] = 8
-    waiting_max: Annotated[
-        int,
-        Meta(ge=0, le=100_000, description="Maximum queued queries; further ones get 429."),
-    ] = 1000
-    cursors_max: Annotated[
-        int,
-        Meta(
-            ge=1,
-            le=10_000,
-            description=(
-                "Maximum open cursors; each holds a worker process of about 15 MiB. Beyond it, a query whose "
-                "result does not fit in one response gets 429."
-            ),
-        ),
-    ] = 100
-    workers_idle_max: Annotated[
-        int,
-        Meta(ge=0, le=1024, description="Maximum idle worker processes kept for reuse, each for 30 seconds."),
-    ] = 4
-    text_bytes_max: Annotated[int, Meta(ge=64, le=_MIB, description="Maximum length of the query string.")] = 64 * _KIB
-    runtime_max_s: Annotated[
-        float,
-        Meta(
-            ge=0.001,
-            le=86_400,
-            description=(
-                "Default query timeout; options.max_runtime_ms overrides it. Time spent waiting for the client "
-                "to fetch rows does not count."
-            ),
-        ),
-    ] = 30.0
-    memory_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=_MIB,
-            le=1024 * _GIB,
-            description="Default memory limit of a query; options.memory_limit overrides it.",
-        ),
-    ] = 256 * _MIB
-    memory_total_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=16 * _MIB,
-            le=1024 * _GIB,
-            description=(
-                "Memory limit for all queries on the node together; beyond it the largest query is killed. At "
-                "least memory_bytes_max."
-            ),
-        ),
-    ] = _GIB
-    remembered_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=0,
-            le=64 * _GIB,
-            description=(
-                "Size of the query result cache, whose entries are reused until their source data changes; 0 "
-                "disables it."
-            ),
-        ),
-    ] = 32 * _MIB
-    columns_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=0,
-            le=1024 * _GIB,
-            description=(
-                "Disk space for the column cache: columnar copies of attributes of large, repeatedly scanned "
-                "collections; 0 disables it."
-            ),
-        ),
-    ] = 256 * _MIB
-    vectors_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=0,
-            le=1024 * _GIB,
-            description=(
-                "Disk space for vector indexes, used by nearest-neighbor search (4 bytes per dimension); 0 "
-                "disables them."
-            ),
-        ),
-    ] = 1024 * _MIB
-    words_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=0,
-            le=1024 * _GIB,
-            description="Disk space for full-text indexes; 0 disables them, so that every search scans all documents.",
-        ),
-    ] = 1024 * _MIB
-    answer_bytes_max: Annotated[
-        int,
-        Meta(
-            ge=_KIB,
-            le=64 * _MIB,
-            description="A response ends with the row that reaches this size; the rest is fetched through a cursor.",
-        ),
-    ] = _MIB
-    slow_s: Annotated[
-        float,
-        Meta(ge=0, le=86_400, description="Queries that run longer are logged and listed as slow; 0 disables this."),
-    ] = 1.0
 
 
 class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

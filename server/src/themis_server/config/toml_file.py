@@ -28,7 +28,7 @@ class LineFinder:
         self._lines = text.splitlines()
 
     def locate(self, section: str, key: str | None = None) -> str:
-        """Return `file:line`, or the file alone when the line cannot be told."""
+        """Return `file:line`, or the file alone when the line cannot be found."""
         number = self._find(section, key)
         return str(self._file) if number is None else f"{self._file}:{number}"
 
