@@ -10,7 +10,7 @@ import pytest
 from benchmarks import databases
 from benchmarks.load.questions import Question
 from benchmarks.tpch import asking, data, reference
-from server.tests.unit.query.asking import SpreadStore, ask
+from server.tests.unit.query.helpers import ClusterStore, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from tools.demo.tests.aql_page import examples
 
@@ -23,7 +23,7 @@ class Tpch:
     def __init__(self, folder: Path) -> None:
         data.generate(folder)
         self.expected = {question.name: rows for question, rows in reference.answers(folder, asking.questions())}
-        self.store, self.spread = MemoryStore(data.NAMESPACE), SpreadStore(_PLACES)
+        self.store, self.spread = MemoryStore(data.NAMESPACE), ClusterStore(_PLACES)
         for table in data.TABLES:
             self.store.create(table, [{"_key": str(at), **row} for at, row in enumerate(data.documents(folder, table))])
         self.spread.stored, self.spread.models = self.store.stored, self.store.models
@@ -39,8 +39,8 @@ def test_answers_are_those_of_sql(question: Question, tpch: Tpch) -> None:
     expected = tpch.expected[question.name]
 
     # Numbers may differ by a billionth: decimals here, floats there.
-    assert_same(ask(question.aql, tpch.store).rows, expected)
-    assert_same(ask(question.aql, tpch.spread).rows, expected)
+    assert_same(run_query(question.aql, tpch.store).rows, expected)
+    assert_same(run_query(question.aql, tpch.spread).rows, expected)
 
 
 def assert_same(found: list[Any], expected: list[Any]) -> None:
@@ -54,4 +54,4 @@ def test_there_is_sql_beside_each_question() -> None:
 
 def test_the_page_about_sql_shows_what_comes_out(tpch: Tpch) -> None:
     for example in examples(Path("docs/develop/sql.md")):
-        assert ask(example.query, tpch.store).rows == example.rows
+        assert run_query(example.query, tpch.store).rows == example.rows

@@ -46,7 +46,7 @@ def _problem(run: Run, search: VectorSearch, expected: int | None) -> str | None
     attribute = ".".join(search.path)
     if other:
         given = f"has {expected} dimensions" if expected else "is not an array of numbers"
-        return f"the query vector {given}, but those in {attribute!r} have {other}: use the same embedding model"
+        return f"the query vector {given}, those in {attribute!r} have {other}: use the same embedding model"
     if has_documents:
         return (
             f"no document of {search.collection.name!r} has a vector in {attribute!r}: "

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.vector_filters import COMPARISONS_MAX, DEPTH_MAX, as_aql, parse
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -69,7 +69,7 @@ def found_by_aql(where: dict[str, Any]) -> set[str]:
     store = MemoryStore()
     store.create("things", DOCUMENTS)
     text, params = as_aql(parse(where))
-    return set(ask(f"FOR d IN things {text} RETURN d._key", store, params).rows)
+    return set(run_query(f"FOR d IN things {text} RETURN d._key", store, params).rows)
 
 
 @settings(max_examples=200, deadline=None)

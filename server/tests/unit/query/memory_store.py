@@ -1,4 +1,4 @@
-"""Collections in memory, as a query sees them."""
+"""An in-memory implementation of the query engine's `WritingStore`."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class _Stored:
 
 
 class MemoryStore:
-    """A store that holds stored forms, sorted by uuid as shards hold them."""
+    """Holds stored values sorted by uuid, as shards do."""
 
     def __init__(self, namespace: str = "default") -> None:
         self.namespace = namespace
@@ -73,15 +73,15 @@ class MemoryStore:
         self.row_keys: dict[str, tuple[str, ...]] = {}
         self.series: list[SeriesPoints] = []
         self.few = 1000
-        """So many entities are found by an index, however few there are."""
+        """An index scan of up to this many entities is always allowed."""
         self.shards = 1
         self.tries_left = 100
         self.before_write: Callable[[], object] = lambda: None
-        """Called before each shard is written: here a test has others come between."""
+        """Called before each shard is written, so that a test can inject concurrent writes."""
         self.records: dict[str, bytes] = {}
         self.outcomes: dict[tuple[str | None, int], Sequence[WriteOutcome]] = {}
         self.asked: list[str] = []
-        """What was asked of it, for tests of how little that is."""
+        """Records the calls, for tests of how much is read."""
 
     def create(self, name: str, documents: Sequence[Mapping[str, Any]] = (), model: str = "document") -> None:
         """Make a collection of documents, each with a `_key`."""
@@ -99,7 +99,7 @@ class MemoryStore:
         self.indexes[name] = (*known, Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo))
 
     def gather(self) -> Iterator[FragmentRows]:
-        """There is but one place."""
+        """Unsupported: there is only one node."""
         raise AssertionError("nobody splits a query for one place")
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
@@ -124,19 +124,19 @@ class MemoryStore:
         return self.graphs.get(name)
 
     def scan(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Read piece by piece."""
+        """Scan in pages."""
         self.asked.append(f"scan {collection.name}")
         pairs = sorted(self.stored[collection.name].items())
         for start in range(0, len(pairs), _PAGE):
             yield pairs[start : start + _PAGE]
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
-        """Read the stored forms piece by piece."""
+        """Scan the stored values in pages."""
         for page in self.scan(collection):
             yield [stored for _, stored in page]
 
     def columns(self, collection: Collection, names: Sequence[str]) -> Columns | None:
-        """There are some if the test says so."""
+        """Return a columnar snapshot if `has_columns` is set."""
         if not self.has_columns:
             return None
         self.asked.append(f"columns of {collection.name}")
@@ -217,13 +217,13 @@ class MemoryStore:
         return iter([[pairs[at] for at in sorted(places.tolist())] for places in order])
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
-        """Count words, where the test says that they are known."""
+        """Return term statistics if `has_words` is set."""
         return self._words(collection).counts(Field(attribute, analyzer)) if self.has_words else None
 
     def fulltext_search(
         self, collection: Collection, wanted: TextQuery, formula: RelevanceFormula | None, worths: Sequence[TermWeight]
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read what has some words."""
+        """Read the entities that match a full-text query."""
         if not self.has_words:
             return None
         self.asked.append(f"words of {collection.name}")
@@ -250,12 +250,12 @@ class MemoryStore:
         return len(self.stored[collection.name])
 
     def points(self, collection: Collection, wanted: SeriesQuery) -> Sequence[SeriesPoints]:
-        """Return what the test has said, and note what is asked."""
+        """Record the query and return the points that the test supplied."""
         self.asked.append(f"{wanted.tags} of {collection.name} from {wanted.start} to {wanted.end}")
         return self.series
 
     def back_off(self) -> bool:
-        """Allow so many tries as the test says."""
+        """Allow as many retries as the test configured."""
         self.tries_left -= 1
         return self.tries_left >= 0
 
@@ -266,17 +266,17 @@ class MemoryStore:
         return self.records.get(key, b"")
 
     def lock(self, collections: Sequence[str]) -> None:
-        """Note it: there is nobody else."""
+        """Record the call; there is no contention."""
         self.asked.append(f"lock {' '.join(collections)}")
 
     def unlock(self) -> None:
-        """Note it."""
+        """Record the call."""
         self.asked.append("unlock")
 
     def write(
         self, collection: Collection, changes: Sequence[Mutation], *, atomic: bool, key: str | None = None
     ) -> Sequence[WriteOutcome]:
-        """Make changes, shard by shard."""
+        """Apply mutations, shard by shard."""
         if not collection.id:
             self.create(collection.name)
         ends: dict[bytes, WriteOutcome] = {}

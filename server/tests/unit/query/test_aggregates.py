@@ -25,7 +25,7 @@ ROWS = (
 
 
 def aggregate(name: str, *parts: list[Any]) -> Any:
-    """Gather each part apart, as shards do, and return the result of all."""
+    """Aggregate each partition separately, as shards do, and merge the results."""
     run = new_run()
     whole = AGGREGATES[name]()
     for part in parts:
@@ -37,7 +37,7 @@ def aggregate(name: str, *parts: list[Any]) -> Any:
 
 
 def alike(name: str, one: Any, two: Any) -> bool:
-    """Whether results are the same: those of variances but for their last digits, UNIQUE in any order."""
+    """Whether results are equal, ignoring the last digits of variances and the order of UNIQUE."""
     if isinstance(one, float) and isinstance(two, float):
         return one == pytest.approx(two, rel=1e-9, abs=1e-6)
     return equal(ordered(one), ordered(two)) if name == "UNIQUE" else equal(one, two)
@@ -51,7 +51,7 @@ def alike(name: str, one: Any, two: Any) -> bool:
         (["MIN", "MAX", "AVERAGE", "BIT_AND", "BIT_OR", "BIT_XOR", *OF_NUMBERS], None),
     ],
 )
-def test_no_rows_come_to_nothing_and_even_their_sum_is_null(names: list[str], result: Any) -> None:
+def test_aggregates_of_no_rows_are_empty_and_their_sum_is_null(names: list[str], result: Any) -> None:
     assert [aggregate(name) for name in names] == [aggregate(name, [], []) for name in names] == [result] * len(names)
 
 

@@ -7,15 +7,15 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, people, rows
+from server.tests.unit.query.helpers import people, rows, run_query
 from themis_server.query.engine import Statement, explain
 from themis_server.query.errors import Number, QueryError
 
 
 @pytest.mark.parametrize("array", ["-9e18..9e18", "1e308..-1e308", "1e19..1e20", "RANGE(1e19, 1e20)", "0..10000000"])
-def test_a_range_that_is_too_long_is_refused(array: str) -> None:
+def test_a_range_that_is_too_long_is_rejected(array: str) -> None:
     with pytest.raises(QueryError) as raised:
-        ask(f"RETURN LENGTH({array})")
+        run_query(f"RETURN LENGTH({array})")
     assert raised.value.number == Number.RESOURCE_LIMIT
 
 
@@ -43,9 +43,9 @@ def test_a_plan_over_countless_rows_is_explained() -> None:
 
 
 @pytest.mark.parametrize("clause", ["LIMIT 1e999", "WINDOW n WITH {preceding: 1e999} AGGREGATE s = SUM(n)"])
-def test_a_constant_that_no_float_holds_is_refused(clause: str) -> None:
+def test_a_constant_that_no_float_holds_is_rejected(clause: str) -> None:
     with pytest.raises(QueryError) as raised:
-        ask(f"FOR n IN 1..2 {clause} RETURN n")
+        run_query(f"FOR n IN 1..2 {clause} RETURN n")
     assert raised.value.number == Number.NUMBER_OUT_OF_RANGE
 
 
@@ -55,5 +55,5 @@ def test_a_score_that_is_no_number_is_null_and_keeps_its_row(boost: float, score
     store.has_words = True
     store.create("books", [{"_key": "a", "title": "fox"}])
     search = f"SEARCH BOOST(ANALYZER(d.title == 'fox', 'text_en'), {boost})"
-    told = ask(f"FOR d IN books {search} SORT {score} DESC LIMIT 1 RETURN {score}", store)
+    told = run_query(f"FOR d IN books {search} SORT {score} DESC LIMIT 1 RETURN {score}", store)
     assert (told.rows, bool(told.warnings)) == ([None], True)

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, people, rows
+from server.tests.unit.query.helpers import people, rows, run_query
 from themis_server._generated.names import uuid_of_name
 from themis_server.query.errors import Number, QueryError
 
@@ -87,12 +87,12 @@ RESULTS: dict[str, list[Any]] = {
 @pytest.mark.parametrize("text", RESULTS)
 @pytest.mark.parametrize("rules", [(), ("-all",)], ids=["optimised", "plain"])
 def test_rows(text: str, rules: tuple[str, ...]) -> None:
-    assert ask(text, rules=rules).rows == RESULTS[text]
+    assert run_query(text, rules=rules).rows == RESULTS[text]
 
 
 @pytest.mark.parametrize("text", RESULTS)
-def test_rows_of_several_places(text: str) -> None:
-    assert ask(text, people(3)).rows == RESULTS[text]
+def test_rows_on_several_nodes(text: str) -> None:
+    assert run_query(text, people(3)).rows == RESULTS[text]
 
 
 def test_a_document_has_its_key_its_id_and_its_version() -> None:
@@ -103,20 +103,20 @@ def test_a_document_has_its_key_its_id_and_its_version() -> None:
 
 def test_parameters_are_values_and_names_of_collections() -> None:
     text = "FOR p IN @@where FILTER p.city == @city && p.age IN @ages RETURN p.@what"
-    found = ask(text, params={"@where": "people", "city": "Bonn", "ages": [31, 32], "what": "name"})
+    found = run_query(text, params={"@where": "people", "city": "Bonn", "ages": [31, 32], "what": "name"})
     assert found.rows == ["Alice"]
 
 
 def test_the_full_count_is_that_of_the_last_limit() -> None:
-    told = ask("FOR i IN 1..100 FILTER i > 10 LIMIT 3, 2 RETURN i", full_count=True)
+    told = run_query("FOR i IN 1..100 FILTER i > 10 LIMIT 3, 2 RETURN i", full_count=True)
     assert told.rows == [14, 15]
-    assert told.answer.stats.full_count == 90
+    assert told.execution.stats.full_count == 90
 
 
 @pytest.mark.parametrize("text", ["FOR i IN [] LIMIT 2 RETURN i", "FOR i IN 1..9 FILTER i > 9 SORT i LIMIT 2 RETURN i"])
 def test_the_full_count_of_no_rows_is_zero(text: str) -> None:
-    told = ask(text, full_count=True)
-    assert (told.rows, told.answer.stats.full_count) == ([], 0)
+    told = run_query(text, full_count=True)
+    assert (told.rows, told.execution.stats.full_count) == ([], 0)
 
 
 @pytest.mark.parametrize("number", [1_700_000_000_000_000_001, 2**63 + 1, 2**64 - 2, -(2**63) + 1])
@@ -129,9 +129,9 @@ def test_every_integer_that_a_document_can_hold_is_exact(number: int) -> None:
 def test_rows_come_before_all_documents_are_read() -> None:
     store = people()
     store.create("many", [{"_key": str(number)} for number in range(1000)])
-    told = ask("FOR m IN many LIMIT 3 RETURN 1", store)
+    told = run_query("FOR m IN many LIMIT 3 RETURN 1", store)
     assert told.rows == [1, 1, 1]
-    assert told.answer.stats.documents_scanned == 100
+    assert told.execution.stats.documents_scanned == 100
 
 
 def test_many_loops_and_many_levels_of_subqueries() -> None:
@@ -155,13 +155,13 @@ def test_a_join_by_several_values_looks_for_all_of_them_at_once() -> None:
     )
     joined = "FOR s IN stays FOR p IN people FILTER p.city == s.city && s.age == p.age SORT p.name RETURN p.name"
     assert rows(joined, store) == ["Alice", "Cem", "Dana"]
-    assert ask(joined, store, rules=["-all"]).rows == ["Alice", "Cem", "Dana"]
-    plan = ask(joined, store, profile=True).answer.explain
+    assert run_query(joined, store, rules=["-all"]).rows == ["Alice", "Cem", "Dana"]
+    plan = run_query(joined, store, profile=True).execution.explain
     assert plan is not None
     assert "hash join on p.city and p.age" in str(plan())
 
 
-def test_signs_nest_as_deep_as_programs_may_and_are_refused_beyond() -> None:
+def test_signs_nest_as_deep_as_programs_may_and_are_rejected_beyond() -> None:
     assert rows("RETURN " + "!" * 150 + "1") == [True]
     with pytest.raises(QueryError) as refused:
         rows("RETURN " + "!" * 490 + "1")
@@ -201,12 +201,12 @@ def test_windows(text: str) -> None:
     assert rows(text) == WINDOWS[text]
 
 
-def test_a_row_without_a_place_has_no_neighbours() -> None:
-    told = ask("FOR i IN [1, 'x'] WINDOW i WITH {preceding: 1} AGGREGATE n = COUNT() RETURN [i, n]")
+def test_a_row_without_a_window_key_has_an_empty_frame() -> None:
+    told = run_query("FOR i IN [1, 'x'] WINDOW i WITH {preceding: 1} AGGREGATE n = COUNT() RETURN [i, n]")
     assert (told.rows, told.warnings) == ([["x", None], [1, 1]], [1561])
 
 
-def test_ends_of_edges_are_the_same_however_they_are_spelt() -> None:
+def test_edge_endpoints_compare_equal_in_any_spelling() -> None:
     store = people()
     ends = [
         "people/alice",

@@ -83,7 +83,7 @@ class BlockWriter:
         """Constant filters after the first scan. They are evaluated once, before it."""
         self._live: list[int] = []
         """The live variables that this block has defined."""
-        self._entities: dict[int, tuple[DocumentBinding, str]] = {}
+        self._documents: dict[int, tuple[DocumentBinding, str]] = {}
         self.hash_tables: dict[int, str] = {}
         """The Python name of each join's hash table, by the id of its scan variable."""
 
@@ -384,9 +384,9 @@ class BlockWriter:
     def entity(self, step: Scan) -> tuple[DocumentBinding, str]:
         """Return the binding of a scan's variable, and the Python name of its row decoder."""
         variable = step.variable.id
-        if variable not in self._entities:
-            self._entities[variable] = self._entity(step)
-        return self._entities[variable]
+        if variable not in self._documents:
+            self._documents[variable] = self._entity(step)
+        return self._documents[variable]
 
     def _entity(self, step: Scan) -> tuple[DocumentBinding, str]:
         write, variable = self.write, step.variable.id

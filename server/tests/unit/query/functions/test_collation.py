@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import SpreadStore, ask, rows
+from server.tests.unit.query.helpers import ClusterStore, rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number, QueryError
 
@@ -55,10 +55,10 @@ def test_the_first_names_are_the_same_with_an_index_with_columns_and_on_several_
     places: int, has_columns: bool
 ) -> None:
     names = [f"{letter}{number:02}" for letter in "aBcÉfZåÖ" for number in range(30)]
-    store = MemoryStore() if places == 1 else SpreadStore(places)
+    store = MemoryStore() if places == 1 else ClusterStore(places)
     store.has_columns = has_columns
     store.create("people", [{"_key": f"k{at}", "name": name} for at, name in enumerate(names)])
     store.index("people", "name")
     for way, expected in (("ASC", names), ("DESC", names[::-1])):
         text = f"FOR p IN people SORT COLLATION_KEY(p.name, 'sv') {way} LIMIT 28, 4 RETURN p.name"
-        assert ask(text, store).rows == expected[28:32]
+        assert run_query(text, store).rows == expected[28:32]

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import SeriesPoints
@@ -21,7 +21,9 @@ def store() -> MemoryStore:
 
 
 def test_points_are_rows_with_their_tags(store: MemoryStore) -> None:
-    found = ask('FOR p IN POINTS(cpu, 1, "1970-01-01T00:00:09Z", {host: ["a", "b"], dc: "x"}) RETURN p', store).rows
+    found = run_query(
+        'FOR p IN POINTS(cpu, 1, "1970-01-01T00:00:09Z", {host: ["a", "b"], dc: "x"}) RETURN p', store
+    ).rows
 
     assert found == [
         {"host": "a", "time": 1000, "usage": 1.5, "note": "x"},
@@ -36,7 +38,7 @@ def test_no_tag_or_field_is_hidden_by_another_of_its_name(store: MemoryStore) ->
         SeriesPoints({"user": "a", "time": "late"}, [1], {"user": ["x"], "user_1": [7], "time": [0.5]}),
         SeriesPoints({"user": "b"}, [2], {}),
     ]
-    assert ask("FOR p IN POINTS(cpu) RETURN p", store).rows == [
+    assert run_query("FOR p IN POINTS(cpu) RETURN p", store).rows == [
         {"time": 1, "time_1": 0.5, "time_2": "late", "user": "x", "user_1": 7, "user_2": "a"},
         {"time": 2, "user_2": "b"},
     ]
@@ -44,12 +46,12 @@ def test_no_tag_or_field_is_hidden_by_another_of_its_name(store: MemoryStore) ->
 
 def test_an_infinity_is_null_with_a_warning(store: MemoryStore) -> None:
     store.series = [SeriesPoints({}, [1, 2], {"v": ["-Infinity", 1.5]}, infinite_fields=("v",))]
-    told = ask("FOR p IN POINTS(cpu) RETURN p.v", store)
+    told = run_query("FOR p IN POINTS(cpu) RETURN p.v", store)
     assert (told.rows, told.warnings) == ([None, 1.5], [Number.NUMBER_OUT_OF_RANGE])
 
 
 def test_without_limits_all_points_are_requested(store: MemoryStore) -> None:
-    assert ask('RETURN LENGTH(POINTS("cpu"))', store).rows == [3]
+    assert run_query('RETURN LENGTH(POINTS("cpu"))', store).rows == [3]
     assert store.asked == [f"{{}} of cpu from {TIME_MIN} to {TIME_MAX}"]
 
 
@@ -58,10 +60,10 @@ def test_without_limits_all_points_are_requested(store: MemoryStore) -> None:
     ["cpu, 'soon'", "cpu, null, []", "cpu, 1, 2, {host: 7}", "cpu, 1, 2, null, {step: '5m'}", "cpu, 1, 2, {}, 'avg'"],
 )
 def test_what_cannot_be_is_null_with_a_warning(store: MemoryStore, arguments: str) -> None:
-    told = ask(f"RETURN POINTS({arguments})", store)
+    told = run_query(f"RETURN POINTS({arguments})", store)
     assert (told.rows, told.warnings) == ([None], [Number.FUNCTION_ARGUMENT_TYPE_MISMATCH])
 
 
 def test_a_loop_over_points_says_which_option_is_wrong(store: MemoryStore) -> None:
     with pytest.raises(QueryError, match=r"POINTS: .*`step`"):
-        ask("FOR p IN POINTS(cpu, 1, 2, null, {step: '5m'}) RETURN p", store)
+        run_query("FOR p IN POINTS(cpu, 1, 2, null, {step: '5m'}) RETURN p", store)

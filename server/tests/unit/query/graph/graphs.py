@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from server.tests.unit.query.asking import SpreadStore
+from server.tests.unit.query.helpers import ClusterStore
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.store import Graph
 
@@ -23,7 +23,7 @@ def graph(
 
     `more` are attributes of edges.
     """
-    store = MemoryStore() if places == 1 else SpreadStore(places)
+    store = MemoryStore() if places == 1 else ClusterStore(places)
     store.create("cities", [{"_key": name, "first": name[0]} for name in vertices])
     store.create("roads", [edge(name, (more or {}).get(name, {})) for name in edges], "graph")
     store.graphs["map"] = Graph("map", ("roads",), ("cities",))

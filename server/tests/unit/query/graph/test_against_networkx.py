@@ -10,8 +10,8 @@ import networkx as nx
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import rows
 from server.tests.unit.query.graph.graphs import CITIES, graph
+from server.tests.unit.query.helpers import rows
 from server.tests.unit.query.memory_store import MemoryStore
 
 Keys: TypeAlias = tuple[str, ...]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
 from server.tests.unit.query.graph.graphs import CITIES, graph
+from server.tests.unit.query.helpers import run_query
 
 _NAMES = CITIES.split()
 _EDGES = st.lists(st.tuples(st.sampled_from(_NAMES), st.sampled_from(_NAMES), st.integers(0, 4)), max_size=12)
@@ -64,8 +64,8 @@ def test_paths_are_the_same(
 def _compare(text: str, edges: list[tuple[str, str, int]], *, is_current: bool) -> None:
     weights = {f"{begins}-{ends}-{at}": {"km": km or None} for at, (begins, ends, km) in enumerate(edges)}
     store = graph(_NAMES, weights, weights)
-    expected = ask(text, store).rows
+    expected = run_query(text, store).rows
     store.has_columns, store.has_all_in_columns = True, is_current
-    assert ask(text, store).rows == expected
+    assert run_query(text, store).rows == expected
     assert "columns of roads" in store.asked
     assert "scan roads" not in store.asked[store.asked.index("columns of roads") :]

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
 from server.tests.unit.query.graph.graphs import CITIES, graph
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.graph import indexed_edges
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -52,9 +52,9 @@ def test_a_search_finds_the_same_in_the_same_order(
     text = search.format(way=way)
 
     with mock.patch.object(indexed_edges, "_EDGE_BUDGET_MIN", few):
-        found = ask(text, store).rows
+        found = run_query(text, store).rows
 
-    assert found == ask(text, store, rules=["-follow-by-index"]).rows
+    assert found == run_query(text, store, rules=["-follow-by-index"]).rows
 
 
 def _run_search(text: str, *indexes: tuple[str, ...], sparse: bool = False) -> set[str]:
@@ -62,7 +62,7 @@ def _run_search(text: str, *indexes: tuple[str, ...], sparse: bool = False) -> s
     store: MemoryStore = graph()
     for fields in indexes:
         store.index("roads", *fields, sparse=sparse)
-    ask(text, store)
+    run_query(text, store)
     return {what for what in store.asked if "roads" in what}
 
 

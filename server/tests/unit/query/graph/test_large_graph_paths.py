@@ -14,8 +14,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
 from server.tests.unit.query.graph.graphs import graph
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import uuid_of_name
 from themis_server.query.graph import (
@@ -90,13 +90,13 @@ def _graph(found: list[_Edge], no_ends: list[Any]) -> MemoryStore:
 def _with_every_strategy(text: str, store: MemoryStore) -> list[list[Any]]:
     """Ask by a scan, by indexes that find little together, by columns with changes, and by current ones."""
     with _small_limits():
-        found = [ask(text, store).rows]
+        found = [run_query(text, store).rows]
         for end in EDGE_ENDPOINTS:
             store.index("e", end)
         store.few = 2
-        found.append(ask(text, store).rows)
+        found.append(run_query(text, store).rows)
         for store.has_columns, store.has_all_in_columns in ((True, False), (True, True)):
-            found.append(ask(text, store).rows)
+            found.append(run_query(text, store).rows)
     return found
 
 
@@ -104,7 +104,7 @@ def _with_every_strategy(text: str, store: MemoryStore) -> list[list[Any]]:
 @given(_EDGES, _NO_ENDS, _SEARCHES, _DIRECTIONS)
 def test_a_traversal_finds_the_same(found: list[_Edge], no_ends: list[Any], search: str, way: str) -> None:
     store, text = _graph(found, no_ends), search.format(way=way)
-    expected = ask(text, store).rows
+    expected = run_query(text, store).rows
     assert _with_every_strategy(text, store) == [expected] * 4
 
 
@@ -130,7 +130,7 @@ def test_sides_that_take_turns_find_one_and_the_same_shortest_path(found: list[_
 def test_no_path_is_lost_at_a_hub(kind: str, found: list[_Edge], way: str) -> None:
     text = f"FOR p IN {kind.format(way)} 'v/a' TO 'v/b' e RETURN p.edges[*]._key"
     store = _graph(found, [])
-    expected = sorted(ask(text, store).rows)
+    expected = sorted(run_query(text, store).rows)
     first, *others = _with_every_strategy(text, store)
     assert (sorted(first), others) == (expected, [first] * 3)
 
@@ -147,7 +147,7 @@ def test_sides_that_pause_at_every_edge_find_the_cheapest_paths(seed: int) -> No
     store = graph(map(str, known), more, more)
     for end in nx.descendants(known, 0):
         with _small_limits():
-            found = ask(text, store, {"end": f"cities/{end}"}).rows
+            found = run_query(text, store, {"end": f"cities/{end}"}).rows
         best = islice(nx.shortest_simple_paths(known, 0, end, "km"), 4)
         assert [weight for weight, _ in found] == [nx.path_weight(known, path, "km") for path in best]
         assert all(nx.is_simple_path(known, [int(key) for key in keys]) for _, keys in found)

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, rows
 from server.tests.unit.query.graph.graphs import graph
+from server.tests.unit.query.helpers import rows, run_query
 from themis_server.query.errors import Number, QueryError
 
 _KM = {"Aachen-Bonn": {"km": 1}, "Bonn-Celle": {"km": 1}, "Aachen-Celle": {"km": 9}}
@@ -59,7 +59,7 @@ def test_k_paths_defaults_to_length_one() -> None:
 @pytest.mark.parametrize("ends", [("cities/Aachen", None), ("Aachen", "cities/Bonn")])
 def test_an_end_that_can_be_no_document_is_a_warning(ends: tuple[Any, Any]) -> None:
     start, end = ends
-    told = ask("FOR v IN ANY SHORTEST_PATH @start TO @end roads RETURN v", graph(), {"start": start, "end": end})
+    told = run_query("FOR v IN ANY SHORTEST_PATH @start TO @end roads RETURN v", graph(), {"start": start, "end": end})
     assert (told.rows, told.warnings) == ([], [Number.BAD_PARAMETER])
 
 

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import rows
 from server.tests.unit.query.graph.graphs import graph
+from server.tests.unit.query.helpers import rows
 from server.tests.unit.query.memory_store import MemoryStore
 from tools.demo import dataset
 

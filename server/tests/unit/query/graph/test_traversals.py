@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, rows
 from server.tests.unit.query.graph.graphs import edge, graph
+from server.tests.unit.query.helpers import rows, run_query
 from themis_server._generated.names import key_of
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import Graph
@@ -67,7 +67,7 @@ def test_a_dangling_edge_gives_null_and_the_traversal_continues() -> None:
 
 
 def test_a_missing_start_vertex_gives_no_rows() -> None:
-    assert ask('FOR v IN 0..3 ANY "cities/Nowhere" roads RETURN v', graph())[:2] == ([], [])
+    assert run_query('FOR v IN 0..3 ANY "cities/Nowhere" roads RETURN v', graph())[:2] == ([], [])
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_what_is_no_edge_leads_nowhere() -> None:
 
 @pytest.mark.parametrize("start", [None, 1, "Bonn", {"first": "B"}, []])
 def test_a_start_that_can_be_no_document_is_a_warning(start: Any) -> None:
-    told = ask("FOR v IN ANY @start roads RETURN v", graph(), {"start": start})
+    told = run_query("FOR v IN ANY @start roads RETURN v", graph(), {"start": start})
     assert (told.rows, told.warnings) == ([], [Number.BAD_PARAMETER])
 
 
@@ -143,7 +143,7 @@ def test_a_collection_may_have_a_direction_of_its_own() -> None:
 def test_a_named_graph_stands_for_its_collections() -> None:
     store = graph()
     assert sorted(rows('FOR v IN ANY "cities/Celle" GRAPH @name RETURN v.first', store, name="map")) == ["A", "B", "D"]
-    assert ask("FOR v IN ANY 'cities/Celle' GRAPH map RETURN v", store).answer.reads is None
+    assert run_query("FOR v IN ANY 'cities/Celle' GRAPH map RETURN v", store).execution.reads is None
 
 
 def test_a_changed_graph_is_read_again() -> None:
@@ -192,7 +192,7 @@ def test_what_makes_no_sense_is_rejected(text: str, number: Number) -> None:
 
 def test_an_unknown_option_is_rejected() -> None:
     with pytest.raises(QueryError, match="did you mean uniqueVertices") as raised:
-        ask("FOR v IN OUTBOUND 'cities/Bonn' roads OPTIONS {uniqueVertexes: 'path'} RETURN v.first", graph())
+        run_query("FOR v IN OUTBOUND 'cities/Bonn' roads OPTIONS {uniqueVertexes: 'path'} RETURN v.first", graph())
     assert raised.value.number == Number.INVALID_OPTIONS_ATTRIBUTE
 
 
@@ -202,7 +202,11 @@ def test_attributes_of_edges_are_read_with_their_ends(has_columns: bool, rules: 
     store = graph(more={"Aachen-Bonn": {"km": 90}, "Aachen-Celle": {"km": 400}})
     store.has_columns = has_columns
     text = "FOR v, e IN 1..2 OUTBOUND 'cities/Aachen' roads FILTER e.km != 400 SORT e.km, v.first RETURN [e.km, e._to]"
-    assert ask(text, store, rules=rules).rows == [[None, "cities/Celle"], [None, "cities/Dresden"], [90, "cities/Bonn"]]
+    assert run_query(text, store, rules=rules).rows == [
+        [None, "cities/Celle"],
+        [None, "cities/Dresden"],
+        [90, "cities/Bonn"],
+    ]
 
 
 @pytest.mark.parametrize("places", [1, 3])
@@ -212,7 +216,7 @@ def test_the_rows_do_not_depend_on_the_plan(places: int, rules: tuple[str, ...])
       FOR v, e, p IN 1..2 OUTBOUND c GRAPH "map"
         FILTER c.first != "B" && v.first != "A"
         SORT p.edges[*]._key RETURN {path: p.vertices[*].first, last: e, v}"""
-    found = ask(text, graph(places=places), rules=rules).rows
+    found = run_query(text, graph(places=places), rules=rules).rows
     assert [row["path"] for row in found] == [["A", "B"], ["A", "B", "C"], ["A", "C"], ["A", "C", "D"], ["C", "D"]]
     assert [row["last"]["_id"] for row in found][::4] == ["roads/Aachen-Bonn", "roads/Celle-Dresden"]
     assert [row["v"]["_key"] for row in found][::4] == ["Bonn", "Dresden"]

@@ -1,4 +1,4 @@
-"""Documents are found by an index of places, and the rows are those of a scan, in its order."""
+"""A geo index scan returns the rows of a full scan, in the same order."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.geometry import prepared
 
@@ -72,14 +72,14 @@ def _store(documents: list[dict[str, Any]], *, sparse: bool = False) -> MemorySt
 
 @settings(max_examples=600, deadline=None)
 @given(_DOCUMENTS, _CONDITIONS, _SHAPES, st.sampled_from([0, 20_000, 150_000, 1e9, "x"]), st.booleans())
-def test_an_index_of_places_changes_no_rows(
+def test_a_geo_index_changes_no_rows(
     documents: list[dict[str, Any]], condition: str, here: Any, metres: Any, sparse: bool
 ) -> None:
     store = _store(documents, sparse=sparse)
     text = f"FOR d IN things FILTER {condition} RETURN d"
     params = {name: value for name, value in (("here", here), ("metres", metres)) if f"@{name}" in text}
 
-    assert ask(text, store, params).rows == ask(text, store, params, rules=["-all"]).rows
+    assert run_query(text, store, params).rows == run_query(text, store, params, rules=["-all"]).rows
 
 
 @settings(max_examples=600, deadline=None)
@@ -101,13 +101,15 @@ def test_the_nearest_are_the_same_by_an_index(
     )
     params = {"here": here} if "@here" in text else {}
 
-    assert ask(text, store, params).rows == ask(text, store, params, rules=["-all"]).rows
+    assert run_query(text, store, params).rows == run_query(text, store, params, rules=["-all"]).rows
 
 
 def test_what_is_in_the_corner_of_a_box_does_not_come_before_what_is_nearer() -> None:
     store = _store([{"place": [0.55, 0.55]}, {"place": [0, 0.6]}])
 
-    assert ask("FOR d IN things SORT GEO_DISTANCE(d.place, [0, 0]) LIMIT 1 RETURN d.place", store).rows == [[0, 0.6]]
+    assert run_query("FOR d IN things SORT GEO_DISTANCE(d.place, [0, 0]) LIMIT 1 RETURN d.place", store).rows == [
+        [0, 0.6]
+    ]
 
 
 @pytest.mark.parametrize(
@@ -126,9 +128,9 @@ def test_what_is_in_the_corner_of_a_box_does_not_come_before_what_is_nearer() ->
         ("SORT d.place LIMIT 1", ["scan things"]),
     ],
 )  # fmt: skip
-def test_it_is_asked_where_it_fits(text: str, asked: list[str]) -> None:
+def test_a_matching_geo_index_is_used(text: str, asked: list[str]) -> None:
     store = _store([{"place": [0, 0.001], "at": {"lat": 0, "lon": 0}}, {"place": [8, 8], "at": {"lat": 8, "lon": 8}}])
 
-    ask(f"FOR d IN things {text} RETURN d", store)
+    run_query(f"FOR d IN things {text} RETURN d", store)
 
     assert store.asked == asked

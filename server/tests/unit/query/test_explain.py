@@ -1,4 +1,4 @@
-"""What a plan says of its steps is so."""
+"""EXPLAIN and profiling describe a plan's steps correctly."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, people
+from server.tests.unit.query.helpers import people, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.models import QueryPlan
 from themis_server.query.execution.profiling import Profiler
@@ -15,7 +15,7 @@ from themis_server.worker.api_models import query_plan
 
 
 def profile(text: str, store: MemoryStore, **options: Any) -> QueryPlan:
-    explain = ask(text, store, profile=True, **options).answer.explain
+    explain = run_query(text, store, profile=True, **options).execution.explain
     assert explain is not None
     return query_plan(explain())
 
@@ -33,14 +33,14 @@ def profile(text: str, store: MemoryStore, **options: Any) -> QueryPlan:
         ("FOR v IN ANY 'people/bob' knows RETURN v", ["v"]),
     ],
 )
-def test_steps_that_read_a_whole_collection_are_marked(text: str, marked: list[str]) -> None:
+def test_full_scans_are_marked(text: str, marked: list[str]) -> None:
     store = people(has_indexes=True)
     store.create("knows", [{"_key": "1", "_from": "people/bob", "_to": "people/cem"}], "graph")
     store.index("knows", "_from")
     assert [step.text[0] for step in profile(text, store).steps if step.full_scan] == marked
 
 
-def test_one_row_is_no_rows() -> None:
+def test_one_row_is_singular() -> None:
     assert profile("RETURN 1", people()).text.startswith("RETURN 1  1 row (about 1 row) in ")
 
 
@@ -53,7 +53,7 @@ def test_one_row_is_no_rows() -> None:
         ("FILTER p.city == 'Bonn'", [2, 2]),
     ],
 )
-def test_steps_give_the_same_rows_in_one_place_and_in_three(filters: str, rows: list[int], has_columns: bool) -> None:
+def test_steps_give_the_same_rows_on_one_node_and_on_three(filters: str, rows: list[int], has_columns: bool) -> None:
     for places, following in ((1, 1), (3, 3)):
         store = people(places, has_columns=has_columns, has_indexes=True)
         steps = profile(f"FOR p IN people {filters} RETURN p.name", store).steps
@@ -69,7 +69,7 @@ def test_every_kind_of_limit_is_counted(limit: str, full_count: bool, rows: list
     assert [step.rows for step in steps] == rows
 
 
-def test_a_step_that_some_place_has_not_measured_has_no_rows() -> None:
+def test_a_step_that_some_node_has_not_measured_has_no_rows() -> None:
     measures = Profiler({})
     assert measures.of(1) == StepProfile(None, None)
     measures.fragments = {"a": [StepProfile(2, 0.5)], "b": [StepProfile(3, 0.25)]}

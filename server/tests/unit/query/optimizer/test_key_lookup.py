@@ -1,4 +1,4 @@
-"""Rows are found by the values that their keys are made of."""
+"""Equalities on a table's primary key become a key lookup."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.schema.keys import InvalidPrimaryKey, row_key
 
@@ -48,8 +48,8 @@ def test_the_same_rows_are_found(
     text = f"FOR r IN rows FILTER {condition} RETURN r"
     params = {name: value for name, value in (("x", x), ("y", y)) if f"@{name}" in text}
 
-    # Without a SORT they come in the order in which their keys are asked for.
-    by_key, by_scan = (sorted(ask(text, store, params, rules=rules).rows, key=_KEY) for rules in ([], ["-all"]))
+    # Without a SORT, rows come in the order of the requested keys.
+    by_key, by_scan = (sorted(run_query(text, store, params, rules=rules).rows, key=_KEY) for rules in ([], ["-all"]))
 
     assert by_key == by_scan
 
@@ -68,6 +68,6 @@ def test_nothing_else_is_read(key: tuple[str, ...], condition: str, asked: list[
     store = _store([{"a": 1, "b": "x"}, {"a": 2, "b": "x"}], *(key or ("a",)))
     store.row_keys["rows"] = key
 
-    ask(f"FOR r IN rows FILTER {condition} RETURN r", store)
+    run_query(f"FOR r IN rows FILTER {condition} RETURN r", store)
 
     assert store.asked == asked

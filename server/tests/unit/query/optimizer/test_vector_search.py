@@ -1,4 +1,4 @@
-"""The nearest vectors are found by rounded ones, and the rows are those of a scan, whatever the documents have."""
+"""Vector search over quantized vectors returns the rows of a full scan, for any documents."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import SpreadStore, ask
+from server.tests.unit.query.helpers import ClusterStore, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import Statement
 from themis_server.query.errors import Number, QueryError
@@ -42,7 +42,7 @@ def test_the_nearest_are_those_that_a_scan_finds(
         f"FOR d IN things {where} SORT {function}(d.v, @to) {way} LIMIT {count} RETURN d",
         f"FOR d IN things {where} LET s = {function}(@to, d.v) SORT s {way} LIMIT {count} RETURN [d._key, s]",
     ):
-        assert ask(text, store, {"to": to}).rows == ask(text, store, {"to": to}, rules=["-all"]).rows
+        assert run_query(text, store, {"to": to}).rows == run_query(text, store, {"to": to}, rules=["-all"]).rows
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def test_the_nearest_are_those_that_a_scan_finds(
 def test_only_the_nearest_come_in_that_order(sort: str, is_near: bool) -> None:
     store = store_of([{"v": [1, 0], "w": [1, 1]}, {"v": [0, 1], "w": [1, 1]}])
 
-    ask(f"FOR d IN things SORT {sort} LIMIT 1 RETURN d", store)
+    run_query(f"FOR d IN things SORT {sort} LIMIT 1 RETURN d", store)
 
     assert store.asked == (["nearest of things"] if is_near else ["scan things"])
 
@@ -88,7 +88,7 @@ _NEAR, _FAR = "k3", "k1"
 )
 def test_documents_without_a_vector_come_last(order: str, rules: list[str]) -> None:
     def rows(text: str) -> list[Any]:
-        return ask(text, store_of(_SONGS), {"to": [11, 11]}, rules=rules).rows
+        return run_query(text, store_of(_SONGS), {"to": [11, 11]}, rules=rules).rows
 
     assert rows(f"FOR d IN things {order} LIMIT 2 RETURN d._key") == [_NEAR, _FAR]
     (nested,) = rows(f"RETURN (FOR d IN things {order} RETURN d._key)")
@@ -105,22 +105,22 @@ def test_documents_without_a_vector_come_last(order: str, rules: list[str]) -> N
     ],
 )
 def test_documents_without_a_vector_are_within_no_radius(condition: str) -> None:
-    assert ask(f"FOR d IN things {condition} RETURN d._key", store_of(_SONGS), {"to": [11, 11]}).rows == [_NEAR]
+    assert run_query(f"FOR d IN things {condition} RETURN d._key", store_of(_SONGS), {"to": [11, 11]}).rows == [_NEAR]
 
 
 def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
     text = "FOR d IN things SORT APPROX_NEAR_L2(d.v, [11, 11]) LIMIT 2 RETURN d._key"
-    spread = SpreadStore(3)
+    spread = ClusterStore(3)
     spread.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate([*_SONGS, *[{}] * 20])])
-    spread.question = Statement(text)
-    assert ask(text, spread).rows == [_NEAR, _FAR]
+    spread.statement = Statement(text)
+    assert run_query(text, spread).rows == [_NEAR, _FAR]
 
 
 @pytest.mark.parametrize("places", [1, 3])
 @pytest.mark.parametrize(
     ("steps", "problem"),
     [
-        ("SORT APPROX_NEAR_L2(d.v, [1, 2, -3]) LIMIT 2", "has 3 dimensions, but those in 'v' have"),
+        ("SORT APPROX_NEAR_L2(d.v, [1, 2, -3]) LIMIT 2", "has 3 dimensions, those in 'v' have"),
         ("SORT APPROX_NEAR_COSINE([1, 2], d.w) DESC LIMIT 2", "no document of 'things' has a vector in 'w'"),
         ("LET to = [1, 2, 3] FILTER APPROX_NEAR_L2(d.v, to) < 5", "has 3 dimensions"),
         ("FILTER d.v.x != null SORT APPROX_NEAR_L2(d.v.x, [1, 2]) LIMIT 2", "has a vector in 'v.x'"),
@@ -129,12 +129,12 @@ def test_documents_without_a_vector_come_last_of_all_nodes() -> None:
     ],
 )
 def test_a_search_that_no_document_fits_is_an_error(steps: str, problem: str, places: int) -> None:
-    store = SpreadStore(places)
+    store = ClusterStore(places)
     store.create("things", [{"_key": f"k{at}", **song} for at, song in enumerate(_SONGS)])
-    store.question = Statement(f"FOR d IN things {steps} RETURN 1")
+    store.statement = Statement(f"FOR d IN things {steps} RETURN 1")
 
     with pytest.raises(QueryError, match=problem) as raised:
-        ask(store.question.text, store)
+        run_query(store.statement.text, store)
 
     assert raised.value.number == Number.VECTOR_SEARCH_NOT_APPLIED
 
@@ -142,7 +142,7 @@ def test_a_search_that_no_document_fits_is_an_error(steps: str, problem: str, pl
 @pytest.mark.parametrize("documents", [[], _SONGS])
 def test_a_search_that_merely_finds_nothing_is_no_error(documents: list[dict[str, Any]]) -> None:
     text = "FOR d IN things FILTER d.n == 7 SORT APPROX_NEAR_L2(d.v, @to) LIMIT 2 RETURN d"
-    assert ask(text, store_of(documents), {"to": [1, 2]}).rows == []
+    assert run_query(text, store_of(documents), {"to": [1, 2]}).rows == []
 
 
 @pytest.mark.parametrize("condition", ["@all", "true && @all", "@all == true || 1 > 2"])
@@ -153,4 +153,4 @@ def test_a_constant_condition_is_decided_first_and_leaves_the_plan_alone(
     store = store_of(_SONGS)
     text = f"FOR d IN things FILTER {condition} SORT L2_DISTANCE(d.v, [11, 11]) LIMIT 1 RETURN d._key"
 
-    assert (ask(text, store, {"all": is_met}).rows, store.asked) == (rows, asked)
+    assert (run_query(text, store, {"all": is_met}).rows, store.asked) == (rows, asked)

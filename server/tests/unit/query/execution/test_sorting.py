@@ -1,4 +1,4 @@
-"""Sorting many rows gives AQL's order, whatever their values, and a LIMIT behind it the first of just these."""
+"""Sorting follows AQL's order for any values, and a top-k sort returns a prefix of the full sort."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from themis_server.query.errors import QueryError
 from themis_server.query.values.order import sort_key
 
@@ -34,7 +34,7 @@ def test_equal_rows_stay_in_the_order_in_which_they_came(kind: str, direction: s
     rows = mixed(kind)
     expected = sorted(rows, key=lambda row: sort_key(row["v"]), reverse=direction == "DESC")
 
-    found = ask(f"FOR r IN @rows SORT r.v {direction} RETURN r.n", params={"rows": rows}).rows
+    found = run_query(f"FOR r IN @rows SORT r.v {direction} RETURN r.n", params={"rows": rows}).rows
 
     assert found == [row["n"] for row in expected]
 
@@ -46,13 +46,13 @@ def test_a_limit_gives_the_first_of_all_rows(kind: str, order: str, limit: str) 
     text = f"FOR r IN @rows SORT {order} LIMIT {limit} RETURN r.n"
     params = {"rows": mixed(kind)}
 
-    assert ask(text, params=params).rows == ask(text, params=params, rules=["-all"]).rows
+    assert run_query(text, params=params).rows == run_query(text, params=params, rules=["-all"]).rows
 
 
 def test_a_parameter_gives_the_direction_as_a_word_or_a_boolean() -> None:
     text = "FOR n IN [2, 3, 1] SORT n @direction RETURN n"
-    found = [ask(text, params={"direction": direction}).rows for direction in ("asc", True, "DESC", False)]
+    found = [run_query(text, params={"direction": direction}).rows for direction in ("asc", True, "DESC", False)]
     assert found == [[1, 2, 3], [1, 2, 3], [3, 2, 1], [3, 2, 1]]
     for direction in (1, None, "up"):
         with pytest.raises(QueryError, match="direction"):
-            ask(text, params={"direction": direction})
+            run_query(text, params={"direction": direction})

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, people, rows
+from server.tests.unit.query.helpers import people, rows, run_query
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.errors import Number, QueryError
@@ -21,9 +21,9 @@ def all_of(store: Any, collection: str = "cities") -> list[Any]:
     return [plain(document) for document in rows("FOR d IN @@c SORT d._key RETURN d", store, **{"@c": collection})]
 
 
-def refused(text: str, store: Any = None, **params: Any) -> Number:
+def rejected(text: str, store: Any = None, **params: Any) -> Number:
     with pytest.raises(QueryError) as caught:
-        ask(text, store, params)
+        run_query(text, store, params)
     return caught.value.number
 
 
@@ -36,14 +36,14 @@ def test_inserted_documents_have_the_key_that_they_name_or_a_new_uuid() -> None:
     assert rows("RETURN DOCUMENT(cities, @key)", store, key=other["_key"]) == [other]
 
 
-def test_a_key_that_exists_is_refused_and_nothing_is_written() -> None:
+def test_a_key_that_exists_is_rejected_and_nothing_is_written() -> None:
     store = people()
     before = all_of(store)
     text = "FOR d IN [{_key: 'Mainz'}, {_key: 'Ulm'}] INSERT d INTO cities"
-    assert refused(text, store) is Number.UNIQUE_CONSTRAINT_VIOLATED
+    assert rejected(text, store) is Number.UNIQUE_CONSTRAINT_VIOLATED
     assert all_of(store) == before
-    told = ask(f"{text} OPTIONS {{ignoreErrors: true}}", store)
-    assert (told.answer.stats.writes_executed, told.answer.stats.writes_ignored) == (1, 1)
+    told = run_query(f"{text} OPTIONS {{ignoreErrors: true}}", store)
+    assert (told.execution.stats.writes_executed, told.execution.stats.writes_ignored) == (1, 1)
 
 
 @pytest.mark.parametrize(
@@ -101,7 +101,7 @@ def test_removed_documents_are_gone_and_still_known_as_old() -> None:
         "Ulm",
     ]
     assert [city["_key"] for city in all_of(store)] == ["Köln"]
-    assert refused("REMOVE 'Ulm' IN cities", store) is Number.DOCUMENT_NOT_FOUND
+    assert rejected("REMOVE 'Ulm' IN cities", store) is Number.DOCUMENT_NOT_FOUND
 
 
 def test_the_same_document_may_be_changed_by_several_rows() -> None:
@@ -144,11 +144,11 @@ def test_the_first_insert_makes_a_collection() -> None:
         "FOR i IN 1..2500 INSERT {_key: CONCAT('k', i)} INTO fresh COLLECT WITH COUNT INTO n RETURN n", store
     ) == [2500]
     assert rows("RETURN LENGTH(fresh)", store) == [2500]
-    assert refused("INSERT {_key: 'k7'} INTO fresh", store) is Number.UNIQUE_CONSTRAINT_VIOLATED
+    assert rejected("INSERT {_key: 'k7'} INTO fresh", store) is Number.UNIQUE_CONSTRAINT_VIOLATED
     assert rows("UPSERT {a: 1} INSERT {a: 1} UPDATE {} IN other RETURN OLD", store) == [None]
 
 
-def test_a_query_does_not_meet_its_own_documents() -> None:
+def test_a_scan_does_not_see_the_querys_own_inserts() -> None:
     store = people()
     rows("FOR c IN cities INSERT {copy: c._key} INTO cities", store)
     assert len(all_of(store)) == 6
@@ -172,8 +172,8 @@ def test_a_query_does_not_meet_its_own_documents() -> None:
         ),
     ],
 )
-def test_what_cannot_be_written(text: str, number: Number) -> None:
-    assert refused(text) is number
+def test_invalid_writes_are_rejected(text: str, number: Number) -> None:
+    assert rejected(text) is number
 
 
 @pytest.mark.parametrize(
@@ -190,9 +190,9 @@ def test_what_cannot_be_written(text: str, number: Number) -> None:
 )
 def test_only_a_greater_version_is_written(change: str, version: dict[str, float], is_written: bool) -> None:
     store = people()
-    told = ask(f"{change} RETURN HAS(NEW, 'x')", store, {"new": {"x": 1, **version}})
+    told = run_query(f"{change} RETURN HAS(NEW, 'x')", store, {"new": {"x": 1, **version}})
     assert told.rows == rows("RETURN HAS(DOCUMENT('cities/Ulm'), 'x')", store) == [is_written]
-    assert (told.answer.stats.writes_executed, told.answer.stats.writes_ignored) == (is_written, not is_written)
+    assert (told.execution.stats.writes_executed, told.execution.stats.writes_ignored) == (is_written, not is_written)
 
 
 @pytest.mark.parametrize(
@@ -205,11 +205,11 @@ def test_only_a_greater_version_is_written(change: str, version: dict[str, float
         "INSERT {_key: 'Ulm', _rev: @rev} INTO cities OPTIONS {ignoreRevs: false, overwriteMode: 'update'}",
     ],
 )
-def test_a_revision_counts_where_that_is_asked_for(change: str) -> None:
+def test_the_revision_is_checked_on_request(change: str) -> None:
     store = people()
     ((old, new),) = rows("UPDATE 'Ulm' WITH {} IN cities RETURN [OLD._rev, NEW._rev]", store)
-    assert refused(change, store, rev=old) is Number.CONFLICT
-    assert ask(change, store, {"rev": new}).answer.stats.writes_executed == 1
+    assert rejected(change, store, rev=old) is Number.CONFLICT
+    assert run_query(change, store, {"rev": new}).execution.stats.writes_executed == 1
 
 
 @pytest.mark.parametrize(
@@ -230,13 +230,13 @@ def test_a_revision_counts_where_that_is_asked_for(change: str) -> None:
         ("FOR c IN cities COLLECT r = c.rank OPTIONS {order: 1} RETURN r", Number.INVALID_OPTIONS_ATTRIBUTE),
     ],
 )
-def test_an_option_that_cannot_be_honoured_is_refused(text: str, number: Number) -> None:
-    assert refused(text) is number
+def test_an_inapplicable_option_is_rejected(text: str, number: Number) -> None:
+    assert rejected(text) is number
 
 
-def test_hints_are_accepted_without_a_word() -> None:
+def test_hints_are_accepted_silently() -> None:
     hints = "OPTIONS {waitForSync: true, indexHint: 'x', refillIndexCaches: true, forceIndexHint: false}"
-    told = ask(f"FOR c IN cities {hints} REMOVE c IN cities {hints} COLLECT WITH COUNT INTO n RETURN n")
+    told = run_query(f"FOR c IN cities {hints} REMOVE c IN cities {hints} COLLECT WITH COUNT INTO n RETURN n")
     assert (told.rows, told.warnings) == ([3], [])
 
 

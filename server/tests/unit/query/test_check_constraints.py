@@ -1,4 +1,4 @@
-"""Checks hold or not by what AQL says, and can do nothing that takes long."""
+"""CHECK constraints follow AQL semantics and cannot use expensive constructs."""
 
 from __future__ import annotations
 
@@ -46,10 +46,10 @@ def test_a_check_is_a_condition_in_aql(text: str, document: dict[str, Any], hold
         "NEW.a == '" + "x" * 1000 + "'",
     ],
 )
-def test_what_is_more_than_a_condition_on_one_document_is_refused(text: str) -> None:
+def test_what_is_more_than_a_condition_on_one_document_is_rejected(text: str) -> None:
     with pytest.raises(InvalidCheck):
         compile_check(text)
 
 
-def test_the_first_attribute_that_is_named_is_to_blame() -> None:
+def test_referenced_attributes_are_in_order_of_appearance() -> None:
     assert referenced_attributes("1 < NEW.b && NEW.a.c") == ["b", "a"]

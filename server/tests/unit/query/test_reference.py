@@ -1,10 +1,10 @@
-"""The examples of the manual are true."""
+"""The examples in the AQL reference give the results shown."""
 
 from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.asking import people, rows
+from server.tests.unit.query.helpers import people, rows
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Example
 from themis_server.query.geometry import prepared
@@ -37,11 +37,11 @@ def test_the_example_of_an_operation_gives_its_rows(operation: Operation) -> Non
     assert rows(operation.example.call, store) == rows(f"RETURN {operation.example.value}")[0]
 
 
-def test_every_operation_is_in_the_manual() -> None:
+def test_every_operation_is_in_the_reference() -> None:
     forms_of_for = {"OUTBOUND", "SHORTEST_PATH", "SEARCH"}
     assert [each.word for each in OPERATIONS if each.word not in forms_of_for] == list(keywords.OPERATIONS)
 
 
-def test_every_function_says_what_it_does() -> None:
+def test_every_function_is_documented() -> None:
     silent = [function.name for function in FUNCTIONS.values() if not function.summary.endswith(".")]
     assert silent == []

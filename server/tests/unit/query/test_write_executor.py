@@ -1,4 +1,4 @@
-"""Queries that write while others do: another client comes between their reads and their writes."""
+"""Write queries under contention: another client writes between their reads and their writes."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from server.tests.unit.query.asking import ask, rows
+from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import journal, read_set, write_log
@@ -39,7 +39,7 @@ def before_write(store: MemoryStore, number: int, action: str | Callable[[], obj
     def hook() -> None:
         if number <= next(writes) < number + times:
             store.before_write = lambda: None
-            ask(action, store, seed=99) if isinstance(action, str) else action()
+            run_query(action, store, seed=99) if isinstance(action, str) else action()
             store.before_write = hook
 
     store.before_write = hook
@@ -87,7 +87,7 @@ def test_no_increment_is_lost(text: str, path: str) -> None:
     if path == "index":
         store.index("c", "name", "n")
     before_write(store, 0, ADD_TEN, times=3)
-    ask(text, store, rules=["-all"] if path == "plain" else [])
+    run_query(text, store, rules=["-all"] if path == "plain" else [])
     assert numbers(store) == [31, 30]
 
 
@@ -124,9 +124,9 @@ def test_shards_that_have_committed_are_not_written_again(reading: str, has_inde
     if has_index:
         store.index("c", "n")
     before_write(store, shard, "FOR d IN c FILTER d.n == 0 UPDATE d WITH {n: 10, late: true} IN c")
-    told = ask(f"{reading} UPDATE d WITH {{n: d.n + 1}} IN c RETURN [NEW._key, NEW.n - OLD.n]", store)
+    told = run_query(f"{reading} UPDATE d WITH {{n: d.n + 1}} IN c RETURN [NEW._key, NEW.n - OLD.n]", store)
     assert sorted(told.rows) == sorted([key, 1] for key in KEYS)
-    assert told.answer.stats.writes_executed == 12
+    assert told.execution.stats.writes_executed == 12
     assert set(rows("FOR d IN c RETURN d.n - (d.late ? 10 : 0)", store)) == {1}
 
 
@@ -143,7 +143,7 @@ def test_a_busy_document_holds_back_its_batch_only_for_a_while(size: int, tries:
     store.tries_left = tries
     before_write(store, 0, "UPDATE 'k3' WITH {} IN c", times=1000)
     with pytest.raises(QueryError, match="time"):
-        ask("FOR d IN c UPDATE d WITH {n: d.n + 1} IN c", store)
+        run_query("FOR d IN c UPDATE d WITH {n: d.n + 1} IN c", store)
     assert sum(numbers(store)) == written
 
 
@@ -177,11 +177,11 @@ def test_claimed_jobs_reach_later_writes_while_others_add_and_take_jobs(
 
     def others() -> None:
         taken.extend(rows(f"{TAKE_THREE} RETURN d.name", store))
-        ask(URGENT, store, seed=len(taken))
+        run_query(URGENT, store, seed=len(taken))
         rows("FOR t IN totals UPDATE t WITH {n: t.n + 100} IN totals", store)
 
     before_write(store, at, others)
-    told = ask(
+    told = run_query(
         f"FOR d IN c FILTER d.n == 0 {order} LIMIT 6 {claim} INSERT {{of: d.name, token: UUID()}} INTO log "
         "COLLECT WITH COUNT INTO n FOR t IN totals UPDATE t WITH {n: t.n + n} IN totals",
         store,
@@ -191,7 +191,7 @@ def test_claimed_jobs_reach_later_writes_while_others_add_and_take_jobs(
     assert sorted([*logged, *taken, *waiting]) == sorted([*KEYS, *[f"a{number}" for number in range(1, 9)]])
     assert len(logged) == 6
     assert rows("FOR t IN totals RETURN DISTINCT t.n", store) == [106]
-    assert told.answer.stats.writes_executed == 6 + 6 + 12
+    assert told.execution.stats.writes_executed == 6 + 6 + 12
 
 
 def test_a_version_that_was_read_before_the_first_write_guards_a_later_one() -> None:
@@ -243,22 +243,22 @@ def test_an_earlier_insert_is_not_repeated() -> None:
 
 
 @pytest.mark.parametrize("inserted", ["{left: d.n}", "{}"])
-def test_a_committed_write_that_follows_no_more_is_a_conflict(inserted: str) -> None:
+def test_a_diverged_re_evaluation_is_a_conflict(inserted: str) -> None:
     store = counters("a")
     before_write(store, 1, ADD_TEN)
     condition = "true" if "left" in inserted else "d.n == 0"
     with pytest.raises(QueryError, match="earlier writes to log") as raised:
-        ask(f"FOR d IN c FILTER {condition} INSERT {inserted} INTO log UPDATE d WITH {{n: d.n + 1}} IN c", store)
+        run_query(f"FOR d IN c FILTER {condition} INSERT {inserted} INTO log UPDATE d WITH {{n: d.n + 1}} IN c", store)
     assert raised.value.number is Number.CONFLICT
     assert (numbers(store), rows("RETURN LENGTH(log)", store)) == ([10], [1])
 
 
-def test_a_query_that_has_written_too_much_to_remember_is_not_evaluated_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_query_that_has_outgrown_its_write_log_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(write_log, "LOG_BYTES_MAX", 10)
     store = counters("a")
     before_write(store, 1, ADD_TEN)
     with pytest.raises(QueryError, match="cannot be retried"):
-        ask("FOR d IN c INSERT {} INTO log UPDATE d WITH {n: d.n + 1} IN c", store)
+        run_query("FOR d IN c INSERT {} INTO log UPDATE d WITH {n: d.n + 1} IN c", store)
     assert rows("RETURN LENGTH(log)", store) == [1]
 
 
@@ -268,7 +268,7 @@ def test_a_write_without_a_before_image_is_never_repeated(monkeypatch: pytest.Mo
     store.create("large", [{"_key": key, "text": "x" * 3000} for key in KEYS])
     before_write(store, 3, "FOR d IN large UPDATE d WITH {seen: true} IN large")
     with pytest.raises(QueryError, match="cannot be retried"):
-        ask("FOR d IN (FOR e IN large RETURN e) REMOVE d IN large", store)
+        run_query("FOR d IN (FOR e IN large RETURN e) REMOVE d IN large", store)
 
 
 def test_a_bulk_update_holds_no_third_copy_of_its_batch() -> None:
@@ -283,7 +283,7 @@ def test_a_bulk_update_holds_no_third_copy_of_its_batch() -> None:
     before_write(store, 0, lambda: held.append(tracemalloc.get_traced_memory()[0]))
     tracemalloc.start()
     try:
-        ask("FOR d IN large UPDATE d._key WITH {n: 1} IN large", store)
+        run_query("FOR d IN large UPDATE d._key WITH {n: 1} IN large", store)
     finally:
         tracemalloc.stop()
     assert held[0] < 3 * size  # the old documents, and the new texts in buffers of up to 1.5 times their size
@@ -295,7 +295,7 @@ def test_conflicts_without_end_are_an_error_when_the_time_is_up(text: str) -> No
     store.tries_left = 25
     before_write(store, 0, ADD_TEN, times=1000)
     with pytest.raises(QueryError, match="time") as raised:
-        ask(text, store)
+        run_query(text, store)
     assert raised.value.number is Number.CONFLICT
     assert numbers(store)[0] % 10 == 0
 
@@ -334,7 +334,7 @@ def test_an_upsert_whose_document_is_gone_inserts(search: str, other: str) -> No
     assert 5 not in numbers(store)
 
 
-def test_versions_are_remembered_when_they_are_packed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_packed_read_set_retains_versions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(read_set, "_RECENT_MAX", 2)
     read, uuids = read_set.ReadSet(), [bytes([number]) * 16 for number in range(6)]
     for version, uuid in enumerate(uuids[:5], 1):
@@ -372,7 +372,7 @@ def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple
     store = counters(*KEYS)
     store.index("c", "name")
     store.has_words = True
-    ask(text.replace("WRITE", "INSERT {} INTO log"), store, rules=rules)
+    run_query(text.replace("WRITE", "INSERT {} INTO log"), store, rules=rules)
     assert len(store.stored["log"]) == 12
 
 
@@ -390,7 +390,7 @@ def test_a_subquery_writes_for_every_row_that_reaches_it(text: str, rules: tuple
 def test_a_row_sees_what_subqueries_have_written_for_earlier_rows(text: str, rules: tuple[str, ...]) -> None:
     store = counters("a")
     before_write(store, 70, ADD_TEN)
-    ask(text, store, {"keys": ["a"] * 80}, rules=rules)
+    run_query(text, store, {"keys": ["a"] * 80}, rules=rules)
     assert numbers(store) == [90]
 
 
@@ -432,7 +432,7 @@ def test_a_query_with_a_key_writes_once_wherever_it_is_interrupted(text: str, ho
     answers = []
 
     def request(seed: int) -> None:
-        answers.append(sorted(ask(text, store, idempotency_key="once", seed=seed).rows, key=str))
+        answers.append(sorted(run_query(text, store, idempotency_key="once", seed=seed).rows, key=str))
 
     before_write(store, at, crash if how == "crash" else lambda: request(2))
     try:
@@ -452,16 +452,16 @@ def test_a_resumed_limit_counts_what_was_written() -> None:
     store, text = counters(*KEYS), "FOR d IN c FILTER d.n == 0 LIMIT 6 UPDATE d WITH {n: 1} IN c RETURN d._key"
     before_write(store, 1, crash)
     with pytest.raises(Crash):
-        ask(text, store, idempotency_key="once")
+        run_query(text, store, idempotency_key="once")
     rows("FOR i IN 1..50 INSERT {n: 0} INTO c", store)
-    assert len(ask(text, store, idempotency_key="once").rows) == sum(numbers(store)) == 6
+    assert len(run_query(text, store, idempotency_key="once").rows) == sum(numbers(store)) == 6
 
 
-def test_an_error_is_answered_again() -> None:
+def test_an_error_is_replayed() -> None:
     store = counters()
     for _ in range(2):
         with pytest.raises(QueryError, match="no document"):
-            ask("REMOVE 'a' IN c", store, idempotency_key="once")
+            run_query("REMOVE 'a' IN c", store, idempotency_key="once")
         rows("UPSERT {_key: 'a'} INSERT {n: 1} UPDATE {} IN c", store)
     assert numbers(store) == [1]
 
@@ -469,13 +469,13 @@ def test_an_error_is_answered_again() -> None:
 def test_what_outgrows_the_journal_is_still_never_written_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(journal, "RECORD_BYTES_MAX", 100)
     store = counters()
-    assert len(ask(KEYED[0], store, idempotency_key="whole").rows) == 12
+    assert len(run_query(KEYED[0], store, idempotency_key="whole").rows) == 12
     with pytest.raises(QueryError, match="completed under this Idempotency-Key"):
-        ask(KEYED[0], store, idempotency_key="whole", seed=2)
+        run_query(KEYED[0], store, idempotency_key="whole", seed=2)
     before_write(store, 1, crash)
     with pytest.raises(Crash):
-        ask(KEYED[0], store, idempotency_key="broken", seed=3)
+        run_query(KEYED[0], store, idempotency_key="broken", seed=3)
     written = len(store.stored["log"])
     with pytest.raises(QueryError) as raised:
-        ask(KEYED[0], store, idempotency_key="broken", seed=4)
+        run_query(KEYED[0], store, idempotency_key="broken", seed=4)
     assert (raised.value.number, len(store.stored["log"])) == (Number.LOCKED, written)

@@ -1,4 +1,4 @@
-"""Searching in texts: what SEARCH finds, how well it matches, and that it is the same by the words that are known."""
+"""Full-text search: matches and scores, with and without the inverted index."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import NOW_MS, SpreadStore
+from server.tests.unit.query.helpers import NOW_MS, ClusterStore
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import Statement, execute_query
 from themis_server.query.errors import Number, QueryError
@@ -31,7 +31,7 @@ def store(documents: dict[str, Any] = TEXTS, *, has_words: bool = False) -> Memo
     return made
 
 
-def ask(text: str, of: MemoryStore | None = None, rules: tuple[str, ...] = (), **params: Any) -> list[Any]:
+def search(text: str, of: MemoryStore | None = None, rules: tuple[str, ...] = (), **params: Any) -> list[Any]:
     question = Statement(text, params, rules=rules)
     return list(execute_query(question, of or store(), now_ms=NOW_MS, random=Random(7)).rows)
 
@@ -68,7 +68,7 @@ def test_a_search_finds(condition: str, found: str) -> None:
     params: dict[str, Any] = {"on": True} if "@on" in condition else {}
     text = f"FOR d IN texts SEARCH {condition} SORT d._key RETURN d._key"
     for has_words in (False, True):
-        assert ask(text, store(has_words=has_words), **params) == list(found), f"has words: {has_words}"
+        assert search(text, store(has_words=has_words), **params) == list(found), f"has words: {has_words}"
 
 
 @pytest.mark.parametrize("typed", ["universités fermées", "l\u2019université fermé", "UNIVERSITE FERMEE"])
@@ -78,9 +78,9 @@ def test_a_search_finds(condition: str, found: str) -> None:
 def test_endings_are_found_with_and_without_their_accents(condition: str, typed: str) -> None:
     documents = {"1": {"body": "Une université fermée hier"}, "2": {"body": "Une université ouverte"}}
     text = f"FOR d IN texts SEARCH {condition} SORT BM25(d) DESC LIMIT 5 RETURN [d._key, BM25(d)]"
-    ((key, score),) = ask(text, store(documents), typed=typed)
+    ((key, score),) = search(text, store(documents), typed=typed)
     assert (key, score > 0) == ("1", True)
-    assert ask(text, store(documents, has_words=True), typed=typed) == [["1", pytest.approx(score)]]
+    assert search(text, store(documents, has_words=True), typed=typed) == [["1", pytest.approx(score)]]
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,9 @@ def test_endings_are_found_with_and_without_their_accents(condition: str, typed:
 )
 def test_any_part_of_a_phrase_may_be_a_parameter(condition: str, value: Any) -> None:
     for has_words in (False, True):
-        assert ask(f"FOR d IN texts SEARCH {condition} RETURN d._key", store(has_words=has_words), value=value) == ["1"]
+        assert search(f"FOR d IN texts SEARCH {condition} RETURN d._key", store(has_words=has_words), value=value) == [
+            "1"
+        ]
 
 
 def test_scores_are_those_of_the_formulas() -> None:
@@ -102,58 +104,58 @@ def test_scores_are_those_of_the_formulas() -> None:
     rare = math.log1p((3 - 2 + 0.5) / (2 + 0.5))
     average = (9 + 13 + 6) / 3
     expected = [rare * n * 2.2 / (n + 1.2 * (0.25 + 0.75 * length / average)) for n, length in ((1, 9), (2, 13))]
-    assert ask(f"{by} BM25(d)") == pytest.approx(expected)
-    assert ask(f"{by} BM25(d, 2, 0)") == pytest.approx([rare * n * 3 / (n + 2) for n in (1, 2)])
+    assert search(f"{by} BM25(d)") == pytest.approx(expected)
+    assert search(f"{by} BM25(d, 2, 0)") == pytest.approx([rare * n * 3 / (n + 2) for n in (1, 2)])
     idf = math.log(4 / 3) + 1
-    assert ask(f"{by} TFIDF(d)") == pytest.approx([idf, idf * math.sqrt(2)])
-    assert ask(f"{by} TFIDF(d, true)") == pytest.approx([idf / 3, idf * math.sqrt(2 / 13)])
+    assert search(f"{by} TFIDF(d)") == pytest.approx([idf, idf * math.sqrt(2)])
+    assert search(f"{by} TFIDF(d, true)") == pytest.approx([idf / 3, idf * math.sqrt(2 / 13)])
 
 
 def test_a_boost_counts_and_what_is_excluded_does_not() -> None:
     both = 'FOR d IN texts SEARCH ANALYZER({} OR d.body == "dog", "text_en") SORT BM25(d) DESC RETURN d._key'
-    assert ask(both.format('BOOST(d.body == "lazi", 9)')) == ["1", "2"]
-    assert ask(both.format('BOOST(d.body == "lazi", 0)')) == ["2", "1"]
+    assert search(both.format('BOOST(d.body == "lazi", 9)')) == ["1", "2"]
+    assert search(both.format('BOOST(d.body == "lazi", 0)')) == ["2", "1"]
     excluded = 'FOR d IN texts SEARCH ANALYZER(NOT (d.body == "dog"), "text_en") SORT d._key RETURN BM25(d)'
-    assert ask(excluded) == [0, 0, 0]
+    assert search(excluded) == [0, 0, 0]
 
 
 def test_the_best_are_read_first() -> None:
     documents = {str(at): {"body": "fox " * (at % 7) + "dog"} for at in range(300)}
     known = store(documents, has_words=True)
     text = 'FOR d IN texts SEARCH ANALYZER(d.body == "fox", "text_en") SORT BM25(d) DESC LIMIT 3 RETURN d.body'
-    assert ask(text, known) == ["fox " * 6 + "dog"] * 3
+    assert search(text, known) == ["fox " * 6 + "dog"] * 3
     assert "scan texts" not in known.asked
 
 
-def test_who_has_all_data_ranks_texts_alone() -> None:
-    spread = SpreadStore(3)
+def test_a_node_with_all_data_ranks_without_fragments() -> None:
+    spread = ClusterStore(3)
     spread.create("texts", [{"_key": str(at), "body": "fox " * (at % 7) + "dog"} for at in range(300)])
-    spread.has_words = spread.has_all_data = True  # and no question, which other places would need
+    spread.has_words = spread.has_all_data = True  # and no statement, which fragments would need
     text = 'FOR d IN texts SEARCH ANALYZER(d.body == "fox", "text_en") SORT BM25(d) DESC LIMIT 3 RETURN d.body'
-    assert ask(text, spread) == ["fox " * 6 + "dog"] * 3
+    assert search(text, spread) == ["fox " * 6 + "dog"] * 3
     assert "scan texts" not in spread.asked
 
 
-def test_scores_are_the_same_over_several_places() -> None:
-    spread = SpreadStore(3)
+def test_scores_are_the_same_over_several_nodes() -> None:
+    spread = ClusterStore(3)
     spread.create("texts", [{"_key": key, **document} for key, document in TEXTS.items()])
     text = 'FOR d IN texts SEARCH ANALYZER(d.body == "dog", "text_en") SORT BM25(d) DESC RETURN [d._key, BM25(d)]'
-    spread.question = Statement(text)
-    assert ask(text, spread) == ask(text)
+    spread.statement = Statement(text)
+    assert search(text, spread) == search(text)
 
 
-def test_what_cannot_be_scored_is_refused() -> None:
+def test_invalid_scoring_is_rejected() -> None:
     with pytest.raises(QueryError, match="requires the variable of a FOR with a SEARCH") as raised:
-        ask("FOR d IN texts SORT BM25(d) RETURN d")
+        search("FOR d IN texts SORT BM25(d) RETURN d")
     assert raised.value.number == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
     with pytest.raises(QueryError, match="there is no analyzer text_xx"):
-        ask('FOR d IN texts SEARCH ANALYZER(d.a == "b", "text_xx") RETURN d')
+        search('FOR d IN texts SEARCH ANALYZER(d.a == "b", "text_xx") RETURN d')
     with pytest.raises(QueryError, match="there is no analyzer text_xx"):
-        ask('FOR d IN texts SEARCH PHRASE(d.a, "b", @name) RETURN d', name="text_xx")
+        search('FOR d IN texts SEARCH PHRASE(d.a, "b", @name) RETURN d', name="text_xx")
     with pytest.raises(QueryError, match="NGRAM_MATCH with these arguments is not supported"):
-        ask('FOR d IN texts SEARCH NGRAM_MATCH(d.a, "b", 1) RETURN d')
+        search('FOR d IN texts SEARCH NGRAM_MATCH(d.a, "b", 1) RETURN d')
     with pytest.raises(QueryError, match="SEARCH requires a FOR over a collection"):
-        ask("FOR d IN [1] SEARCH d == 1 RETURN d")
+        search("FOR d IN [1] SEARCH d == 1 RETURN d")
 
 
 _WORDS = ("fox", "Foxes", "dog", "quick", "running", "run", "Bär", "bar", "3.5", "can't")
@@ -178,10 +180,10 @@ _conditions: st.SearchStrategy[str] = st.one_of(
 
 
 @given(documents=_documents, condition=_conditions, limit=st.integers(1, 4))
-def test_known_words_change_no_result(documents: list[Any], condition: str, limit: int) -> None:
+def test_the_inverted_index_changes_no_result(documents: list[Any], condition: str, limit: int) -> None:
     all_of_them = {str(at): document for at, document in enumerate(documents)}
     plain, known = store(all_of_them), store(all_of_them, has_words=True)
     found = f"FOR d IN texts SEARCH {condition} RETURN d._key"
-    assert ask(found, known) == ask(found, plain, rules=("-all",))
+    assert search(found, known) == search(found, plain, rules=("-all",))
     best = f"FOR d IN texts SEARCH {condition} SORT BM25(d) DESC LIMIT {limit} RETURN BM25(d)"
-    assert ask(best, known) == pytest.approx(ask(best, plain, rules=("-all",)))
+    assert search(best, known) == pytest.approx(search(best, plain, rules=("-all",)))

@@ -1,4 +1,4 @@
-"""Asking a store in memory, as tests do it."""
+"""Helpers that run queries against an in-memory store."""
 
 from __future__ import annotations
 
@@ -27,43 +27,43 @@ PEOPLE = (
 CITIES = ({"_key": "Bonn", "rank": 2}, {"_key": "Köln", "rank": 1}, {"_key": "Ulm", "rank": 3})
 
 
-class Told(NamedTuple):
-    """What a query came to: its rows as JSON has them, and the numbers of its warnings."""
+class QueryOutput(NamedTuple):
+    """A query's rows after a JSON round trip, and its warning numbers."""
 
     rows: list[Any]
     warnings: list[int]
-    answer: QueryExecution
+    execution: QueryExecution
 
 
-class SpreadStore(MemoryStore):
-    """A store whose documents lie in several places, each of which can run its part of a question."""
+class ClusterStore(MemoryStore):
+    """Simulates a cluster: documents are partitioned over several nodes, each of which runs a fragment."""
 
     def __init__(self, places: int) -> None:
         super().__init__()
         self.fragment_count = places
-        self.question = Statement("")
+        self.statement = Statement("")
 
     def gather(self) -> Iterator[FragmentRows]:
-        """Ask each place in turn; rows go as JSON, as they would over a network."""
-        question = msgspec.structs.replace(self.question, is_fragment=True)
-        for place in range(self.fragment_count):
+        """Run the fragment on each node in turn. Rows are encoded as JSON, as over a network."""
+        statement = msgspec.structs.replace(self.statement, is_fragment=True)
+        for node in range(self.fragment_count):
             store = MemoryStore(self.namespace)
             store.models, store.indexes, store.graphs = self.models, self.indexes, self.graphs
             for name, stored in self.stored.items():
                 store.stored[name] = {
-                    uuid: one for uuid, one in stored.items() if uuid[0] % self.fragment_count == place
+                    uuid: value for uuid, value in stored.items() if uuid[0] % self.fragment_count == node
                 }
-            answered = execute_query(question, store, now_ms=NOW_MS, random=Random(7))
-            rows = msgspec.json.encode(list(answered.rows))
-            warnings = tuple([(int(number), detail) for number, detail in answered.run.warnings])
-            steps = [] if answered.explain is None else answered.explain().steps
+            execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(7))
+            rows = msgspec.json.encode(list(execution.rows))
+            warnings = tuple([(int(number), detail) for number, detail in execution.run.warnings])
+            steps = [] if execution.explain is None else execution.explain().steps
             done = tuple([StepProfile(step.rows, step.time_s) for step in steps])
-            yield FragmentRows(rows, warnings, answered.stats.documents_scanned, str(place), done)
+            yield FragmentRows(rows, warnings, execution.stats.documents_scanned, str(node), done)
 
 
 def people(places: int = 1, *, has_columns: bool = False, has_indexes: bool = False) -> MemoryStore:
     """Return a store with people and cities."""
-    store = MemoryStore() if places == 1 else SpreadStore(places)
+    store = MemoryStore() if places == 1 else ClusterStore(places)
     store.has_columns = has_columns
     store.create("people", PEOPLE)
     store.create("cities", CITIES)
@@ -75,7 +75,7 @@ def people(places: int = 1, *, has_columns: bool = False, has_indexes: bool = Fa
     return store
 
 
-def ask(
+def run_query(
     text: str,
     store: MemoryStore | None = None,
     params: Mapping[str, Any] | None = None,
@@ -83,17 +83,17 @@ def ask(
     rules: Sequence[str] = (),
     seed: int = 7,
     **options: Any,
-) -> Told:
-    """Ask, and take all rows."""
-    question = Statement(text, params or {}, rules=tuple(rules), **options)
+) -> QueryOutput:
+    """Run a query and consume all its rows."""
+    statement = Statement(text, params or {}, rules=tuple(rules), **options)
     store = store or people()
-    if isinstance(store, SpreadStore):
-        store.question = question
-    answered = execute_query(question, store, now_ms=NOW_MS, random=Random(seed))
-    rows = [msgspec.json.decode(msgspec.json.encode(row)) for row in answered.rows]
-    return Told(rows, [int(number) for number, _ in answered.run.warnings], answered)
+    if isinstance(store, ClusterStore):
+        store.statement = statement
+    execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(seed))
+    rows = [msgspec.json.decode(msgspec.json.encode(row)) for row in execution.rows]
+    return QueryOutput(rows, [int(number) for number, _ in execution.run.warnings], execution)
 
 
 def rows(text: str, store: MemoryStore | None = None, **params: Any) -> list[Any]:
-    """Ask with parameters, and return the rows."""
-    return ask(text, store, params).rows
+    """Run a query with bind parameters and return its rows."""
+    return run_query(text, store, params).rows

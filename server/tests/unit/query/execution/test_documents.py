@@ -1,4 +1,4 @@
-"""A document as text for an answer is the document, however it was written."""
+"""The raw JSON of a document in a result equals the document, however it was written."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from server.tests.unit.query.asking import people, rows
+from server.tests.unit.query.helpers import people, rows
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.query.execution.documents import DocumentReader, FieldReader, decoder
@@ -20,7 +20,7 @@ _UUID = "3f2a7b0e-9f5b-4a53-8a1f-0d9b6a1c2e47"
 
 @pytest.mark.parametrize("key", [_UUID, "alice", 'é\'\\ "x"', "ключ"])
 @pytest.mark.parametrize("text", ["{}", " { } ", '{"a":1}', ' {\n "a" : 1 }', '{"a":{"_key":7},"b":"}"}'])
-def test_the_text_says_what_the_document_is(key: str, text: str) -> None:
+def test_the_raw_json_equals_the_document(key: str, text: str) -> None:
     known = key_of(key)
     uuid, stored = uuid_to_bytes(known.uuid), values.pack(12, text.encode(), known.name)
 
@@ -52,7 +52,7 @@ def test_many_are_written_at_once_whatever_their_form() -> None:
         (values.pack(1, b""), ValueError),
     ],
 )
-def test_what_is_no_document_does_not_reach_an_answer(stored: bytes, error: type[Exception]) -> None:
+def test_an_invalid_document_does_not_reach_a_result(stored: bytes, error: type[Exception]) -> None:
     with pytest.raises(error):
         _PEOPLE.text(uuid_to_bytes(_UUID), stored)
 

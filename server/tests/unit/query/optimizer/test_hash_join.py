@@ -1,4 +1,4 @@
-"""Collections that are joined: in any order, by any values, with anything asked of them."""
+"""Joins give the same rows in any join order, on any values and with any filters."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import NOW_MS, SpreadStore, ask, rows
+from server.tests.unit.query.helpers import NOW_MS, ClusterStore, rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import Statement, explain
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST
@@ -20,9 +20,9 @@ _VALUES: Final = (None, 0, 1, 2, True, "1", [1], {"x": 1})
 _RULES: Final = ("join-by-value", "filter-before-joining", "match-before-joining", LARGEST_FIRST)
 
 
-def shelf(places: int = 1, *, has_columns: bool = False) -> MemoryStore:
+def join_store(places: int = 1, *, has_columns: bool = False) -> MemoryStore:
     """Return a store with collections of different sizes, whose documents share values of all kinds."""
-    store = MemoryStore() if places == 1 else SpreadStore(places)
+    store = MemoryStore() if places == 1 else ClusterStore(places)
     store.has_columns = has_columns
     for name, count in (("few", 3), ("some", 8), ("many", 20)):
         documents = []
@@ -67,7 +67,7 @@ def joins(draw: st.DrawFn) -> str:
 
 
 def outcome(text: str, *rules: str, places: int = 1, has_columns: bool = False) -> list[bytes]:
-    found = ask(text, shelf(places, has_columns=has_columns), rules=rules)
+    found = run_query(text, join_store(places, has_columns=has_columns), rules=rules)
     return sorted(msgspec.json.encode(row, order="sorted") for row in found.rows)
 
 
@@ -92,10 +92,10 @@ def explained(text: str, store: MemoryStore) -> tuple[str, list[str]]:
     return told.text, told.rules
 
 
-def test_the_largest_collection_is_gone_through_and_the_others_looked_into() -> None:
+def test_the_largest_collection_is_scanned_and_the_others_are_probed() -> None:
     text = "FOR f IN few FOR m IN many FILTER m.a == f.a && m.n > 5 COLLECT a = f.a WITH COUNT INTO n RETURN [a, n]"
 
-    plan, rules = explained(text, shelf())
+    plan, rules = explained(text, join_store())
 
     assert plan.index("FOR m IN many") < plan.index("FOR f IN few")
     assert "full scan of 20 documents, only a, n, semi-join filter on a" in plan
@@ -113,16 +113,16 @@ def test_the_largest_collection_is_gone_through_and_the_others_looked_into() -> 
     ],
 )
 def test_the_order_stays_where_it_shows_or_where_few_documents_are_looked_up(text: str) -> None:
-    plan, rules = explained(text, shelf())
+    plan, rules = explained(text, join_store())
 
     assert plan.index("FOR f IN few") < plan.index("FOR m IN many")
     assert LARGEST_FIRST not in rules
 
 
-def test_what_is_asked_of_the_inner_documents_alone_is_asked_once() -> None:
+def test_build_side_filters_are_applied_once() -> None:
     text = "FOR f IN few FOR m IN many FILTER m.a == f.a && m.n > 5 RETURN m.n"
 
-    plan, rules = explained(text, shelf())
+    plan, rules = explained(text, join_store())
 
     assert "applied while building the hash table" in plan
     assert "filter-before-joining" in rules

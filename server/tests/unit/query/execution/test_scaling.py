@@ -1,4 +1,4 @@
-"""What people write every day does not become dear with many rows."""
+"""Common query shapes stay cheap as the number of rows grows."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask, people, rows
+from server.tests.unit.query.helpers import people, rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.execution.operators import is_in
 from themis_server.query.values.order import equal
@@ -17,7 +17,7 @@ _VALUES = st.sampled_from([None, True, False, 0, 1, 1.0, 2, "a", "b", "", [1], [
 
 
 @given(st.lists(_VALUES, min_size=1, max_size=40), st.lists(_VALUES, min_size=1, max_size=12))
-def test_a_long_array_has_the_same_members_whenever_it_is_asked(array: list[Any], values: list[Any]) -> None:
+def test_membership_in_a_long_array_is_the_same_once_it_is_cached(array: list[Any], values: list[Any]) -> None:
     for value in values:
         assert is_in(value, array) == any(equal(value, member) for member in array)
 
@@ -30,16 +30,16 @@ def test_a_long_array_has_the_same_members_whenever_it_is_asked(array: list[Any]
         "FOR p IN people COLLECT c = p.city AGGREGATE a = MAX(p.age) INTO g = p.name SORT LENGTH(g), c RETURN [c, a]",
     ],
 )
-def test_groups_that_are_only_counted_are_not_kept(text: str) -> None:
-    told = ask(text)
+def test_groups_that_are_only_counted_are_not_materialized(text: str) -> None:
+    told = run_query(text)
 
-    assert told.rows == ask(text, rules=["-all"]).rows
+    assert told.rows == run_query(text, rules=["-all"]).rows
     assert rows(text, people(places=3)) == told.rows
 
 
-def test_groups_of_which_more_is_wanted_are_kept() -> None:
+def test_groups_with_other_uses_are_materialized() -> None:
     text = "FOR p IN people COLLECT c = p.city INTO g RETURN {c, n: LENGTH(g), names: g[*].p.name}"
-    assert rows(text) == ask(text, rules=["-all"]).rows
+    assert rows(text) == run_query(text, rules=["-all"]).rows
 
 
 def test_documents_are_looked_up_one_by_one_while_they_are_few() -> None:
@@ -85,12 +85,12 @@ def test_an_upsert_by_an_index_does_what_it_does_without(
         if has_index:
             store.index("things", *fields, sparse=sparse)
             store.few = few
-        told = ask(text, store, {"wanted": [[*one, at] for at, one in enumerate(wanted)]})
-        found.append((told.rows, ask("FOR t IN things SORT t._key RETURN UNSET(t, '_rev')", store).rows))
+        told = run_query(text, store, {"wanted": [[*one, at] for at, one in enumerate(wanted)]})
+        found.append((told.rows, run_query("FOR t IN things SORT t._key RETURN UNSET(t, '_rev')", store).rows))
     assert found[0] == found[1]
 
 
-def test_an_upsert_reads_what_an_index_leads_to() -> None:
+def test_an_upsert_reads_only_index_matches() -> None:
     store = MemoryStore()
     store.create("users", [{"_key": f"u{n}", "mail": f"{n}@x", "n": 0} for n in range(300)])
     store.index("users", "mail")

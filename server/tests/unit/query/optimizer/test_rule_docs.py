@@ -10,7 +10,7 @@ from textwrap import indent
 
 import pytest
 
-from server.tests.unit.query.asking import NOW_MS, SpreadStore
+from server.tests.unit.query.helpers import NOW_MS, ClusterStore
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.codegen import projection
 from themis_server.query.engine import Statement, explain
@@ -18,7 +18,7 @@ from themis_server.query.optimizer import READ_USED_ATTRIBUTES, RULE_NAMES, RULE
 from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 
-PAGE = Path(__file__).parents[4] / "docs/reference/optimizer-rules.md"
+PAGE = Path(__file__).parents[5] / "docs/reference/optimizer-rules.md"
 IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,
     RUN_AT_THE_DATA: split_plan,
@@ -28,7 +28,7 @@ IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
 
 def example_store(rule: str) -> MemoryStore:
     """Return the collections that the examples use."""
-    store = SpreadStore(3) if rule == RUN_AT_THE_DATA else MemoryStore()
+    store = ClusterStore(3) if rule == RUN_AT_THE_DATA else MemoryStore()
     for name, count in (("users", 100), ("orders", 900), ("items", 500), ("shops", 200)):
         store.create(name, [{"_key": f"k{number}"} for number in range(count)])
     store.create("knows", [{"_key": "k", "_from": "users/k0", "_to": "users/k1"}], model="graph")

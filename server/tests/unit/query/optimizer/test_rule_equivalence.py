@@ -1,4 +1,4 @@
-"""No rule of the optimiser changes a result: random queries come out equal with all, without any, and without each."""
+"""No optimizer rule changes a result: random queries agree with all rules, with none, and without each."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask, people
+from server.tests.unit.query.helpers import people, run_query
 from themis_server.query.errors import QueryError
 from themis_server.query.optimizer import RULES
 
@@ -93,7 +93,7 @@ def outcome(text: str, *rules: str, places: int = 1, has_columns: bool = False, 
     """The rows in an order of their own, or the number of the error."""
     try:
         store = people(places, has_columns=has_columns, has_indexes=has_indexes)
-        return sorted(msgspec.json.encode(row) for row in ask(text, store, rules=rules).rows)
+        return sorted(msgspec.json.encode(row) for row in run_query(text, store, rules=rules).rows)
     except QueryError as error:
         return error.number
 

@@ -1,4 +1,4 @@
-"""Documents are found by indexes where conditions fit them, and the rows are those of a scan, in its order."""
+"""Index selection: a matching index is used, and returns the rows of a full scan in the same order."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.asking import ask, people
+from server.tests.unit.query.helpers import people, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.entries import InvalidField, parse_field
 from themis_server.query.engine import Statement, explain
@@ -65,14 +65,14 @@ def test_an_index_changes_neither_rows_nor_their_order(
     text = f"FOR d IN things FILTER {' && '.join(conditions)} RETURN d"
     params = {name: value for name, value in (("one", one), ("two", two)) if f"@{name}" in text}
 
-    found = ask(text, store, params).rows
+    found = run_query(text, store, params).rows
 
-    assert found == ask(text, store, params, rules=["-all"]).rows
+    assert found == run_query(text, store, params, rules=["-all"]).rows
 
 
 @settings(max_examples=500, deadline=None)
 @given(_DOCUMENTS, _CONDITIONS, _INDEXES, _SCALARS, _SCALARS, st.integers(0, 5), st.booleans(), st.booleans())
-def test_the_first_in_an_order_are_the_same_by_an_index(
+def test_an_ordered_index_scan_gives_the_same_top_k(
     documents: list[dict[str, Any]],
     conditions: list[str],
     indexes: list[Any],
@@ -93,16 +93,18 @@ def test_the_first_in_an_order_are_the_same_by_an_index(
         text = f"FOR d IN things {where and f'FILTER {where}'} SORT {keys} LIMIT {count} RETURN d"
         params = {name: value for name, value in (("one", one), ("two", two)) if f"@{name}" in text}
 
-        found = ask(text, store, params).rows
+        found = run_query(text, store, params).rows
 
-        assert found == ask(text, store, params, rules=["-all"]).rows
+        assert found == run_query(text, store, params, rules=["-all"]).rows
 
 
-def test_the_first_are_read_in_the_order_of_an_index() -> None:
+def test_a_top_k_sort_uses_an_ordered_index_scan() -> None:
     store = people(has_indexes=True)
-    assert ask("FOR c IN cities SORT c.rank DESC LIMIT 1 RETURN c._key", store).rows == ["Ulm"]
-    assert ask("FOR p IN people FILTER p.city == 'Bonn' SORT p.age LIMIT 1 RETURN p.name", store).rows == ["Alice"]
-    assert ask("FOR p IN people SORT p.city LIMIT 1 RETURN p.name", store).rows == ["Dana"]
+    assert run_query("FOR c IN cities SORT c.rank DESC LIMIT 1 RETURN c._key", store).rows == ["Ulm"]
+    assert run_query("FOR p IN people FILTER p.city == 'Bonn' SORT p.age LIMIT 1 RETURN p.name", store).rows == [
+        "Alice"
+    ]
+    assert run_query("FOR p IN people SORT p.city LIMIT 1 RETURN p.name", store).rows == ["Dana"]
     assert store.asked == ["order 1 of cities", "order 1 of people", "scan people"]
 
 
@@ -120,16 +122,16 @@ def test_the_first_are_read_in_the_order_of_an_index() -> None:
         ("FOR p IN people FILTER p.name == null RETURN p.name", None),
     ],
 )
-def test_the_index_that_fits_is_asked(text: str, index: int | None) -> None:
+def test_the_matching_index_is_used(text: str, index: int | None) -> None:
     store = people(has_indexes=True)
 
-    found = ask(text, store).rows
+    found = run_query(text, store).rows
 
-    assert found == ask(text, people(), rules=["-all"]).rows
+    assert found == run_query(text, people(), rules=["-all"]).rows
     assert store.asked == ["scan people" if index is None else f"index {index} of people"]
 
 
-def test_a_plan_that_reads_everything_says_what_the_indexes_need() -> None:
+def test_a_full_scan_explains_why_indexes_are_unused() -> None:
     def plan(condition: str) -> str:
         question = Statement(f"FOR p IN people FILTER {condition} RETURN p", {})
         return explain(question, people(has_indexes=True), now_ms=0, random=Random(0)).text
@@ -139,24 +141,24 @@ def test_a_plan_that_reads_everything_says_what_the_indexes_need() -> None:
     assert "needs" not in plan("p.city == 'Bonn'")
 
 
-def test_what_is_much_is_scanned() -> None:
+def test_an_unselective_predicate_uses_a_full_scan() -> None:
     store = people(has_indexes=True)
     store.few = 0
-    assert len(ask("FOR p IN people FILTER p.city == 'Bonn' RETURN p", store).rows) == 2
+    assert len(run_query("FOR p IN people FILTER p.city == 'Bonn' RETURN p", store).rows) == 2
     assert store.asked == ["index 1 of people", "scan people"]
 
 
 @pytest.mark.parametrize(("has_all", "asked"), [(True, 64), (False, 4)])
-def test_a_join_of_many_rows_reads_all_once(has_all: bool, asked: int) -> None:
+def test_a_join_of_many_rows_switches_to_a_hash_join(has_all: bool, asked: int) -> None:
     store = people(has_indexes=True)
     store.has_all_data = has_all
     text = "FOR n IN 1..200 FOR c IN cities FILTER c.rank == n RETURN c.rank"
-    assert ask(text, store).rows == [1, 2, 3]
+    assert run_query(text, store).rows == [1, 2, 3]
     assert store.asked == ["index 1 of cities"] * asked + ["scan cities"]
 
 
 @pytest.mark.parametrize("text", ["", "a.", ".a", "a..b", "a[*].", "a[*]b", "a[*].b[*]", "_key", "_id.x", "x" * 2000])
-def test_what_is_no_field_is_refused(text: str) -> None:
+def test_an_invalid_field_is_rejected(text: str) -> None:
     with pytest.raises(InvalidField):
         parse_field(text)
 
@@ -173,9 +175,9 @@ def test_values_that_an_index_cannot_tell_apart_are_sorted_and_filtered_exactly(
     store.index("things", "a", "b")
     numbers = list(range(40))
 
-    first = ask(f"FOR d IN things SORT d.a {way}, d.b {way} LIMIT 3 RETURN -d.b", store).rows
+    first = run_query(f"FOR d IN things SORT d.a {way}, d.b {way} LIMIT 3 RETURN -d.b", store).rows
     bounds = {"low": values[10], "high": values[13]}
-    between = ask("FOR d IN things FILTER d.a >= @low && d.a < @high RETURN -d.b", store, bounds).rows
+    between = run_query("FOR d IN things FILTER d.a >= @low && d.a < @high RETURN -d.b", store, bounds).rows
 
     assert first == (numbers if way == "ASC" else numbers[::-1])[:3]
     assert sorted(between) == [10, 11, 12]
@@ -188,6 +190,8 @@ def test_a_large_integer_that_is_compared_for_equality_does_not_slow_the_order_b
     store.create("things", [{"_key": f"k{n}", "tenant": 2**60 + n % 2, "n": n} for n in range(100)])
     store.index("things", "tenant", "n")
 
-    told = ask("FOR d IN things FILTER d.tenant == @tenant SORT d.n LIMIT 2 RETURN d.n", store, {"tenant": 2**60 + 1})
+    told = run_query(
+        "FOR d IN things FILTER d.tenant == @tenant SORT d.n LIMIT 2 RETURN d.n", store, {"tenant": 2**60 + 1}
+    )
 
-    assert (told.rows, told.answer.stats.documents_looked_up) == ([1, 3], 4)
+    assert (told.rows, told.execution.stats.documents_looked_up) == ([1, 3], 4)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.asking import ask
+from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import Number
 
@@ -34,7 +34,7 @@ def products(prices: list[object], access: str) -> MemoryStore:
     ],
 )
 def test_prices_stored_as_strings_warn_once(condition: str, matches: int, rest: str, access: str) -> None:
-    told = ask(f"FOR p IN products FILTER {condition} {rest} RETURN 1", products(["9.99", "-5", "1E+3"], access))
+    told = run_query(f"FOR p IN products FILTER {condition} {rest} RETURN 1", products(["9.99", "-5", "1E+3"], access))
 
     assert (len(told.rows), told.warnings) == (matches, WARNED)
 
@@ -44,7 +44,7 @@ def test_prices_stored_as_strings_warn_once(condition: str, matches: int, rest: 
 def test_a_parameter_sent_as_a_string_warns(operator: str, access: str) -> None:
     text = f"FOR p IN products FILTER p.price {operator} @least RETURN 1"
 
-    assert ask(text, products([9.99, 250], access), {"least": "100.00"}).warnings == WARNED
+    assert run_query(text, products([9.99, 250], access), {"least": "100.00"}).warnings == WARNED
 
 
 @pytest.mark.parametrize("access", ["scan", "columns", "index"])
@@ -58,23 +58,25 @@ def test_a_parameter_sent_as_a_string_warns(operator: str, access: str) -> None:
     ],
 )
 def test_other_comparisons_do_not_warn(prices: list[object], condition: str, access: str) -> None:
-    assert ask(f"FOR p IN products FILTER {condition} RETURN 1", products(prices, access)).warnings == []
+    assert run_query(f"FOR p IN products FILTER {condition} RETURN 1", products(prices, access)).warnings == []
 
 
 @pytest.mark.parametrize(("prices", "warnings"), [([250, "9.99"], WARNED), ([250, "n/a"], []), (["10", "9"], [])])
 def test_a_sort_over_numbers_and_numeric_strings_warns(prices: list[object], warnings: list[int]) -> None:
-    assert ask("FOR p IN products SORT p.price RETURN 1", products(prices, "scan")).warnings == warnings
+    assert run_query("FOR p IN products SORT p.price RETURN 1", products(prices, "scan")).warnings == warnings
 
 
 @pytest.mark.parametrize("access", ["scan", "columns", "index"])
 @pytest.mark.parametrize("rest", ["", "SORT p.price LIMIT 5"])
 def test_one_string_among_matching_numbers_warns(rest: str, access: str) -> None:
-    told = ask(f"FOR p IN products FILTER p.price < 100 {rest} RETURN 1", products([None, 5, "9.99", 250], access))
+    told = run_query(
+        f"FOR p IN products FILTER p.price < 100 {rest} RETURN 1", products([None, 5, "9.99", 250], access)
+    )
 
     assert (len(told.rows), told.warnings) == (2, WARNED)
 
 
 def test_the_warning_names_both_values_and_the_remedy() -> None:
-    ((_, message),) = ask("RETURN @price > 100", params={"price": "9.99"}).answer.run.warnings
+    ((_, message),) = run_query("RETURN @price > 100", params={"price": "9.99"}).execution.run.warnings
 
     assert all(part in message for part in ('"9.99"', "100", "TO_NUMBER"))
