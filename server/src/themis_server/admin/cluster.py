@@ -177,7 +177,7 @@ class ClusterOperations:
         return self._node_state(topology, node, statuses[node_id])
 
     async def shards(self) -> tuple[list[ShardState], tuple[Unreachable, ...]]:
-        """Return every shard, in the order of their ids, and the nodes that did not answer."""
+        """Return every shard, in the order of their ids, and the unreachable nodes."""
         topology = self._standing.topology
         statuses = await self._fetch_status(topology.nodes, None)
         shards = sorted(topology.shards, key=lambda shard: shard.shard_id)
@@ -323,7 +323,7 @@ class ClusterOperations:
         for shard_id, group, placements in groups:
             state = self._shard_state(topology, shard_id, group, placements, statuses)
             voters = {replica.node_id for replica in state.replicas if replica.role == "voter"}
-            if state.settled is None:  # no leader has answered
+            if state.settled is None:  # no leader responded
                 if not force or _is_sole_voter(self.require_node(node_id), group, statuses.values()):
                     unresponsive.append(shard_id)
             elif voters == {node_id} if force else node_id in voters:

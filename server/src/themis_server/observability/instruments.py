@@ -43,7 +43,7 @@ class OperationMetrics:
         self._in_flight.value += 1
 
     def end(self, status: int, seconds: float) -> None:
-        """Count the request as answered with `status` after `seconds`."""
+        """Count the request as completed with `status` after `seconds`."""
         self._in_flight.value -= 1
         counter = self._statuses.get(status)
         if counter is None:
@@ -56,12 +56,12 @@ class OperationMetrics:
 
     @property
     def requests(self) -> int:
-        """Requests answered so far."""
+        """Requests completed so far."""
         return int(sum(counter.value for counter in self._statuses.values()))
 
     @property
     def errors(self) -> int:
-        """Requests answered with a status of 500 or above so far."""
+        """Requests completed with a status of 500 or above so far."""
         return int(sum(counter.value for status, counter in self._statuses.items() if status >= _FIRST_SERVER_ERROR))
 
     def durations(self) -> Distribution:

@@ -117,7 +117,7 @@ class Logger:
     ) -> Logger:
         """Return a logger that writes at most `burst` records of each event in `interval_s`.
 
-        The next one that is written says in `suppressed` how many were not.
+        The next record written carries the number of skipped ones in `suppressed`.
         """
         limiter = _Limiter(self._target.name, burst, interval_s, monotonic_s)
         _limiters.add(limiter)

@@ -69,7 +69,7 @@ class Gauge:
         self.value += amount
 
     def follow(self, read: Callable[[], float]) -> None:
-        """From now on, ask `read` for the value at every scrape."""
+        """Call `read` for the value at every scrape."""
         self._read = read
 
     def current(self) -> float:

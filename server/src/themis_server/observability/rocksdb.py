@@ -10,7 +10,7 @@ from themis_server.observability.metrics import Counter, Family, Gauge, Kind, Me
 
 __all__ = ["PROPERTIES", "RocksdbMetrics"]
 
-# Source: include/rocksdb/db.h, DB::Properties. All of these are answered from memory.
+# Source: include/rocksdb/db.h, DB::Properties. All of these are read from memory.
 PROPERTIES: Final[dict[str, MetricSpec]] = {
     "rocksdb.estimate-num-keys": definitions.ROCKSDB_KEYS,
     "rocksdb.total-sst-files-size": definitions.ROCKSDB_SST,

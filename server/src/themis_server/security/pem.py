@@ -109,7 +109,7 @@ def _read(file: PemFile, label: str) -> bytes:
 
 
 def _damaged(certificate: PemFile, key: PemFile) -> PemFile:
-    """Tell which file of a pair cannot be read."""
+    """Return which file of a pair cannot be read."""
     try:
         load_authorities(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), certificate)
     except TlsFilesError:

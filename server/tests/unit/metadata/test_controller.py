@@ -41,7 +41,7 @@ class Candidate:
         self.view = TopologyView(topology)
         self.nodes = NodesView(member.store, group.clock, lambda: self.coordinator.wake())
         self.release = node(number).version
-        self.keeper = TopologyManager(
+        self.manager = TopologyManager(
             member.store, self.view, Fence(), lambda: replace(node(number), version=self.release)
         )
         self.asked: list[Transfer] = []
@@ -49,7 +49,7 @@ class Candidate:
         self.coordinator = PlacementController(
             member.store,
             self.view,
-            self.keeper,
+            self.manager,
             self.nodes,
             f"n{number:03}",
             Settings(),
@@ -74,10 +74,10 @@ class Cluster:
 
     async def start(self, stack: AsyncExitStack) -> None:
         topology = await load_or_create(self.leader, node(1), 4, 1, replicas=3)
-        keeper = TopologyManager(self.leader, TopologyView(topology), Fence(), lambda: node(1))
+        manager = TopologyManager(self.leader, TopologyView(topology), Fence(), lambda: node(1))
         for number in (2, 3):
-            await keeper.change(lambda known, number=number: transitions.admit(known, node(number)))  # type: ignore[misc]
-            topology = await keeper.change(lambda known, number=number: transitions.enter(known, node(number)))  # type: ignore[misc]
+            await manager.change(lambda known, number=number: transitions.admit(known, node(number)))  # type: ignore[misc]
+            topology = await manager.change(lambda known, number=number: transitions.enter(known, node(number)))  # type: ignore[misc]
         for number in (1, 2, 3):
             await self.report(number, topology)
         self.candidates = [
@@ -85,7 +85,7 @@ class Cluster:
             Candidate(2, self.group.followers[0], self.group, topology),
         ]
         for candidate in self.candidates:
-            for task in (candidate.nodes.follow(), candidate.keeper.follow()):
+            for task in (candidate.nodes.follow(), candidate.manager.follow()):
                 stack.callback(asyncio.create_task(task).cancel)
             await until(lambda candidate=candidate: len(candidate.nodes.reports) == 3)  # type: ignore[misc]
 
@@ -162,7 +162,7 @@ async def test_the_release_is_raised_when_the_last_node_has_it(cluster: Cluster)
 
     async def enter(number: int, release: str) -> None:
         entry = replace(node(number), version=release)
-        await first.keeper.change(lambda known: transitions.enter(known, entry))
+        await first.manager.change(lambda known: transitions.enter(known, entry))
 
     for number, release in ((1, "0.2.0"), (2, "0.2.0"), (3, "0.1.0")):
         await enter(number, release)
@@ -224,7 +224,7 @@ async def _full(_: object) -> topologies.Topology:
 
 async def test_a_failing_controller_resigns(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     first, second = cluster.candidates
-    monkeypatch.setattr(first.keeper, "change", _full)
+    monkeypatch.setattr(first.manager, "change", _full)
 
     for _ in range(5):
         await first.coordinator.step()
@@ -241,7 +241,7 @@ async def test_a_resigned_controller_is_reelected_if_no_other_node_runs(
 ) -> None:
     first, _ = cluster.candidates
     with monkeypatch.context() as patched:
-        patched.setattr(first.keeper, "change", _full)
+        patched.setattr(first.manager, "change", _full)
         for _ in range(3):
             await first.coordinator.step()
     held = [first.coordinator.active]

@@ -36,8 +36,8 @@ class Seed:
 
     async def start(self) -> None:
         self.view = TopologyView(await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="id"))
-        keeper = TopologyManager(self.store, self.view, Fence(), lambda: node(1))
-        self.joining = JoinService(keeper, "themis", "0.1.0", "embedded", self._check)
+        manager = TopologyManager(self.store, self.view, Fence(), lambda: node(1))
+        self.joining = JoinService(manager, "themis", "0.1.0", "embedded", self._check)
 
     @staticmethod
     async def _check(token: str) -> None:

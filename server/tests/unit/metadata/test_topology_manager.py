@@ -31,7 +31,7 @@ def _at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class Cluster:
-    """A cluster of one with a store on two nodes; `keeper` is on the one whose replica lags."""
+    """A cluster of one with a store on two nodes; `manager` is on the one whose replica lags."""
 
     def __init__(self) -> None:
         self.group = LaggingGroup()
@@ -42,7 +42,7 @@ class Cluster:
         fence = Fence(self.local)
         topology = await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="c", fence=fence)
         self.view = TopologyView(topology)
-        self.keeper = TopologyManager(self.store, self.view, fence, lambda: node(1))
+        self.manager = TopologyManager(self.store, self.view, fence, lambda: node(1))
 
     async def overwrite(self, topology: Topology) -> None:
         """Overwrite the stored topology directly, as a restored backup does."""
@@ -58,7 +58,7 @@ async def cluster() -> Cluster:
 
 @asynccontextmanager
 async def following(cluster: Cluster) -> AsyncIterator[None]:
-    task = asyncio.create_task(cluster.keeper.follow())
+    task = asyncio.create_task(cluster.manager.follow())
     yield
     task.cancel()
     await asyncio.gather(task, return_exceptions=True)
@@ -75,7 +75,7 @@ async def until(condition: Callable[[], object]) -> None:
 
 async def test_concurrent_changes_each_get_their_own_epoch(cluster: Cluster) -> None:
     made = await asyncio.gather(
-        *[cluster.keeper.change(lambda t, n=n: transitions.admit(t, node(n))) for n in range(2, 8)]  # type: ignore[misc]
+        *[cluster.manager.change(lambda t, n=n: transitions.admit(t, node(n))) for n in range(2, 8)]  # type: ignore[misc]
     )
 
     assert sorted(topology.epoch for topology in made) == [2, 3, 4, 5, 6, 7]
@@ -86,13 +86,15 @@ async def test_concurrent_changes_each_get_their_own_epoch(cluster: Cluster) -> 
 async def test_a_change_that_changes_nothing_writes_nothing(cluster: Cluster) -> None:
     before = await cluster.store.get(KEY)
 
-    await cluster.keeper.change(lambda topology: transitions.set_replicas(topology, 3))
+    await cluster.manager.change(lambda topology: transitions.set_replicas(topology, 3))
 
     assert await cluster.store.get(KEY) == before
 
 
 async def test_a_refused_change_is_refused(cluster: Cluster) -> None:
-    await refused(cluster.keeper.change(lambda topology: transitions.drain(topology, "n009")), ErrorCode.NODE_NOT_FOUND)
+    await refused(
+        cluster.manager.change(lambda topology: transitions.drain(topology, "n009")), ErrorCode.NODE_NOT_FOUND
+    )
 
 
 class UncertainStore(EmbeddedStore):
@@ -205,13 +207,13 @@ class LateStore(EmbeddedStore):
 async def test_a_late_watch_event_is_not_mistaken_for_a_rollback(cluster: Cluster) -> None:
     first = await cluster.store.get(KEY)
     assert first is not None
-    await cluster.keeper.change(lambda t: transitions.admit(t, node(2)))
+    await cluster.manager.change(lambda t: transitions.admit(t, node(2)))
     follower = cluster.group.followers[0]
     store = LateStore(follower.engine, cluster.group.change, follower.barrier)
     store.news = (WatchEvent(KEY, first.data, first.revision), WatchEvent(KEY, None, first.revision))
-    cluster.keeper._store = store
+    cluster.manager._store = store
     refusals: list[str] = []
-    cluster.keeper.fence = RecordingFence(cluster.local, refusals)
+    cluster.manager.fence = RecordingFence(cluster.local, refusals)
 
     async with following(cluster):
         await until(lambda: not store.news)
@@ -241,7 +243,7 @@ async def test_a_disk_that_is_full_for_a_while_does_not_end_the_watch(
     async with following(cluster):
         with monkeypatch.context() as patched:
             patched.setattr(cluster.local, "save", full)
-            await refused(cluster.keeper.change(lambda t: transitions.admit(t, node(2))), ErrorCode.OUTCOME_UNKNOWN)
+            await refused(cluster.manager.change(lambda t: transitions.admit(t, node(2))), ErrorCode.OUTCOME_UNKNOWN)
             await asyncio.sleep(0.02)
             assert cluster.view.epoch == 1, "what was not noted is not acted upon"
 
@@ -276,7 +278,7 @@ async def test_a_node_that_stops_lets_its_other_tasks_run(cluster: Cluster) -> N
             entered += 1
             return node(1)
 
-        cluster.keeper._me = me
+        cluster.manager._me = me
         for _ in range(20):
             await asyncio.sleep(0)
         assert not await asyncio.wait_for(client, 1)
@@ -284,14 +286,14 @@ async def test_a_node_that_stops_lets_its_other_tasks_run(cluster: Cluster) -> N
 
 
 async def test_a_node_that_was_removed_learns_it(cluster: Cluster) -> None:
-    await cluster.keeper.change(lambda topology: transitions.admit(topology, node(2)))
+    await cluster.manager.change(lambda topology: transitions.admit(topology, node(2)))
     async with following(cluster):
         gone = replace(cluster.view.current, epoch=9, nodes=cluster.view.current.nodes[1:], removed=("n001",))
         await cluster.overwrite(gone)
-        await until(lambda: cluster.keeper.excluded is not None)
+        await until(lambda: cluster.manager.excluded is not None)
 
-    assert cluster.keeper.excluded is not None
-    assert cluster.keeper.excluded.code == ErrorCode.NODE_REMOVED
+    assert cluster.manager.excluded is not None
+    assert cluster.manager.excluded.code == ErrorCode.NODE_REMOVED
 
 
 # The fence
@@ -299,8 +301,8 @@ async def test_a_node_that_was_removed_learns_it(cluster: Cluster) -> None:
 
 async def ahead(cluster: Cluster) -> Topology:
     """Bring the topology to epoch 3; return the one of epoch 2."""
-    old = await cluster.keeper.change(lambda topology: transitions.admit(topology, node(2)))
-    await cluster.keeper.change(lambda topology: transitions.admit(topology, node(3)))
+    old = await cluster.manager.change(lambda topology: transitions.admit(topology, node(2)))
+    await cluster.manager.change(lambda topology: transitions.admit(topology, node(3)))
     return old
 
 
@@ -308,12 +310,12 @@ async def test_an_older_topology_is_rejected_and_blocks_changes(cluster: Cluster
     old = await ahead(cluster)
     async with following(cluster):
         await cluster.overwrite(old)
-        await until(lambda: cluster.keeper.fence.rejection)
+        await until(lambda: cluster.manager.fence.rejection)
 
-        assert "metadata store is older than this node has seen" in cluster.keeper.fence.rejection
+        assert "metadata store is older than this node has seen" in cluster.manager.fence.rejection
         assert cluster.view.epoch == 3
         error = await refused(
-            cluster.keeper.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED
+            cluster.manager.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED
         )
         assert "epoch 2" in error.detail
 
@@ -322,13 +324,13 @@ async def test_another_topology_of_the_same_epoch_is_refused(cluster: Cluster) -
     await ahead(cluster)
     await cluster.overwrite(replace(cluster.view.current, replicas=9))
 
-    await refused(cluster.keeper.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED)
+    await refused(cluster.manager.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.METADATA_OUTDATED)
 
 
 async def test_the_topology_of_another_cluster_is_refused(cluster: Cluster) -> None:
     await cluster.overwrite(replace(cluster.view.current, epoch=99, cluster="another"))
 
-    error = await refused(cluster.keeper.change(lambda t: t), ErrorCode.METADATA_OUTDATED)
+    error = await refused(cluster.manager.change(lambda t: t), ErrorCode.METADATA_OUTDATED)
 
     assert "another cluster" in error.detail
 
@@ -340,7 +342,7 @@ async def test_an_empty_store_is_rejected_and_not_reinitialized(cluster: Cluster
     await cluster.start()
 
     assert cluster.view.epoch == 1
-    assert "it has no topology" in cluster.keeper.fence.rejection
+    assert "it has no topology" in cluster.manager.fence.rejection
     assert await cluster.group.leader.store.get(KEY) is None
 
 
@@ -351,7 +353,7 @@ async def test_the_fence_outlasts_a_restart(cluster: Cluster) -> None:
     await cluster.start()
 
     assert cluster.view.epoch == 3
-    assert cluster.keeper.fence.rejection
+    assert cluster.manager.fence.rejection
 
 
 async def test_a_repaired_store_is_accepted_again(cluster: Cluster) -> None:
@@ -359,11 +361,11 @@ async def test_a_repaired_store_is_accepted_again(cluster: Cluster) -> None:
     newest = cluster.view.current
     async with following(cluster):
         await cluster.overwrite(old)
-        await until(lambda: cluster.keeper.fence.rejection)
+        await until(lambda: cluster.manager.fence.rejection)
         await cluster.overwrite(newest)
-        await until(lambda: not cluster.keeper.fence.rejection)
+        await until(lambda: not cluster.manager.fence.rejection)
 
-    assert (await cluster.keeper.change(lambda t: transitions.set_replicas(t, 5))).epoch == 4
+    assert (await cluster.manager.change(lambda t: transitions.set_replicas(t, 5))).epoch == 4
 
 
 # Starting without the store
@@ -375,7 +377,7 @@ async def test_a_node_starts_from_its_cache_while_the_metadata_has_no_leader(clu
     await cluster.start()
 
     assert cluster.view.epoch == 1
-    await refused(cluster.keeper.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.NO_LEADER)
+    await refused(cluster.manager.change(lambda t: transitions.set_replicas(t, 5)), ErrorCode.NO_LEADER)
 
 
 async def test_a_new_node_does_not_start_without_the_metadata() -> None:
@@ -403,11 +405,11 @@ async def test_a_transient_store_error_does_not_exclude_the_node(cluster: Cluste
     fence = Fence(cluster.local)
 
     view = TopologyView(await load_or_create(store, moved, 2, 1, fence=fence))
-    keeper = TopologyManager(store, view, fence, lambda: moved)
-    await refused(keeper._update_entry(), code)
+    manager = TopologyManager(store, view, fence, lambda: moved)
+    await refused(manager._update_entry(), code)
 
     assert view.epoch == 1
-    assert keeper.excluded is None
+    assert manager.excluded is None
 
 
 async def test_a_node_that_was_removed_while_it_was_away_does_not_start(cluster: Cluster) -> None:

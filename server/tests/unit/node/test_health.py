@@ -17,8 +17,8 @@ from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupView
 from themis_server.storage.space import DiskSpace
 
-WELL = [NodeReport("node-1", "a"), NodeReport("node-2", "b")]
-NOBODY_ELSE_WELL = [NodeReport("node-1", "a"), NodeReport("node-2", "b", health="degraded")]
+HEALTHY = [NodeReport("node-1", "a"), NodeReport("node-2", "b")]
+NO_OTHER_HEALTHY = [NodeReport("node-1", "a"), NodeReport("node-2", "b", health="degraded")]
 
 
 class _Space:
@@ -41,7 +41,7 @@ class _Node:
     def __init__(self) -> None:
         self.space, self.thread = _Space(), _Thread()
         self.observer = DriverObserver(Instruments(__version__))
-        self.wellness = HealthMonitor(
+        self.health_monitor = HealthMonitor(
             "node-1", cast(DiskSpace, self.space), self.observer, cast(DriverThread, self.thread)
         )
 
@@ -54,45 +54,45 @@ def node() -> _Node:
 def test_a_healthy_node_leads(node: _Node) -> None:
     for _ in range(10):
         node.observer.logged(1, 100, 0.002)
-    node.wellness.check(WELL)
-    assert node.wellness.problems() == []
+    node.health_monitor.check(HEALTHY)
+    assert node.health_monitor.problems() == []
     assert node.thread.told == []
 
 
 def test_a_full_disk_and_a_slow_one_are_named_and_cost_the_lead(node: _Node) -> None:
     node.space.is_short = True
-    assert node.wellness.full
-    node.wellness.check(WELL)
-    assert "full" in node.wellness.problems()[0]
+    assert node.health_monitor.full
+    node.health_monitor.check(HEALTHY)
+    assert "full" in node.health_monitor.problems()[0]
     for _ in range(5):
         node.observer.logged(1, 100, SLOW_SYNC_S * 2)
-    assert "slow" in node.wellness.problems()[1]
-    node.wellness.check(WELL)
+    assert "slow" in node.health_monitor.problems()[1]
+    node.health_monitor.check(HEALTHY)
     assert node.thread.told == ["hand_over", "hand_over"], "as long as it lasts: it may be elected again"
 
 
 def test_a_node_restored_from_an_old_copy_reports_the_problem_and_remedy(node: _Node) -> None:
     node.thread.views[2].has_lost_entries = True
-    (complaint,) = node.wellness.problems()
+    (complaint,) = node.health_monitor.problems()
     assert "it lacks entries that it had acknowledged, in 1 of its groups" in complaint
     assert "`themis-admin remove-node node-1 --force`" in complaint
     node.thread.views[2].has_lost_entries = False
-    assert node.wellness.problems() == []
+    assert node.health_monitor.problems() == []
 
 
 def test_a_recovered_node_keeps_its_leaderships(node: _Node) -> None:
     node.space.is_short = True
-    node.wellness.check(WELL)
+    node.health_monitor.check(HEALTHY)
     node.space.is_short = False
-    node.wellness.check(WELL)
-    node.wellness.check(WELL)
+    node.health_monitor.check(HEALTHY)
+    node.health_monitor.check(HEALTHY)
     assert node.thread.told == ["hand_over", "keep_leading"]
 
 
 def test_leaders_stay_if_no_node_is_healthy(node: _Node) -> None:
     node.space.is_short = True
-    node.wellness.check(NOBODY_ELSE_WELL)
-    node.wellness.check([NodeReport("node-1", "a")])
+    node.health_monitor.check(NO_OTHER_HEALTHY)
+    node.health_monitor.check([NodeReport("node-1", "a")])
     assert node.thread.told == []
 
 
@@ -100,13 +100,13 @@ def test_one_slow_sync_is_no_reason(node: _Node) -> None:
     node.observer.logged(1, 100, 5.0)
     for _ in range(9):
         node.observer.logged(1, 100, 0.002)
-    assert node.wellness.problems() == []
+    assert node.health_monitor.problems() == []
 
 
 def test_a_disk_that_becomes_slow_is_noticed_after_a_few_syncs(node: _Node) -> None:
     for _ in range(100):
         node.observer.logged(1, 100, 0.002)
     for _ in range(4):
-        assert node.wellness.problems() == []
+        assert node.health_monitor.problems() == []
         node.observer.logged(1, 100, SLOW_SYNC_S * 2)
-    assert "slow" in node.wellness.problems()[0]
+    assert "slow" in node.health_monitor.problems()[0]

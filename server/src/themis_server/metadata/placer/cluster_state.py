@@ -85,11 +85,11 @@ class ClusterState:
     # Nodes
 
     def is_alive(self, node_id: str) -> bool:
-        """Tell whether a node reports."""
+        """Return whether a node reports."""
         return node_id in self.reports
 
     def accepts_voters(self, node: Node) -> bool:
-        """Tell whether new voters may be placed on a node now."""
+        """Return whether new voters may be placed on a node now."""
         report = self.reports.get(node.node_id)
         return report is not None and report.health == "healthy" and may_hold_voters(node)
 
@@ -156,8 +156,8 @@ class ClusterState:
 
     def has_quorum(self, voters: Iterable[str]) -> bool:
         """Return whether a majority of the voters is alive."""
-        lives = [self.is_alive(node_id) for node_id in voters]
-        return 2 * sum(lives) > len(lives)
+        alive = [self.is_alive(node_id) for node_id in voters]
+        return 2 * sum(alive) > len(alive)
 
     def is_safe_change(self, old_voters: Iterable[str], new_voters: Iterable[str]) -> bool:
         """Return whether a group can change its voters without coming within one failure of losing its quorum.
